@@ -33,8 +33,11 @@ const remedies: Readonly<Record<string, string>> = {
 
 function problemsOf(owner: string, namespace: string, { behind, stuck }: EnvoyFaults): readonly Result[] {
   const describe = `kubectl -n ${namespace} describe pods`;
+  // An Envoy that is too old for its bootstrap exits before it can tell us its version.
+  const ifOld = `; if Envoy's log says "Unknown Overload Manager Action", ${remedies["EnvoyTooOld"]}`;
+  const howToStart = `${describe}${stuck?.reason === "ContainerFailed" ? ifOld : ""}`;
   return [
     behind && error(`${owner} has Envoys that miss changes: ${behind.message}`, remedies[behind.reason] ?? describe),
-    stuck && error(`new Envoys of ${owner} do not start: ${stuck.message}`, describe),
+    stuck && error(`new Envoys of ${owner} do not start: ${stuck.message}`, howToStart),
   ].filter((result) => result !== undefined);
 }

@@ -20,6 +20,7 @@ const gatewayOf = (name: string, conditions: readonly object[], ofListener: read
 type Options = {
   readonly checks?: readonly string[];
   readonly isInstalled?: boolean;
+  readonly shows?: "message" | "advice";
   /** Single objects, by their plural and name. */
   readonly objects?: Readonly<Record<string, object | undefined>>;
 };
@@ -29,7 +30,12 @@ const operator = { spec: { template: { metadata: { labels: { app: "operator" } }
 /** What the checks of classes and Gateways say in a cluster with an operator. */
 async function diagnose(
   lists: Readonly<Record<string, readonly object[]>>,
-  { checks = ["gateway-classes", "gateways", "route-tables"], isInstalled = true, objects = {} }: Options = {},
+  {
+    checks = ["gateway-classes", "gateways", "route-tables"],
+    isInstalled = true,
+    objects = {},
+    shows = "message",
+  }: Options = {},
 ): Promise<readonly string[]> {
   const api: ApiServer = {
     ...createFakeApiServer(),
@@ -44,7 +50,7 @@ async function diagnose(
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
   return (await examine(api, options)).results
     .filter(({ check }) => checks.includes(check))
-    .map(({ verdict, message }) => `${verdict} ${message}`);
+    .map((result) => `${result.verdict} ${result[shows]}`);
 }
 
 describe("the doctor's checks of classes and Gateways", () => {
@@ -68,6 +74,16 @@ describe("the doctor's checks of classes and Gateways", () => {
       "error Gateway shop/web has Envoys that miss changes: Envoy shop/a",
       "error new Envoys of Gateway shop/web do not start: pod b",
     ]);
+  });
+
+  it("suspect an old image only if Envoy's container fails", async () => {
+    const adviceFor = async (reason: string) => {
+      const gateways = [gatewayOf("web", [{ ...condition("RolloutStuck", "True", "pod b"), reason }])];
+      const lists = { gatewayclasses: [classOf("ours", [accepted])], gateways };
+      return (await diagnose(lists, { checks: ["envoys"], shows: "advice" })).join();
+    };
+    assert.match(await adviceFor("ContainerFailed"), /Unknown Overload Manager Action", remove proxy\.image/);
+    assert.equal(await adviceFor("ImagePullFailed"), "error kubectl -n shop describe pods");
   });
 
   it("name the namespaces that have routes past their budget", async () => {
