@@ -71,6 +71,13 @@ describe("import from Envoy Gateway asks", () => {
     route("a"),
     policy("SecurityPolicy", "a", { authorization: { rules } }),
   ];
+  const canaryBy = (name: string) => [
+    route("a", ["app", "next"]),
+    ...["app", "next"].map((each) => manifest("v1", "Service", each, { spec: { ports: [{ port: 80 }] } })),
+    hashing("a", { type: "Headers", headers: [{ name }] }),
+    policy("SecurityPolicy", "a", { basicAuth: { users: { name: "users" }, forwardUsernameHeader: "x-user" } }),
+    manifest("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n" } }),
+  ];
   const sinks = (...all: readonly object[]) => [proxy({ accessLog: { settings: [{ sinks: all }] } })];
   const stdout = { type: "File", file: { path: "/dev/stdout" } };
   const mixed = { rateLimit: { local: { rules: [limit(1), limit(1, forQuery("a"))] } } };
@@ -104,6 +111,8 @@ describe("import from Envoy Gateway asks", () => {
       /Service monitoring\/otel, so the import writes a ReferenceGrant/,
     ],
     ["a cookie beside a canary", [route("a", ["app", "next"]), hashing("a", byCookie)], /a rule has several backends/],
+    ["a canary that hashes the user of a login", canaryBy("x-user"), /a user moves between the rule's backends/],
+    ["a canary that hashes the client's own header", canaryBy("x-tenant")],
     [
       "local limits that share a count",
       [policy("BackendTrafficPolicy", "web", mixed, "Gateway")],

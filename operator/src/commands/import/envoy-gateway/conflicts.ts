@@ -8,7 +8,7 @@ import { importedClass } from "./gateway-class.ts";
 import type { Placing } from "./placement.ts";
 import type { Route } from "./topology.ts";
 
-/** Blocks each route that would return 500 with the filters that it gets. */
+/** Blocks each route that would return 500 with the filters that it gets, and asks about one whose hash they defeat. */
 export function noteConflicts(placing: Placing, files: ReadonlyMap<string, string>): void {
   const { routes, options, notes, all } = placing;
   const attached = ({ source, parentRefs }: Route) => {
@@ -41,7 +41,10 @@ export function noteConflicts(placing: Placing, files: ReadonlyMap<string, strin
   const byName = new Map(routes.map(({ source, name }) => [`${source.kind} ${keyOf({ ...source, name })}`, source]));
   for (const finding of findings) {
     const source = byName.get(`${finding.kind} ${keyOf(finding)}`);
-    if (source !== undefined && finding.severity === "error" && finding.rule === "IncompatibleFilters")
+    if (source === undefined) continue;
+    if (finding.rule === "unhashed-backends")
+      notes.confirm({ source, topic: "hash" }, `${finding.field}: ${finding.message}`);
+    if (finding.severity === "error" && finding.rule === "IncompatibleFilters")
       notes.add({ source, topic: "filters" }, "blocked", `${finding.field} would answer 500: ${finding.message}`);
   }
 }
