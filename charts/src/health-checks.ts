@@ -36,6 +36,9 @@ const mayLackStatus: ReadonlySet<KindName> = new Set([
 /** The same sync may still create a target, or move it to our Gateway. Flux waits until the Kustomization's timeout. */
 const lackingTarget = ["TargetNotFound", "TargetNotServed", "InvalidTarget"];
 
+/** A controller may still create a filter's Secret. Argo CD waits for it as long as for a target, but stays in the wave. */
+const lackingReference = "RefNotFound";
+
 /**
  * Argo CD applies a later wave, with the target, only once the earlier wave's object is healthy, and does not check
  * that object again. So such an object counts as healthy for this long after its last edit or the loss of its target.
@@ -96,11 +99,13 @@ for _, holder in ipairs(holders) do
       isCurrent = true
       local problem = problems[condition.type]
       local message = (condition.reason or "") .. ": " .. (condition.message or "")
-      if problem and (condition.status == "Unknown" or (condition.status == problem and waiting[condition.reason])) then
+      local isRecent = isJustEdited or (condition.lastTransitionTime or "") > graceStart
+      local mayEnd = waiting[condition.reason] or (condition.reason == "${lackingReference}" and isRecent)
+      if problem and (condition.status == "Unknown" or (condition.status == problem and mayEnd)) then
         pending = message
       elseif condition.status == problem and not (hasWave and lackingTarget[condition.reason]) then
         return {status = "Degraded", message = message}
-      elseif condition.status == problem and not (isJustEdited or (condition.lastTransitionTime or "") > graceStart) then
+      elseif condition.status == problem and not isRecent then
         return {status = "Degraded", message = message .. "${lateTargetAdvice}"}
       end
     end
@@ -120,7 +125,7 @@ function celFor(kind: KindName) {
   const table = JSON.stringify(problems);
   const counts = `${isCurrent} && c.type in ${table}`;
   const isProblem = `c.status == ${table}[c.type]`;
-  const mayEnd = `c.reason in ${JSON.stringify([...waiting, ...lackingTarget])}`;
+  const mayEnd = `c.reason in ${JSON.stringify([...waiting, ...lackingTarget, lackingReference])}`;
   // CEL cannot ask whether the variable `status` exists, and fails if it does not.
   const isUnwritten = `has(metadata.managedFields) && !metadata.managedFields.exists(f, f.?subresource.orValue("") == "status")`;
   const isSettled = `${some(isCurrent)} && !${some(`${counts} && (c.status == "Unknown" || ${isProblem})`)}`;

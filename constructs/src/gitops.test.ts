@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
+import { ApiObject } from "cdk8s";
 import { parseAllDocuments } from "yaml";
 import * as gw from "./index.ts";
 import { chartIn, named, serve, strictApp } from "./testing/apps.ts";
 
+type Maker = { readonly apiVersion: string; readonly kind: string };
+
 /** The values of each object's annotations, by its name. */
-function annotationsWith(settings: gw.ClusterSettings, annotations: Record<string, string> = {}) {
+function annotationsWith(settings: gw.ClusterSettings, annotations: Record<string, string> = {}, maker?: Maker) {
   const app = strictApp(settings);
   const chart = chartIn(app, "shop");
   new gw.Namespace(chart, "shop", named("shop"));
@@ -12,7 +15,9 @@ function annotationsWith(settings: gw.ClusterSettings, annotations: Record<strin
   const rules = [{ backends: [serve(chart, "front")] }];
   const route = new gw.HttpRoute(chart, "site", { metadata: { name: "site", annotations }, parents: [gateway], rules });
   const guard = (name: string, targets: NonNullable<gw.HttpFilterOptions["targets"]>) => {
-    const keysFrom = new gw.Secret(chart, `${name}-keys`, { ...named(`${name}-keys`), stringData: { a: "key" } });
+    const keysFrom = maker
+      ? new ApiObject(chart, `${name}-keys`, { ...maker, ...named(`${name}-keys`) })
+      : new gw.Secret(chart, `${name}-keys`, { ...named(`${name}-keys`), stringData: { a: "key" } });
     new gw.HttpFilter(chart, name, { ...named(name), targets, filter: gw.FilterConfig.apiKeyAuth({ keysFrom }) });
   };
   guard("sso", [gateway]);
@@ -35,6 +40,13 @@ describe("the setting gitops", () => {
       front: "",
     });
   });
+
+  for (const maker of [
+    { apiVersion: "external-secrets.io/v1", kind: "ExternalSecret" },
+    { apiVersion: "bitnami.com/v1alpha1", kind: "SealedSecret" },
+  ])
+    it(`treats an object of the kind ${maker.kind} like its Secret`, () =>
+      assert.deepEqual(annotationsWith({ gitops: true }, {}, maker), annotationsWith({ gitops: true })));
 
   it("adds to the options that the app states", () => {
     const stated = { "argocd.argoproj.io/sync-options": "ServerSideApply=true" };

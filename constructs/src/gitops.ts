@@ -3,6 +3,7 @@ import { argoSyncOptions, argoSyncWave, keepAnnotations } from "@gatewright/crd-
 import type { ApiObject } from "cdk8s";
 import { listAt, textAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
+import { originOf } from "./origins.ts";
 import type { Cluster } from "./settings.ts";
 
 type Named = { readonly kind: string; readonly name: string; readonly namespace?: string | undefined };
@@ -26,7 +27,15 @@ function coversParent(filter: ApiObject): boolean {
 
 export function annotateForGitOps({ objects }: Cluster): void {
   const byId = Map.groupBy(objects, (each) => idOf({ kind: each.kind, name: each.name, namespace: namespaceOf(each) }));
-  const find = (named: Named) => byId.get(idOf(named)) ?? [];
+  // An ExternalSecret, for example, stands for the Secret that its controller creates.
+  const makers = Map.groupBy(objects, (each) => {
+    const origin = originOf(each);
+    return origin.isProduct && idOf(origin);
+  });
+  const find = (named: Named) => [
+    ...(byId.get(idOf(named)) ?? []),
+    ...(makers.get(idOf(named)) ?? makers.get(idOf({ ...named, namespace: undefined })) ?? []),
+  ];
   const ofKind = (kind: string) => objects.filter((each) => each.kind === kind);
   /** These objects, plus everything that they need to become healthy, such as Secrets, servers and grants. */
   function withNeeds(first: readonly ApiObject[]): ReadonlySet<ApiObject> {

@@ -22,21 +22,23 @@ const objects: readonly Manifest[] = parseAllDocuments(`${written}---${meshSetti
 const judged = objects.filter(({ kind }) => reportedKinds.some((each) => each === kind));
 const isBroken = ({ metadata }: Manifest) => metadata.name.startsWith("broken");
 
-const expected = (healthy: string, broken: string, lackingTarget = broken) =>
+const expected = (healthy: string, broken: string, lacking = broken) =>
   judged
     .map((each) => {
-      const unhealthy = each.metadata.name === "broken-target" ? lackingTarget : broken;
+      const unhealthy = /^broken-(target|early)$/.test(each.metadata.name) ? lacking : broken;
       return `${each.kind} ${each.metadata.name} ${isBroken(each) ? unhealthy : healthy}`;
     })
     .toSorted();
 
 /** An app whose guard has an earlier wave than its route. */
-const earlyGuard = (target: string, ...routes: readonly string[]) => [
+const earlyGuard = (target: string, ...routes: readonly string[]) => guardWith("keys", target, ...routes);
+
+const guardWith = (secret: string, target: string, ...routes: readonly string[]) => [
   {
     apiVersion: "config.aether.io/v1",
     kind: "HTTPFilter",
     metadata: { name: "early", annotations: { "argocd.argoproj.io/sync-wave": "-1" } },
-    spec: { targetRefs: [{ kind: "HTTPRoute", name: target }], apiKeyAuth: { keysFrom: { name: "keys" } } },
+    spec: { targetRefs: [{ kind: "HTTPRoute", name: target }], apiKeyAuth: { keysFrom: { name: secret } } },
   },
   ...routes.map((name) => ({
     apiVersion: "gateway.networking.k8s.io/v1",
@@ -52,7 +54,7 @@ const earlyGuard = (target: string, ...routes: readonly string[]) => [
 
 /** Statuses take a while to settle. */
 const untilEqual = (ask: () => Promise<readonly string[]>, wanted: readonly string[]) =>
-  until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), patienceMs / 2);
+  until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), patienceMs);
 
 describe("the guide's patches for Kustomize", () => {
   for (const namespace of [undefined, "argocd"])
@@ -194,6 +196,20 @@ describe("the health checks", function () {
 
   it("let an old guard's wave pass if the commit renames its target", async () => {
     await syncEarly(earlyGuard("renamed", "renamed"));
+    await argo.untilHealth("early", "Healthy");
+  });
+
+  it("let a guard's wave wait for a Secret that comes later from a controller", async () => {
+    async function createLate(): Promise<void> {
+      const isWaiting = async () => {
+        const { resources = [] } = await argo.statusOf("early");
+        const { health } = resources.find(({ kind }) => kind === "HTTPFilter") ?? {};
+        return (assert.match(`${health?.status} ${health?.message}`, /^Progressing RefNotFound/), true);
+      };
+      await until("Argo CD waits for the Secret", isWaiting, patienceMs);
+      await lab.kubectl(["create", "secret", "generic", "late-keys", "--from-literal=billing=example-key"]);
+    }
+    await Promise.all([syncEarly(guardWith("late-keys", "renamed", "renamed")), createLate()]);
     await argo.untilHealth("early", "Healthy");
   });
 });
