@@ -102,7 +102,9 @@ function describeFaults(): void {
         const corrections = await faults.metric("gatewright_infra_corrections_total");
         await faults.apply(...names.map((name) => gateway(name)));
         for (const name of names) await faults.says(`gateway/${name}`, { Programmed: "True" });
-        const writes = await faults.metric("gatewright_infra_writes_total");
+        // A deletion gets a conflict, and is tried again, if the object's status has just changed.
+        const countWrites = () => faults.metric("gatewright_infra_writes_total", /outcome="(?!conflict)/);
+        const writes = await countWrites();
         await faults.remove("gateway", ...names);
         const kinds = "services,deployments,secrets,configmaps,serviceaccounts,poddisruptionbudgets";
         await until("all is gone", async () => {
@@ -112,7 +114,7 @@ function describeFaults(): void {
         await faults.takesChanges("after-deletion");
         assert.equal(await faults.metric("gatewright_infra_corrections_total"), corrections);
         // Nothing but what it may have deleted itself.
-        const deletions = (await faults.metric("gatewright_infra_writes_total")) - writes;
+        const deletions = (await countWrites()) - writes;
         assert.ok(deletions <= names.length * 6, `${deletions} writes`);
       }));
 
