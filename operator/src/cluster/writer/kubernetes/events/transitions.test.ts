@@ -99,6 +99,16 @@ describe("happeningsIn()", () => {
     ]);
   });
 
+  it("names as many similar changes as fit into one event, and counts the rest", () => {
+    const notesFor = (...messages: string[]) => {
+      const problems = messages.map((message) => ({ reason: "certificate", field: "tls", message, isWarning: true }));
+      return happeningsIn(undefined, of(), ours, problems as never).map(({ note }) => note);
+    };
+    assert.deepEqual(notesFor("a expires soon", "b has expired"), ["tls: a expires soon; tls: b has expired"]);
+    const long = "x".repeat(400);
+    assert.deepEqual(notesFor(long, long, long, long), [`tls: ${long}; tls: ${long} (and 2 similar)`]);
+  });
+
   it("combines similar changes and keeps to the API's limit", () => {
     const bad = condition("Accepted", "False", "NoMatchingParent", "é".repeat(2_000));
     const parents = [

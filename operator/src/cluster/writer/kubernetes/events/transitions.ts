@@ -131,10 +131,21 @@ function where(place: unknown): string {
 function gathered(happenings: readonly Happening[]): readonly Happening[] {
   const groups = Map.groupBy(happenings, ({ type, action, reason }) => `${type} ${action} ${reason}`);
   return [...groups.values()].flatMap(([first, ...others]) =>
-    first === undefined
-      ? []
-      : [{ ...first, note: cut(first.note, others.length === 0 ? "" : ` (and ${others.length} similar)`) }],
+    first === undefined ? [] : [{ ...first, note: combinedNote(first, others) }],
   );
+}
+
+/** As many of the notes as fit, since a later one may be the gravest, and a count of the rest. */
+function combinedNote(first: Happening, others: readonly Happening[]): string {
+  const andSimilar = (count: number) => (count === 0 ? "" : ` (and ${count} similar)`);
+  let text = first.note;
+  let left = others.length;
+  for (const { note } of others) {
+    if (Buffer.byteLength(`${text}; ${note}${andSimilar(left - 1)}`) > maxNoteBytes) break;
+    text += `; ${note}`;
+    left--;
+  }
+  return cut(text, andSimilar(left));
 }
 
 function cut(text: string, end: string): string {
