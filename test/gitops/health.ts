@@ -53,8 +53,11 @@ const guardWith = (secret: string, target: string, ...routes: readonly string[])
 ];
 
 /** Statuses take a while to settle. */
-const untilEqual = (ask: () => Promise<readonly string[]>, wanted: readonly string[]) =>
-  until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), patienceMs);
+const untilEqual = (ask: () => Promise<readonly string[]>, wanted: readonly string[], timeoutMs = patienceMs / 2) =>
+  until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), timeoutMs);
+
+/** Nothing changes in the cluster when a grace period ends, so Argo CD notices it at one of its periodic refreshes. */
+const afterGraceMs = targetGraceSeconds * 1000 + patienceMs;
 
 describe("the guide's patches for Kustomize", () => {
   for (const namespace of [undefined, "argocd"])
@@ -172,6 +175,7 @@ describe("the health checks", function () {
           .map(({ kind, name, health }) => `${kind} ${name} ${health?.status}`);
       },
       expected("Healthy", "Degraded"),
+      afterGraceMs,
     ));
 
   it("tell them apart in Flux", async () => {
@@ -183,8 +187,7 @@ describe("the health checks", function () {
   it("notice in both tools that the target of an early guard does not come", async () => {
     const flux = await openFlux(lab, folder);
     assert.deepEqual(await flux.healthOf(earlyGuard("amdin")), ["HTTPFilter/default/early InProgress"]);
-    // Nothing changes in the cluster, so Argo CD notices it at one of its periodic refreshes.
-    await argo.untilHealth("early", "Degraded", targetGraceSeconds * 1000 + patienceMs);
+    await argo.untilHealth("early", "Degraded", afterGraceMs);
   });
 
   it("say how to sync a target that comes late", async () => {
