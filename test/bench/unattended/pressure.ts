@@ -68,14 +68,23 @@ const crowds: Readonly<Record<string, Crowd>> = {
 
 /** Returns the peaks of the kernel's buffers, and of their sum with Envoy's resident memory. */
 async function watchMemory({ pid, socketMiB, tellCgroup }: Production, goesOn: () => boolean) {
-  let [sumPeak, socketPeak] = [0, 0];
-  while (goesOn()) {
-    const { clients, backend } = await socketMiB();
-    const sum = clients + backend + (await memory(pid)).residentMiB;
-    await tellCgroup(sum);
-    [sumPeak, socketPeak] = [Math.max(sumPeak, sum), Math.max(socketPeak, clients + backend)];
-    await sleep(50);
+  let [sockets, sumPeak, socketPeak] = [0, 0, 0];
+  async function every(pauseMs: number, sample: () => Promise<void>): Promise<void> {
+    for (; goesOn(); await sleep(pauseMs)) await sample();
   }
+  // Listing the sockets is slow, and the heap can grow by over 100 MiB meanwhile. So the heap has its own loop.
+  await Promise.all([
+    every(20, async () => {
+      const { clients, backend } = await socketMiB();
+      sockets = clients + backend;
+      socketPeak = Math.max(socketPeak, sockets);
+    }),
+    every(5, async () => {
+      const sum = sockets + (await memory(pid)).residentMiB;
+      await tellCgroup(sum);
+      sumPeak = Math.max(sumPeak, sum);
+    }),
+  ]);
   return { sumPeakMiB: Math.round(sumPeak), socketPeakMiB: Math.round(socketPeak) };
 }
 
