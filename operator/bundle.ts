@@ -3,6 +3,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { build, type Plugin } from "esbuild";
+import { writeBundleContents } from "../packaging/src/bundle-contents.ts";
 import { writeNotices } from "../packaging/src/notices.ts";
 import { bundlePage } from "./src/inspect/dashboard/page.ts";
 
@@ -26,13 +27,6 @@ const ownPlaces: Plugin = {
         contents: text.replaceAll(/import\.meta\.(\w+)/g, (whole, name: string) => places[name] ?? whole),
       };
     }),
-};
-
-/** A bundled `import()` of a CommonJS package would have no named exports. */
-const lazyPackages: Plugin = {
-  name: "lazy packages",
-  setup: (bundler) =>
-    bundler.onResolve({ filter: /^[^./]/ }, ({ kind }) => (kind === "dynamic-import" ? { external: true } : undefined)),
 };
 
 /** Importing `node:http` as an ES module evaluates all its exports, and `WebSocket` loads a second HTTP client. */
@@ -64,13 +58,16 @@ const kubeconfigsOnly: Plugin = {
 
 const { metafile } = await build({
   absWorkingDir: import.meta.dirname,
-  // The two with rules are loaded by their paths, on first use. The last has libraries that users do not install.
+  // The image has only these modules, so each one that the code loads by its path must be here.
   entryPoints: [
     "./src/run.ts",
+    // Loaded on first use.
     "./src/xds/validate/rules.ts",
     "./src/gatewayapi/crd-rules.ts",
-    // A thread, which must start within the webhook's timeout.
+    // Threads.
     "./src/serve/admission/review-thread.ts",
+    "./src/modules/signatures/file-thread.ts",
+    // Has libraries that users do not install.
     "./src/modules/signatures/sigstore.ts",
   ],
   outdir: "dist",
@@ -87,7 +84,7 @@ const { metafile } = await build({
   minifyWhitespace: true,
   lineLimit: 200,
   banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
-  plugins: [ownPlaces, lazyPackages, lazyHttp, kubeconfigsOnly],
+  plugins: [ownPlaces, lazyHttp, kubeconfigsOnly],
   metafile: true,
   logLevel: "warning",
 });
@@ -104,3 +101,4 @@ const page = await build({
   metafile: true,
 });
 writeNotices(import.meta.dirname, [metafile, page.metafile]);
+writeBundleContents(import.meta.dirname, metafile, page.metafile);

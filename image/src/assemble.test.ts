@@ -13,11 +13,14 @@ const { release, packages } = await readPins();
 const entries = [folder("tmp", 0o1777), file("usr/lib/libc.so", "library"), link("lib", "usr/lib")];
 const system = { kind: "debian", release, packages: packages.amd64, entries } as const;
 
+const locked = (await readLock()).packages;
+const bundled = ["pino", "@peculiar/x509"].map((name) => `${name}@${locked[`node_modules/${name}`]?.version}`);
+
 const contents: Contents = {
   node: [file("usr/local/bin/node", "node", 0o755)],
   dependencies: [
-    file("app/node_modules/pino/package.json", "{}"),
-    file("app/node_modules/@peculiar/x509/package.json", "{}"),
+    file("app/node_modules/long/package.json", "{}"),
+    file("app/node_modules/@grpc/grpc-js/package.json", "{}"),
   ],
   gatewright: [file("app/operator/dist/main.js", "operator")],
 };
@@ -41,6 +44,7 @@ describe("an image", () => {
       ],
       manifest: await readManifest(),
       lock: await readLock(),
+      bundled,
       source: { created: new Date(1_700_000_000_000), revision: "abc" },
       report: () => undefined,
       ...more,
@@ -128,7 +132,8 @@ describe("an image", () => {
     };
     const sbom = await json<Sbom>(output, attached[0]?.layers[0]?.digest ?? "");
     const names = sbom.packages.map(({ name }) => name);
-    // The included dependencies, and all Debian packages and our own.
+    for (const name of ["long", "@grpc/grpc-js"]) assert.ok(names.includes(name), name);
+    // The bundled dependencies, and all Debian packages and our own.
     for (const name of ["gatewright", "node", "libc6", "pino", "@peculiar/x509", "@gatewright/operator"])
       assert.ok(names.includes(name), name);
     assert.ok(!names.includes("yaml"));
@@ -138,6 +143,9 @@ describe("an image", () => {
     for (const { spdxElementId, relatedSpdxElement } of sbom.relationships)
       assert.ok(ids.has(spdxElementId) && ids.has(relatedSpdxElement));
   });
+
+  it("is not built from a bundle with other versions than the locked ones", () =>
+    assert.rejects(assemble({}, { bundled: ["pino@0.0.1"] }), /has pino@0\.0\.1, which package-lock\.json lacks/));
 
   it("is unpacked unchanged, replacing an earlier one", async () => {
     const { output } = await assemble();

@@ -22,6 +22,8 @@ export type AssembleOptions = {
   readonly platforms: readonly Platform[];
   readonly manifest: Manifest;
   readonly lock: LockFile;
+  /** The packages inside the operator's bundle, as `name@version`. */
+  readonly bundled: readonly string[];
   readonly source: Source;
   readonly report: (line: string) => void;
 };
@@ -39,7 +41,7 @@ export type BuiltPlatform = {
 };
 
 export async function assembleImage(options: AssembleOptions): Promise<BuiltImage> {
-  const { output, cache, manifest, lock, source, report } = options;
+  const { output, cache, manifest, lock, bundled, source, report } = options;
   const layout = await createLayout(output);
   try {
     const platforms: BuiltPlatform[] = [];
@@ -47,7 +49,7 @@ export async function assembleImage(options: AssembleOptions): Promise<BuiltImag
     for (const { architecture, system, contents } of options.platforms) {
       const base = system.kind === "base" ? system : undefined;
       const entries = layerNames.flatMap((name) => contents[name]);
-      const sbom = buildSbom({ architecture, created: source.created, manifest, lock, system, entries });
+      const sbom = buildSbom({ architecture, created: source.created, manifest, lock, bundled, system, entries });
       const sbomBytes = Buffer.from(`${JSON.stringify(sbom, undefined, 1)}\n`);
       const parts = [
         ...(system.kind === "debian" ? [{ name: "debian", content: system.entries }] : []),

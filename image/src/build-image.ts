@@ -7,7 +7,7 @@ import type { Mirrors } from "./debian/mirror.ts";
 import { readPins } from "./debian/pins.ts";
 import { dependencyEntries } from "./dependencies.ts";
 import { nodeEntries } from "./node-layer.ts";
-import { buildOwnPackages, ownEntries } from "./own-packages.ts";
+import { buildOwnPackages, ownEntries, readBundleContents } from "./own-packages.ts";
 import { type Architecture, ownArchitecture } from "./platform.ts";
 import { readLock, readManifest, readSource } from "./project.ts";
 import { findSystem, type SystemOptions } from "./system.ts";
@@ -39,8 +39,9 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   }
   report("building crd-types, constructs and operator");
   await buildOwnPackages();
-  const dependencies = await dependencyEntries({ cache, offline, report });
-  const own = await ownEntries();
+  const bundle = await readBundleContents();
+  const dependencies = await dependencyEntries(bundle.imports, lock);
+  const own = await ownEntries(bundle);
   const platforms: Platform[] = [];
   for (const { architecture, system } of systems) {
     const node = await nodeEntries({ architecture, downloads, offline, report, lock });
@@ -48,5 +49,5 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
     const gatewright = canCompile ? [...own, ...(await compileCacheEntries())] : own;
     platforms.push({ architecture, system, contents: { node, dependencies, gatewright } });
   }
-  return await assembleImage({ output, cache, platforms, manifest, lock, source, report });
+  return await assembleImage({ output, cache, platforms, manifest, lock, bundled: bundle.packages, source, report });
 }

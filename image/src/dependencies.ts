@@ -1,85 +1,48 @@
-// The operator's third-party runtime dependencies from package-lock.json, the same for all architectures.
-import { createHash } from "node:crypto";
-import { copyFile, mkdir, mkdtemp, readdir, readFile, rename, rm, stat } from "node:fs/promises";
+// The third-party packages that the operator's bundle imports at run time, the same for all architectures.
+import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { type Entry, file } from "./entry.ts";
 import { ImageError } from "./image-error.ts";
-import { appFolder, ownPackages } from "./places.ts";
-import { projectRoot, readManifest } from "./project.ts";
-import { mustRun } from "./run-command.ts";
+import { appFolder } from "./places.ts";
+import { type LockFile, projectRoot, readManifest } from "./project.ts";
 
-export type DependencyOptions = {
-  /** The cache folder for npm's installations. */
-  readonly cache: string;
-  readonly offline: boolean;
-  readonly report: (line: string) => void;
-};
-
-export async function dependencyEntries(options: DependencyOptions): Promise<readonly Entry[]> {
+/** The files of the packages that the operator imports by `names`, and of their dependencies, from this checkout. */
+export async function dependencyEntries(names: readonly string[], lock: LockFile): Promise<readonly Entry[]> {
+  const folders = new Set(names.map((name) => resolvePackage(name, "operator", lock)));
   const entries: Entry[] = [];
-  const installed = await install(options);
-  // npm puts a version that only one of our packages needs into that package's folder.
-  for (const folder of ["node_modules", ...ownPackages.map((name) => `${name}/node_modules`)])
-    for (const name of await filesIn(path.join(installed, folder))) {
-      if (!isNeeded(name)) continue;
-      const from = path.join(installed, folder, name);
-      const mode = (await stat(from)).mode & 0o111 ? 0o755 : 0o644;
-      entries.push(file(`${appFolder}/${folder}/${name}`, await readFile(from), mode));
-    }
+  for (const folder of folders) {
+    const { version, dependencies = {} } = lock.packages[folder] ?? {};
+    if ((await readManifest(folder)).version !== version)
+      throw new ImageError(`${folder} is not version ${version}, which package-lock.json names: run npm ci`);
+    for (const name of Object.keys(dependencies))
+      if (!name.startsWith("@types/")) folders.add(resolvePackage(name, folder, lock));
+    for (const name of (await filesIn(path.join(projectRoot, folder))).filter(isNeeded))
+      entries.push(file(`${appFolder}/${folder}/${name}`, await readFile(path.join(projectRoot, folder, name))));
+  }
   checkPortable(entries);
   return entries;
 }
 
-/** Installs into a folder whose name is a hash of npm's inputs. */
-async function install({ cache, offline, report }: DependencyOptions): Promise<string> {
-  const workspaces = (await readManifest()).workspaces ?? [];
-  const inputs = ["package.json", "package-lock.json", ".npmrc", ...workspaces.map((name) => `${name}/package.json`)];
-  const hash = createHash("sha256");
-  for (const name of inputs) hash.update(`${name}\0`).update(await readFile(path.join(projectRoot, name)));
-  const target = path.join(cache, "dependencies", hash.digest("hex").slice(0, 16));
-  if (await exists(path.join(target, "node_modules"))) return target;
-  report("installing production dependencies");
-  await mkdir(path.dirname(target), { recursive: true });
-  const work = await mkdtemp(`${target}-`);
-  try {
-    for (const name of inputs) {
-      await mkdir(path.join(work, path.dirname(name)), { recursive: true });
-      await copyFile(path.join(projectRoot, name), path.join(work, name));
-    }
-    // Install scripts do not run, because their results depend on the architecture.
-    const flags = ["--omit=dev", "--omit=optional", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
-    const network = offline ? ["--offline"] : [];
-    await mustRun(["npm", "ci", ...flags, ...network, "--workspace=@gatewright/operator"], work);
-    await rm(target, { recursive: true, force: true });
-    await rename(work, target);
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
-  return target;
+/** The folder in which Node finds the package `name` for a module of the folder `from`. */
+function resolvePackage(name: string, from: string, lock: LockFile): string {
+  const folder = path.posix.join(from, "node_modules", name);
+  if (Object.hasOwn(lock.packages, folder)) return folder;
+  if (from === ".") throw new ImageError(`the operator needs ${name}, which package-lock.json lacks`);
+  return resolvePackage(name, path.posix.dirname(from), lock);
 }
 
-const exists = (name: string) =>
-  stat(name).then(
-    () => true,
-    () => false,
-  );
-
-/** Lists files recursively. Skips links, which point to our own packages and to commands. */
-async function filesIn(folder: string): Promise<readonly string[]> {
-  const all = (await exists(folder)) ? await readdir(folder, { recursive: true, withFileTypes: true }) : [];
-  return all
+/** The files below a folder, by their paths from there. */
+export async function filesIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
     .map((entry) => path.relative(folder, path.join(entry.parentPath, entry.name)))
     .toSorted();
 }
 
-/** Omits files that are only for compilers, debuggers or other platforms. Keeps licences. */
+/** Omits nested packages, and files that are only for compilers, debuggers or readers. Keeps licences. */
 function isNeeded(name: string): boolean {
-  if (/(^|\/)(licen[cs]e|notice|copying)[^/]*$/i.test(name)) return true;
-  // Leaves out client-node's models of all kinds, which the bundled command does not use.
-  if (name.startsWith("@kubernetes/client-node/dist/gen/")) return false;
-  if (/(^|\/)(\.package-lock\.json|@types|prebuilds)(\/|$)/.test(name)) return false;
-  return !/\.(d\.[cm]?ts|[cm]?ts|map|md|markdown|flow|bare)$/.test(name);
+  if (name.startsWith("node_modules/")) return false;
+  return /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i.test(name) || !/\.([cm]?ts|map|md|markdown)$/.test(name);
 }
 
 /** Checks that the dependencies contain no native code, since all architectures share them. */

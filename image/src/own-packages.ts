@@ -1,48 +1,47 @@
-// Builds this repository's own packages, and collects their files for the image.
-import { readdir, readFile } from "node:fs/promises";
+// Builds this repository's own packages, and collects the operator's bundle and the files that it reads for the image.
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { buildPackages } from "../../packaging/src/build-packages.ts";
+import { type BundleContents, contentsFile } from "../../packaging/src/bundle-contents.ts";
+import { filesIn } from "./dependencies.ts";
 import { type Entry, file, link } from "./entry.ts";
-import { appFolder, launcherPath, ownPackages } from "./places.ts";
-import { projectRoot } from "./project.ts";
-
-/** Files outside `dist` that a package exports and that are read at run time. */
-const besides: Readonly<Partial<Record<(typeof ownPackages)[number], readonly string[]>>> = {
-  "crd-types": ["src/generated/crds", "src/generated/proto/descriptors.binpb"],
-};
+import { appFolder, launcherPath } from "./places.ts";
+import { projectRoot, readJson } from "./project.ts";
 
 /**
- * Builds our packages for the image, and returns a hash of their sources. `check` is built only because the constructs
- * are compiled against it.
+ * Builds our packages for the image, and returns a hash of their sources. The operator is compiled against the others.
  */
 export const buildOwnPackages = (): Promise<string> => buildPackages(["crd-types", "check", "constructs", "operator"]);
 
-export async function ownEntries(): Promise<readonly Entry[]> {
-  const launcher = await readFile(path.join(projectRoot, "image", "gatewright"));
-  const entries: Entry[] = [file(launcherPath, launcher, 0o755)];
-  for (const name of ownPackages) {
-    const wanted = ["package.json", "dist", ...(besides[name] ?? [])];
-    for (const part of wanted) entries.push(...(await read(name, part)));
-    if (name !== "operator") entries.push(link(`${appFolder}/node_modules/@gatewright/${name}`, `../../${name}`));
-  }
-  entries.push(...(await read(".", "LICENSE")), ...(await read(".", "NOTICE")));
+export const readBundleContents = (): Promise<BundleContents> => readJson("operator/dist", contentsFile);
+
+export async function ownEntries({ outputs }: BundleContents): Promise<readonly Entry[]> {
+  const needed = new Set(["operator/dist/main.js", ...outputs.map((name) => `operator/${name}`)]);
+  const names = [
+    "LICENSE",
+    "NOTICE",
+    "operator/package.json",
+    ...(await pathsIn("operator/dist")).filter((name) => needed.has(name) || isData(name)),
+    // The bundle finds these through the exports of `crd-types`.
+    "crd-types/package.json",
+    "crd-types/src/generated/proto/descriptors.binpb",
+    ...(await pathsIn("crd-types/src/generated/crds/standard")),
+    ...(await pathsIn("crd-types/src/generated/crds/experimental")),
+  ];
+  const entries = [
+    file(launcherPath, await readFile(path.join(projectRoot, "image", "gatewright")), 0o755),
+    link(`${appFolder}/node_modules/@gatewright/crd-types`, "../../crd-types"),
+  ];
+  for (const name of names) entries.push(file(`${appFolder}/${name}`, await readFile(path.join(projectRoot, name))));
   return entries;
 }
 
-/** A file, or all files of a folder, of a package. */
-async function read(name: string, part: string): Promise<readonly Entry[]> {
-  const from = path.join(projectRoot, name, part);
-  const to = path.posix.join(appFolder, name, part);
-  const all = await readdir(from, { recursive: true, withFileTypes: true }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOTDIR") return undefined;
-    throw error;
-  });
-  if (all === undefined) return [file(to, await readFile(from))];
-  const entries: Entry[] = [];
-  for (const entry of all) {
-    if (!entry.isFile() || /\.(d\.ts|map)$/.test(entry.name)) continue;
-    const file_ = path.join(entry.parentPath, entry.name);
-    entries.push(file(path.posix.join(to, path.relative(from, file_)), await readFile(file_)));
-  }
-  return entries;
+const pathsIn = async (folder: string) =>
+  (await filesIn(path.join(projectRoot, folder))).map((name) => `${folder}/${name}`);
+
+/** Whether a file of `dist` is not the compiler's output: Lua scripts, templates, the dashboard's page, licences. */
+function isData(name: string): boolean {
+  const source = name.replace("/dist/", "/src/").replace(/\.(js|d\.ts)$/, ".ts");
+  return !source.endsWith(".ts") || !existsSync(path.join(projectRoot, source));
 }

@@ -2,9 +2,6 @@
 
 export const appFolder = "app";
 
-/** This repository's packages in the image, in build order. */
-export const ownPackages = ["crd-types", "constructs", "operator"] as const;
-
 export const nodePath = "usr/local/bin/node";
 
 /** The command, and the container's entry point. */

@@ -12,6 +12,7 @@ export type LockedPackage = {
   readonly license?: string;
   readonly integrity?: string;
   readonly link?: boolean;
+  readonly dependencies?: Readonly<Record<string, string>>;
 };
 export type LockFile = { readonly packages: Readonly<Record<string, LockedPackage>> };
 
@@ -20,11 +21,10 @@ export type Manifest = {
   readonly version: string;
   readonly license: string;
   readonly description: string;
-  readonly workspaces?: readonly string[];
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 };
 
-async function readJson<T>(...parts: readonly string[]): Promise<T> {
+export async function readJson<T>(...parts: readonly string[]): Promise<T> {
   const content: T = JSON.parse(await readFile(path.join(projectRoot, ...parts), "utf8"));
   return content;
 }

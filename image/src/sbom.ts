@@ -1,10 +1,11 @@
 // The image's SBOM in SPDX 2.3: https://spdx.github.io/spdx-spec/v2.3/
 import { sha256 } from "./download.ts";
 import type { Entry } from "./entry.ts";
+import { ImageError } from "./image-error.ts";
 import type { BaseImage } from "./base-image.ts";
 import type { DebianSystem } from "./debian/debian-layer.ts";
 import { nodePackage, nodeVersion } from "./node-layer.ts";
-import { appFolder, ownPackages } from "./places.ts";
+import { appFolder } from "./places.ts";
 import type { Architecture } from "./platform.ts";
 import type { LockFile, Manifest } from "./project.ts";
 import type { System } from "./system.ts";
@@ -15,7 +16,9 @@ export type SbomInput = {
   readonly manifest: Manifest;
   readonly lock: LockFile;
   readonly system: System;
-  /** The image's files. The SBOM lists only packages that are among them. */
+  /** The packages inside the operator's bundle, as `name@version`. */
+  readonly bundled: readonly string[];
+  /** The image's files. The SBOM also lists the packages that are among them. */
   readonly entries: readonly Entry[];
 };
 
@@ -96,7 +99,7 @@ const isExpression = (text: string): boolean =>
 const npmPurl = (name: string, version: string) => `pkg:npm/${name.replace(/^@/, "%40")}@${version}`;
 
 const ownComponents = ({ manifest }: SbomInput): readonly Component[] =>
-  ownPackages.map((name) => ({
+  ["crd-types", "constructs", "operator"].map((name) => ({
     name: `@gatewright/${name}`,
     version: manifest.version,
     purl: npmPurl(`@gatewright/${name}`, manifest.version),
@@ -116,7 +119,7 @@ function nodeComponent({ lock, architecture }: SbomInput): Component {
   };
 }
 
-function npmComponents({ lock, entries }: SbomInput): readonly Component[] {
+function npmComponents({ lock, bundled, entries }: SbomInput): readonly Component[] {
   const present = new Set(
     entries
       .filter(({ path }) => path.startsWith(`${appFolder}/`) && path.endsWith("/package.json"))
@@ -125,10 +128,15 @@ function npmComponents({ lock, entries }: SbomInput): readonly Component[] {
   const found = new Map<string, Component>();
   for (const [path, { version, license, integrity, link }] of Object.entries(lock.packages)) {
     const [, name] = /(?:^|\/)node_modules\/((?:@[^/]+\/)?[^/]+)$/.exec(path) ?? [];
-    if (name === undefined || version === undefined || link === true || !present.has(path)) continue;
+    if (name === undefined || version === undefined || link === true) continue;
+    const id = `${name}@${version}`;
+    if (!present.has(path) && !bundled.includes(id)) continue;
     const purl = npmPurl(name, version);
-    found.set(purl, { name, version, purl, ...(license !== undefined && { license }), ...checksumOf(integrity) });
+    found.set(id, { name, version, purl, ...(license !== undefined && { license }), ...checksumOf(integrity) });
   }
+  const unknown = bundled.filter((id) => !found.has(id));
+  if (unknown.length > 0)
+    throw new ImageError(`the operator's bundle has ${unknown.join(", ")}, which package-lock.json lacks: run npm ci`);
   return [...found.values()];
 }
 

@@ -1,29 +1,31 @@
-// The shipped code starts: compiled, with production dependencies only, without the parts that the image leaves out.
+// The shipped code runs with only the files that the image has.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { generateKeyPairSync, hash, sign } from "node:crypto";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
-import { defaultCache } from "./build-image.ts";
+import { channels } from "../../operator/src/inspect/check/index.ts";
 import { compileCacheEntries } from "./compile-cache.ts";
-import { dependencyEntries } from "./dependencies.ts";
+import { dependencyEntries, filesIn } from "./dependencies.ts";
 import { complete } from "./entry.ts";
-import { buildOwnPackages, ownEntries } from "./own-packages.ts";
+import { buildOwnPackages, ownEntries, readBundleContents } from "./own-packages.ts";
 import { appFolder, environment, launcherPath } from "./places.ts";
-import { readManifest } from "./project.ts";
+import { projectRoot, readLock, readManifest } from "./project.ts";
 import { writeEntries } from "./unpack.ts";
 
 describe("Gatewright in the image", function () {
-  // Everything is compiled, and npm installs into a folder of its own.
+  // Everything is compiled.
   this.timeout(180_000);
   let root: string;
   before(async () => {
     root = await realpath(await mkdtemp(path.join(tmpdir(), "image-start-")));
     await buildOwnPackages();
-    const options = { cache: defaultCache(process.env), offline: false, report: () => undefined };
-    await writeEntries(root, complete([...(await dependencyEntries(options)), ...(await ownEntries())]));
+    const bundle = await readBundleContents();
+    const dependencies = await dependencyEntries(bundle.imports, await readLock());
+    await writeEntries(root, complete([...dependencies, ...(await ownEntries(bundle))]));
   });
   after(() => rm(root, { recursive: true }));
 
@@ -39,6 +41,75 @@ describe("Gatewright in the image", function () {
     assert.match(stdout, /^Usage: gatewright /);
     const version = await gatewright("version", "--output=json");
     assert.equal((JSON.parse(version.stdout) as { gatewright: string }).gatewright, (await readManifest()).version);
+  });
+
+  it("prints YAML", async () => assert.match((await gatewright("version", "--output=yaml")).stdout, /^gatewright: /));
+
+  it("can load each module of the bundle, with all that it imports", async () => {
+    // `run.js` would run a command.
+    const modules = (await readBundleContents()).outputs.filter((name) => name !== "dist/run.js");
+    const script = `for (const name of ${JSON.stringify(modules)}) await import("./" + name);`;
+    const cwd = path.join(root, appFolder, "operator");
+    await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", script], { cwd, env: {} });
+  });
+
+  it("has each module and file that the code loads by its path", async () => {
+    const { outputs } = await readBundleContents();
+    const cwd = path.join(projectRoot, "operator/src");
+    const sources = globSync("**/*.ts", { cwd }).filter((name) => !/\.test\.ts$|(^|\/)(testing|compat)\//.test(name));
+    for (const source of sources) {
+      const lines = readFileSync(path.join(cwd, source), "utf8").split("\n");
+      for (const line of lines.filter((each) => each.includes("import.meta.") && !sourcesOnly.test(each))) {
+        const [, module] = /(?:loadOnUse<.*>\("|`\.\/)([\w-]+)/.exec(line) ?? [];
+        const [, data] =
+          /new URL\("([^"]+)", import|import\.meta\.dirname, "([^"]+)"/.exec(line)?.filter(Boolean) ?? [];
+        const folder = path.join("dist", path.dirname(source));
+        if (module !== undefined)
+          assert.ok(outputs.includes(`${folder}/${module}.js`), `operator/bundle.ts lacks ${module} of ${source}`);
+        else if (data !== undefined) assert.ok(existsSync(path.join(root, appFolder, "operator", folder, data)), line);
+        else assert.match(line, coveredElsewhere, `${source} loads a file in a way that this test does not know`);
+      }
+    }
+  });
+
+  it("has the scripts of filters, the templates of modules, the dashboard's page, CRDs and licences", async () => {
+    const data = await filesIn(path.join(projectRoot, "operator/src"));
+    const expected = [
+      ...data.filter((name) => /\.lua$|\/templates\//.test(name)).map((name) => `operator/dist/${name}`),
+      ...globSync([`crd-types/src/generated/crds/{${channels.join()}}/*`, "operator/dist/**/page/*"], {
+        cwd: projectRoot,
+      }),
+      "LICENSE",
+      "NOTICE",
+      "operator/dist/THIRD-PARTY-NOTICES",
+      "node_modules/@grpc/grpc-js/LICENSE",
+    ];
+    assert.deepEqual(
+      expected.filter((name) => !existsSync(path.join(root, appFolder, name))),
+      [],
+    );
+  });
+
+  it("has no second copy of the bundled code", async () => {
+    const { outputs, packages } = await readBundleContents();
+    const files = await filesIn(path.join(root, appFolder, "operator"));
+    const others = files.filter((name) => name.endsWith(".js") && !outputs.includes(name) && !name.includes("/page/"));
+    assert.deepEqual(others, ["dist/main.js"]);
+    for (const name of ["pino", "cdk8s", "yaml", "preact"]) {
+      assert.ok(
+        packages.some((id) => id.startsWith(`${name}@`)),
+        `the SBOM would lack ${name}`,
+      );
+      assert.ok(!existsSync(path.join(root, appFolder, "node_modules", name)), name);
+    }
+  });
+
+  it("writes a cdk8s app, and creates a module", async () => {
+    const file = path.join(root, "convert.yaml");
+    await writeFile(file, manifests);
+    assert.match((await gatewright("to-typescript", file)).stdout, /new gw\.Gateway\(/);
+    await gatewright("module", "init", "--language=c", "hello");
+    assert.ok(existsSync(path.join(root, "hello/filter.c")));
   });
 
   it("uses its reproducible compile cache at the first start", async () => {
@@ -71,18 +142,18 @@ describe("Gatewright in the image", function () {
 
   it("verifies signatures with Sigstore's libraries", async () => {
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    // A file of this size is verified in a thread.
+    const content = "no code".repeat(200_000);
     const [module, file] = [path.join(root, "libsigned.so"), path.join(root, "signed.json")];
-    const registered = [
-      { name: "signed", url: `file://${module}`, sha256: hash("sha256", "no code"), filterName: "a" },
-    ];
+    const registered = [{ name: "signed", url: `file://${module}`, sha256: hash("sha256", content), filterName: "a" }];
     const signatures = { publicKeys: [publicKey.export({ type: "spki", format: "pem" })] };
     const metadata = { name: "mesh", namespace: "gatewright-system" };
     const spec = { modules: { enabled: true, registered, signatures } };
     await writeFile(file, JSON.stringify({ apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata, spec }));
-    await writeFile(module, "no code");
+    await writeFile(module, content);
     for (const [signed, stdout] of [
       ["other code", /SignatureInvalid/],
-      ["no code", /InvalidModule/],
+      [content, /InvalidModule/],
     ] as const) {
       await writeFile(`${module}.sig`, sign("sha256", Buffer.from(signed), privateKey).toString("base64"));
       await assert.rejects(gatewright("analyze", "--envoy-version=1.40", "--output=json", file), { stdout });
@@ -104,6 +175,12 @@ describe("Gatewright in the image", function () {
     });
   });
 });
+
+/** Uses of `import.meta` that only the sources make: they bundle the dashboard's page on demand. */
+const sourcesOnly = /absWorkingDir|\.endsWith\("\.ts"\)/;
+/** The data of `crd-types`, which other tests here read, and a thread whose name stands on another line. */
+const coveredElsewhere =
+  /resolve\(["`]@gatewright\/crd-types\/(crds\/\$\{channel\}|proto\/descriptors)|Worker\(new URL\(file,/;
 
 const invalidFilter = `
 apiVersion: config.aether.io/v1

@@ -16,7 +16,15 @@ const packages = ["crd-types", "codegen", "check", "constructs", "charts", "midd
 export type PackageName = (typeof packages)[number];
 
 /** The bundles of these two contain the operator's code. */
-const bundled = ["crd-types", "check", "constructs", "operator", "packaging/src/notices.ts", "LICENSE"];
+const bundled = [
+  "crd-types",
+  "check",
+  "constructs",
+  "operator",
+  "packaging/src/bundle-contents.ts",
+  "packaging/src/notices.ts",
+  "LICENSE",
+];
 
 /** What each build reads, besides the lock file and the compiler's settings. */
 const inputs: Readonly<Record<PackageName, readonly string[]>> = {

@@ -5,21 +5,29 @@ import path from "node:path";
 export const noticesFile = "THIRD-PARTY-NOTICES";
 
 /** The part of esbuild's metafile that says which files are in the bundle. Paths are relative to the package. */
-export type Bundle = {
-  readonly outputs: Readonly<Record<string, { readonly inputs: Readonly<Record<string, { bytesInOutput: number }>> }>>;
+export type Bundle = { readonly outputs: Readonly<Record<string, Output>> };
+
+type Output = {
+  readonly inputs: Readonly<Record<string, { bytesInOutput: number }>>;
+  readonly imports: readonly { readonly path: string; readonly external?: boolean }[];
 };
 
 const apacheLicence = path.resolve(import.meta.dirname, "../../LICENSE");
 const read = (...parts: readonly string[]) => readFileSync(path.join(...parts), "utf8").trim();
 
-/** Writes the notices of the bundles of the package in `folder` to its `dist`. Throws if one of them is missing. */
-export function writeNotices(folder: string, bundles: readonly Bundle[]): void {
+/** The third-party files in the bundles of the package in `folder`, by the folder of their own package. */
+export function bundledFilesByPackage(folder: string, bundles: readonly Bundle[]): ReadonlyMap<string, string[]> {
   const files = bundles
     .flatMap(({ outputs }) => Object.values(outputs))
     .flatMap(({ inputs }) => Object.entries(inputs))
     .flatMap(([file, { bytesInOutput }]) => (bytesInOutput > 0 ? [path.resolve(folder, file)] : []));
   const byPackage = Map.groupBy(files.toSorted(), (file) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0]);
-  const notices = [...byPackage].flatMap(([home, bundled]) => (home === undefined ? [] : [noticeOf(home, bundled)]));
+  return new Map([...byPackage].flatMap(([home, bundled]) => (home === undefined ? [] : [[home, bundled] as const])));
+}
+
+/** Writes the notices of the bundles of the package in `folder` to its `dist`. Throws if one of them is missing. */
+export function writeNotices(folder: string, bundles: readonly Bundle[]): void {
+  const notices = [...bundledFilesByPackage(folder, bundles)].map(([home, bundled]) => noticeOf(home, bundled));
   const head = "The bundled files of this package contain code of the following packages.";
   writeFileSync(path.join(folder, "dist", noticesFile), `${[head, ...notices].join(`\n\n${"=".repeat(78)}\n`)}\n`);
 }

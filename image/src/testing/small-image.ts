@@ -12,6 +12,7 @@ export async function assembleOn(system: System, work: string) {
     platforms: [{ architecture: "amd64", system, contents: { node: [], dependencies: [], gatewright: [] } }],
     manifest: await readManifest(),
     lock: await readLock(),
+    bundled: [],
     source: { created: new Date(0), revision: undefined },
     report: () => undefined,
   });

@@ -44,7 +44,8 @@ type Versions = {
 
 async function format(versions: Versions, output: string): Promise<string> {
   if (output === "json") return `${JSON.stringify(versions, undefined, 2)}\n`;
-  if (output === "yaml") return (await import("yaml")).stringify(versions);
+  // A bundled `import()` of a CommonJS package has only a default export.
+  if (output === "yaml") return (await import("yaml")).default.stringify(versions);
   const { expected, found, path } = versions.envoy;
   const here =
     found === undefined
