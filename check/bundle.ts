@@ -15,6 +15,22 @@ const embedding: Plugin = {
     ),
 };
 
+const compress = (content: string | Buffer): string =>
+  brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString("base64");
+
+/** The schemas repeat themselves, so they shrink to a tenth. */
+const compressedSchemas: Plugin = {
+  name: "compressed schemas",
+  setup: (bundler) =>
+    bundler.onLoad({ filter: /generated[/\\]api[/\\]schemas\.ts$/ }, ({ path: file }) => ({
+      loader: "ts",
+      contents: readFileSync(file, "utf8").replaceAll(/(?<=JSON\.parse\()".*"(?=\))/g, (literal) => {
+        const bytes = `Buffer.from("${compress(JSON.parse(literal))}", "base64")`;
+        return `require("node:zlib").brotliDecompressSync(${bytes}).toString()`;
+      }),
+    })),
+};
+
 const { metafile } = await build({
   absWorkingDir: import.meta.dirname,
   entryPoints: ["src/index.ts"],
@@ -29,7 +45,7 @@ const { metafile } = await build({
   define: { "import.meta.resolve": "resolveFile", "import.meta.dirname": "kitFolder", "import.meta.url": "undefined" },
   inject: ["src/bundled/files.ts", "src/bundled/rules.ts"],
   external: ["./embedded.js"],
-  plugins: [embedding],
+  plugins: [embedding, compressedSchemas],
   metafile: true,
   logLevel: "warning",
 });
@@ -39,10 +55,8 @@ writeNotices(import.meta.dirname, [metafile]);
 const withoutDescriptions = (yaml: string): string =>
   yaml.replaceAll(/^( +)description: .+\n(?:\1 .*\n|\n)*/gm, '$1description: ""\n');
 
-function pack(file: string): string {
-  const content = file.endsWith(".yaml") ? withoutDescriptions(readFileSync(file, "utf8")) : readFileSync(file);
-  return brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }).toString("base64");
-}
+const pack = (file: string): string =>
+  compress(file.endsWith(".yaml") ? withoutDescriptions(readFileSync(file, "utf8")) : readFileSync(file));
 
 const embedded = Object.entries({
   "../crd-types/src/generated": ["crds/{standard,experimental}/*.yaml", "proto/descriptors.binpb"],

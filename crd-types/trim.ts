@@ -15,3 +15,13 @@ for (const file of globSync(`${import.meta.dirname}/dist/generated/**/*.d.ts`)) 
 // The compiler first sets all exports of a file to undefined. Each export of Envoy's messages gets its value in that same file.
 for (const file of globSync(`${import.meta.dirname}/dist/generated/proto/**/*.js`))
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/^(?:exports\.[\w$]+ = )+void 0;\n/gm, ""));
+
+// The schemas are JSON in a string. Between single quotes, its many double quotes need no backslash.
+const schemasFile = `${import.meta.dirname}/dist/generated/api/schemas.js`;
+writeFileSync(
+  schemasFile,
+  readFileSync(schemasFile, "utf8").replaceAll(/(?<=JSON\.parse\()"(.*)"(?=\))/g, (_, text: string) => {
+    const requoted = text.replaceAll(/\\.|'/g, (part) => ({ '\\"': '"', "'": "\\'" })[part] ?? part);
+    return `'${requoted}'`;
+  }),
+);
