@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { findKind } from "@gatewright/crd-types";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { gatewayApiFolder } from "../../lab/index.ts";
-import { cases, examples } from "./corpus.ts";
+import { labMode } from "../../lab/testing/lab-mode.ts";
+import { cases, examples, recordedSchemas } from "./corpus.ts";
 import { agree, digestOf, isMeantToDiffer, ourVerdict } from "./verdict.ts";
 
 describe("check, compared with a real API server", function () {
@@ -20,6 +22,16 @@ describe("check, compared with a real API server", function () {
     assert.equal(recorded.length, all.length);
     for (const [index, one] of all.entries())
       assert.equal(recorded[index]?.split(" ", 2).join(" "), `${one.kind} ${digestOf(one)}`);
+  });
+
+  // Recording needs the programs of a lab, so only runs that have a lab demand it.
+  (labMode === "none" ? it.skip : it)("has recorded its verdicts with today's schemas (else run record.ts)", () => {
+    const then = recordedSchemas();
+    const changed = Object.entries(schemas).filter(([kind, schema]) => !isDeepStrictEqual(then[kind], schema));
+    assert.deepEqual(
+      changed.map(([kind]) => kind),
+      [],
+    );
   });
 
   it("agrees on the Gateway API's valid and invalid examples", async () => {

@@ -1,8 +1,9 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { kinds } from "@gatewright/crd-types";
 import type { Schema } from "@gatewright/crd-types/schema";
-import { schemas } from "@gatewright/crd-types/schemas";
+import type { schemas } from "@gatewright/crd-types/schemas";
 import fc from "fast-check";
 import { parseAllDocuments } from "yaml";
 import { mutated, validValues } from "../structural-schema/values.ts";
@@ -15,9 +16,15 @@ const samplesPerKind = 60;
 /** Each sample is used unchanged, and with one, two or more mutations. */
 const mutations = 4;
 
+export const schemasFile = join(import.meta.dirname, "schemas.json.gz");
+
+/** The schemas as they were when the verdicts were recorded. So a new field does not change the objects. */
+export const recordedSchemas = (): Readonly<Record<string, Schema>> =>
+  JSON.parse(gunzipSync(readFileSync(schemasFile)).toString());
+
 /** Valid, boundary and mutated objects of every kind with a schema. Deterministic for the same schemas and fast-check version. */
 export const cases = (): readonly Case[] =>
-  Object.entries(schemas).flatMap(([name, schema]) => {
+  Object.entries(recordedSchemas()).flatMap(([name, schema]) => {
     const kind = name as Case["kind"];
     const samples = fc.sample(fc.tuple(validValues(schema), fc.infiniteStream(fc.nat())), {
       seed,

@@ -5,12 +5,13 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
 import { findKind, kinds, versionOf } from "@gatewright/crd-types";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { parse } from "yaml";
 import { type ApiResponse, type ApiServer, resourcePath } from "../../../operator/src/cluster/kubernetes/index.ts";
 import { gatewayApiFolder, inferencePoolCrd, multiclusterCrds } from "../../lab/gateway-api.ts";
-import { type Case, cases, examples } from "./corpus.ts";
+import { type Case, cases, examples, schemasFile } from "./corpus.ts";
 import { startServer } from "./server.ts";
 import { agree, digestOf, isMeantToDiffer, ourVerdict, theirVerdict, type Verdict } from "./verdict.ts";
 
@@ -95,6 +96,7 @@ async function ensureNamespace(api: ApiServer, name: string): Promise<void> {
 const { api, close } = await startServer(report);
 try {
   await installCrds(api);
+  writeFileSync(schemasFile, gzipSync(JSON.stringify(schemas)));
   const all = cases();
   const verdicts: Verdict[] = [];
   const queue = all.entries();
