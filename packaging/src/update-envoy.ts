@@ -55,4 +55,4 @@ const mentions = execFileSync("git", ["grep", "-IlF", previous], { cwd: root, en
 for (const file of mentions.trimEnd().split("\n"))
   edit(file, (text) => withVersion(file, text, previous, envoyVersion));
 if (minorOf(previous) !== minorOf(envoyVersion))
-  process.stdout.write("A new minor version needs more steps: docs/contributing/dependencies.md#envoy\n");
+  process.stdout.write("A new minor version needs more steps: packaging/README.md#envoy\n");

@@ -47,6 +47,12 @@ describe("the Markdown of the repository", () => {
     assert.deepEqual(long, []);
   });
 
+  for (const [files, maxWords] of [["ARCHITECTURE.md", 2_500]] as const)
+    it(`has at most ${maxWords} words in ${files}`, () => {
+      const words = filesOf(files).flatMap((page) => read(page).match(/\S+/g) ?? []).length;
+      assert.ok(words <= maxWords, `${words} words`);
+    });
+
   it("links only to files and headings that exist", () => {
     const broken = pages.flatMap(linksOf).filter(({ target, anchor }) => isBroken(target, anchor));
     assert.deepEqual(broken, []);

@@ -1,4 +1,4 @@
-// What the comparison with the real Envoy Gateway has shown: docs/contributing/conversion.md.
+// What the comparison with the real Envoy Gateway has shown: test/bench/conversion/README.md.
 import assert from "node:assert/strict";
 import { entriesOf, objectStates } from "../../operator/src/commands/import/report/report.ts";
 import { at, find, textAt } from "../bench/conversion/fields.ts";

@@ -24,7 +24,7 @@ const defaultRoutes = 10_000;
 
 export const usage = `Usage: npm run test:node -- [options] [SCENARIO…]
 
-Runs Gatewright on a real kubelet and containerd, in a machine that QEMU emulates. See docs/contributing/real-node.md.
+Runs Gatewright on a real kubelet and containerd, in a machine that QEMU emulates. See test/node/README.md.
 
 Scenarios (default: all):
 ${Object.entries(scenarios)

@@ -1,4 +1,4 @@
-// The command behind `npm run simulate`: docs/contributing/simulation.md.
+// The command behind `npm run simulate`: test/simulation/README.md.
 import { parseArgs } from "node:util";
 import "./substitute.ts";
 import type { Outcome } from "./run.ts";

@@ -1,4 +1,4 @@
-// The simulation replaces the timers of its process, so it runs in one of its own: docs/contributing/simulation.md.
+// The simulation replaces the timers of its process, so it runs in one of its own: test/simulation/README.md.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import path from "node:path";

@@ -160,7 +160,11 @@ function describe(name: string, schema: unknown): string {
   const unit = unitOf(name, at(schema, "pattern"))?.paragraph ?? "";
   const text = textOf(at(schema, "description")).replace(unit, "").trim();
   const rest = text.replace(new RegExp(`^${name}\\b,? *`, "i"), "");
-  if (text === "" || new RegExp(`^is (its|the) ${name}\\.$`, "i").test(rest)) return "";
+  const repeatsName = new RegExp(
+    `^is (its|the) ${name}( of the (objects?|header|policy|provider|variable|port|route))?\\.$`,
+    "i",
+  );
+  if (text === "" || repeatsName.test(rest)) return "";
   return rest === text ? `: ${text}` : rest.replace(/^(?:is|are) |^/, (verb) => (verb === "" ? " " : ": "));
 }
 

@@ -1,4 +1,4 @@
-// The steps of a release: docs/contributing/release.md.
+// The steps of a release: packaging/README.md.
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { buildRelease, versionOf } from "./build.ts";

@@ -15,7 +15,7 @@ export async function run([program = "", ...args]: readonly string[], cwd = proc
     text(child.stdout),
     text(child.stderr),
   ]).catch((cause: unknown) => {
-    throw new ReleaseError(`${program} cannot be started; docs/contributing/release.md lists the programs`, { cause });
+    throw new ReleaseError(`${program} cannot be started; packaging/README.md lists the programs`, { cause });
   });
   if (code !== 0) throw new ReleaseError(`${[program, ...args].join(" ")} failed:\n${output}${errors}`.trim());
   return output;
