@@ -114,7 +114,7 @@ const compileSmall = `${compile} --emitDeclarationOnly && tsc -p tsconfig.build.
 const commonjs = `echo '{"type":"commonjs"}' > dist/package.json`;
 // The Lua scripts of filters.
 const copyScripts = (from: string) =>
-  `node -e "fs.cpSync('${from}', 'dist/filters', { recursive: true, filter: (file) => !file.endsWith('.ts') })"`;
+  `node -e "fs.cpSync('${from}', 'dist/filters', { recursive: true, filter: (file) => !file.endsWith('.ts') && !file.endsWith('.md') })"`;
 const copyTemplates = "cp -R src/commands/module/templates dist/commands/module";
 
 const packages: readonly Package[] = [
