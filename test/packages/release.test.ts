@@ -39,7 +39,7 @@ async function buildSmallRelease(folder: string, registry: string): Promise<void
   }));
   const inputs = { manifest, lock: await readLock(), source: readSource({}) };
   const places = { output: layoutIn(folder), cache: path.join(folder, "cache") };
-  await assembleImage({ ...inputs, ...places, platforms, report: () => undefined });
+  await assembleImage({ ...inputs, ...places, platforms, bundled: [], report: () => undefined });
   mkdirSync(fileIn(folder));
   mkdirSync(path.join(folder, "package"));
   writeFileSync(path.join(folder, "package/package.json"), JSON.stringify({ name: "@gatewright/check", version }));
