@@ -69,22 +69,23 @@ const crowds: Readonly<Record<string, Crowd>> = {
 /** Returns the peaks of the kernel's buffers, and of their sum with Envoy's resident memory. */
 async function watchMemory({ pid, socketMiB, tellCgroup }: Production, goesOn: () => boolean) {
   let [sockets, sumPeak, socketPeak] = [0, 0, 0];
-  async function every(pauseMs: number, sample: () => Promise<void>): Promise<void> {
-    for (; goesOn(); await sleep(pauseMs)) await sample();
-  }
-  // Listing the sockets is slow, and the heap can grow by over 100 MiB meanwhile. So the heap has its own loop.
-  await Promise.all([
-    every(20, async () => {
+  // Listing the sockets starts a process, which stalls the crowd. So that is rare while they hold nothing.
+  async function watchSockets(): Promise<void> {
+    for (; goesOn(); await sleep(sockets < 1 ? 250 : 20)) {
       const { clients, backend } = await socketMiB();
       sockets = clients + backend;
       socketPeak = Math.max(socketPeak, sockets);
-    }),
-    every(5, async () => {
+    }
+  }
+  // The heap can grow by over 100 MiB during one listing of the sockets, so it has its own loop.
+  async function watchHeap(): Promise<void> {
+    for (; goesOn(); await sleep(5)) {
       const sum = sockets + (await memory(pid)).residentMiB;
       await tellCgroup(sum);
       sumPeak = Math.max(sumPeak, sum);
-    }),
-  ]);
+    }
+  }
+  await Promise.all([watchSockets(), watchHeap()]);
   return { sumPeakMiB: Math.round(sumPeak), socketPeakMiB: Math.round(socketPeak) };
 }
 
@@ -125,6 +126,7 @@ async function measure(name: string, crowd: Crowd, limitMiB: number, staySeconds
   }
   return {
     ...result,
+    seconds: Math.round((performance.now() - start) / 1000),
     gathered: (await gathered) === true,
     watchesCgroup,
     limitMiB,
