@@ -18,6 +18,7 @@ export {
   nested,
   sharedEntries,
   withoutUnusedSlots,
+  listEntry,
 } from "./sections.ts";
 export { routeFlagsOf } from "./route-flags.ts";
 export { shareFilters } from "./sharing.ts";

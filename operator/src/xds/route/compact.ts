@@ -9,32 +9,47 @@ import {
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../../core/proto/index.ts";
-import { inTable, movableLists, type NamedFilter } from "../filters/index.ts";
+import { inTable, listEntry, movableLists, type NamedFilter } from "../filters/index.ts";
 import { type Encoded, encodeResource } from "../resource.ts";
-import { decodeHost, HostBytes, type HostParts } from "./host-bytes.ts";
+import { decodeHost, HostBytes, type HostParts, joined, splitHost } from "./host-bytes.ts";
 import { catchAllRoute } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
+
+/** What the compact form must know of a host's routes. They are most of its bytes, and so are decoded only to be changed. */
+type Outline = {
+  /** The index of the route that a shared list can replace; -1 if there is none. */
+  readonly methodRoute: number;
+  /** Whether the last route is a catch-all that no request reaches. */
+  readonly endsInVain: boolean;
+  readonly hasListOfRules: boolean;
+};
 
 /** A list of filters that a host offers to move to its route table. */
 export type Offer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: HostParts & { readonly keepsRoute: boolean };
+  readonly host: HostParts & Outline;
   /** Which of the host's lists it is. */
   readonly index: number;
 };
 
 export type EncodedHost = Pick<Encoded, "body" | "compact"> & { readonly offers?: readonly Offer[] };
 
+const everyRequest = create(RouteMatchSchema, everyPath);
+
 /**
  * Compiling the regex that refuses lower-case methods would be half of a host's cost, so a shared list refuses them
  * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
-function listsOf(host: VirtualHost, keepsRoute: boolean) {
-  const refuses = keepsRoute && host.routes.some(({ name }) => name === methodCaseRoute);
-  return movableLists(host, refuses ? methodCaseFilter : undefined);
-}
+const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): Outline => ({
+  methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRoute) : -1,
+  endsInVain: routes.at(-1)?.name === catchAllRoute && deepEqual(routes.at(-2)?.match, everyRequest),
+  hasListOfRules: listEntry in typedPerFilterConfig,
+});
+
+const listsOf = (host: VirtualHost, { methodRoute }: Outline) =>
+  movableLists(host, methodRoute === -1 ? undefined : methodCaseFilter);
 
 /** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists compare as equal. */
 export class CompactForm {
@@ -55,9 +70,10 @@ export class CompactForm {
 
 /** Encodes a host that may have a compact form. It keeps the host's bytes and shared lists in memory, and not its message. */
 export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
-  const found = listsOf(message, keepsRoute);
+  const outline = outlineOf(message, keepsRoute);
+  const found = listsOf(message, outline);
   if (found.length === 0) return encodeResource(VirtualHostSchema, message);
-  const host = Object.assign(new HostBytes(message), { keepsRoute });
+  const host = Object.assign(new HostBytes(message), outline);
   const offers = found.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
   return lazyHost(host, offers);
 }
@@ -77,20 +93,22 @@ function lazyHost(host: HostBytes & Offer["host"], offers: readonly Offer[]): En
 }
 
 const filtersOf = ({ host, index }: Offer): readonly NamedFilter[] =>
-  listsOf(decodeHost(host), host.keepsRoute)[index]?.filters ?? [];
+  listsOf(decodeHost(host), host)[index]?.filters ?? [];
 
 function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uint8Array {
-  const host = decodeHost(encoded);
-  for (const { ids, hasFirst, move } of listsOf(host, encoded.keepsRoute)) {
+  // Only moving the list of rules changes routes.
+  const { host, routes } = encoded.hasListOfRules ? { host: decodeHost(encoded), routes: [] } : splitHost(encoded);
+  // Envoy rebuilds each route at any edit, even the catch-all after a rule that already takes every request.
+  const needless = encoded.endsInVain ? [host.routes.length + routes.length - 1] : [];
+  for (const { ids, hasFirst, move } of listsOf(host, encoded)) {
     const id = ids.find((each) => inItsTable.includes(each));
     if (id === undefined) continue;
     move(id);
-    if (hasFirst) host.routes = host.routes.filter(({ name }) => name !== methodCaseRoute);
+    if (hasFirst) needless.push(encoded.methodRoute);
   }
-  // Envoy rebuilds each route at any edit, even the catch-all after a rule that already takes every request.
-  const all = create(RouteMatchSchema, everyPath);
-  if (host.routes.at(-1)?.name === catchAllRoute && deepEqual(host.routes.at(-2)?.match, all)) host.routes.pop();
-  return encode(VirtualHostSchema, host);
+  const isNeeded = (_: unknown, index: number) => !needless.includes(index);
+  host.routes = host.routes.filter(isNeeded);
+  return joined([encode(VirtualHostSchema, host), ...routes.filter(isNeeded)]);
 }
 
 /**

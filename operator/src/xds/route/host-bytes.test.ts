@@ -1,15 +1,16 @@
 import assert from "node:assert/strict";
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
+import { encode } from "../../core/proto/index.ts";
 import { listenerEntryName } from "../filters/index.ts";
-import { decodeHost, HostBytes } from "./host-bytes.ts";
+import { decodeHost, HostBytes, joined, splitHost } from "./host-bytes.ts";
 
 const config = (text: string, typeUrl = "type") => ({ typeUrl, value: new TextEncoder().encode(text) });
 const usual = { before: config("a"), [listenerEntryName]: config("b"), after: config("c") };
 const hostWith = (typedPerFilterConfig: Readonly<Record<string, ReturnType<typeof config>>>, name = "host") =>
   create(VirtualHostSchema, {
     name,
-    routes: [{ name: "route" }],
+    routes: [{ name: "route" }, { name: "last" }],
     typedPerFilterConfig,
     includeRequestAttemptCount: true,
   });
@@ -34,6 +35,14 @@ describe("HostBytes", () => {
       assert.deepEqual(fromBinary(VirtualHostSchema, bytes.whole()), host);
       assert.deepEqual(decodeHost(bytes), host);
       assert.equal(bytes.whole(), bytes.whole());
+    }
+  });
+
+  it("splits a host into its encoded routes and the rest, which give the same host again", () => {
+    for (const host of hosts) {
+      const { host: rest, routes } = splitHost(new HostBytes(host));
+      assert.deepEqual([rest, routes.length], [{ ...host, routes: [] }, 2]);
+      assert.deepEqual(fromBinary(VirtualHostSchema, joined([encode(VirtualHostSchema, rest), ...routes])), host);
     }
   });
 

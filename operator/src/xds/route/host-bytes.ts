@@ -1,12 +1,13 @@
 // Most of a host's bytes are the lists of its listener, which Envoy usually gets only once, in the route table. So a
 // host is encoded without them. Protobuf merges concatenated messages, so they can be appended when they are needed.
 import { create, fromBinary } from "@bufbuild/protobuf";
+import { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   type VirtualHost,
   VirtualHostSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { remembering } from "../../core/lib/index.ts";
+import { remembering, sumOf } from "../../core/lib/index.ts";
 import { encode } from "../../core/proto/index.ts";
 import { type FilterConfigs, listsOfListener } from "../filters/index.ts";
 import { contentVersion } from "../version.ts";
@@ -27,6 +28,30 @@ export function decodeHost({ body, shared }: HostParts): VirtualHost {
   const host = fromBinary(VirtualHostSchema, body);
   Object.assign(host.typedPerFilterConfig, shared);
   return host;
+}
+
+/** A host without its routes, and each route as an encoded field. Appending such fields to an encoded host adds the routes. */
+export function splitHost({ body, shared }: HostParts): { host: VirtualHost; routes: readonly Uint8Array[] } {
+  const routes: Uint8Array[] = [];
+  const others: Uint8Array[] = [];
+  for (const reader = new BinaryReader(body); reader.pos < reader.len; ) {
+    const start = reader.pos;
+    const [number, type] = reader.tag();
+    reader.skip(type, number);
+    (number === VirtualHostSchema.field.routes.number ? routes : others).push(body.subarray(start, reader.pos));
+  }
+  return { host: decodeHost({ body: joined(others), ...(shared && { shared }) }), routes };
+}
+
+/** Unlike `Buffer.concat`, it takes no slice of a pool, which would stay in memory as long as the result does. */
+export function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const whole = new Uint8Array(sumOf(parts, ({ length }) => length));
+  let at = 0;
+  for (const part of parts) {
+    whole.set(part, at);
+    at += part.length;
+  }
+  return whole;
 }
 
 export class HostBytes implements HostParts {
@@ -50,9 +75,7 @@ export class HostBytes implements HostParts {
   whole(): Uint8Array {
     if (this.#whole) return this.#whole;
     const rest = encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: this.shared }));
-    this.#whole = new Uint8Array(this.body.length + rest.length);
-    this.#whole.set(this.body);
-    this.#whole.set(rest, this.body.length);
+    this.#whole = joined([this.body, rest]);
     this.body = this.#whole.subarray(0, this.body.length);
     return this.#whole;
   }
