@@ -84,6 +84,9 @@ function countedApart(route: Route): Route {
     : { ...route, action: { ...action, backends } };
 }
 
+/** Whether a budget for buffers gives a route other clusters. */
+export const isCountedApart = (route: Route): boolean => countedApart(route) !== route;
+
 /**
  * Envoy retries a request only while its body fits into the route's buffer, and it reads a few times before it learns
  * that an endpoint refuses connections. So the buffer grows with the read size, to hold the same number of reads as by

@@ -10,7 +10,7 @@ import { traitsOf } from "../../../filters/index.ts";
 import { backendOfCluster, type NamedClusters, presenting } from "../../backends/index.ts";
 import type { GatewaySide, RulesView } from "../../views.ts";
 import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
-import { withDefaults } from "../forwarding/defaults.ts";
+import { isCountedApart, withDefaults } from "../forwarding/defaults.ts";
 
 // A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
 // regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
@@ -51,11 +51,12 @@ export const presentingFilters = <F extends RequestFilter>(
   );
 
 /**
- * Whether a Gateway's hosts use only the clusters that `withDefaults` names. With a budget for buffers, the cluster also
- * depends on the filters that the class leaves out.
+ * Whether a Gateway's hosts use only the clusters that `withDefaults` names. With a budget for buffers, the cluster of
+ * a route with a large buffer also depends on the filters that the class leaves out.
  */
-const settlesClusters = (defaults: RouteDefaults | undefined): boolean =>
-  defaults !== undefined && Object.values(defaults).every((ofKind) => !ofKind?.countsBuffers);
+const settlesClusters = (defaults: RouteDefaults | undefined, routes: readonly Route[]): boolean =>
+  defaults !== undefined &&
+  !routes.some((route) => defaults[route.origin.kind]?.countsBuffers && isCountedApart(route));
 
 /** The clusters that each route uses at its Gateways, by `routeKey`. */
 export const createRouteClusters = (
@@ -81,7 +82,7 @@ export const createRouteClusters = (
       });
       const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
       const isReplaced =
-        inheriting.length > 0 && parents.every(({ gateway }) => settlesClusters(defaults?.get(gateway)));
+        inheriting.length > 0 && parents.every(({ gateway }) => settlesClusters(defaults?.get(gateway), stated));
       // The events about missing endpoints find a route's own cluster only by its stated name.
       const kept = isReplaced
         ? view.clusters.filter(({ name }) => backendOfCluster(name) === undefined)
