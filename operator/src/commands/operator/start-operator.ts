@@ -1,7 +1,7 @@
 // At startup, serving Envoys comes first. Translation begins once all kinds except routes and endpoints are listed,
 // since a Gateway or guard that arrived later would cause every route to be translated again. This relies on the result
-// not depending on the order of arrival. Statuses wait until the replica is ready, and the leader election waits for
-// statuses, so that no leader writes incomplete ones. Only the leader loads cdk8s.
+// not depending on the order of arrival. Statuses wait until the replica is ready (and see `envoys-first.ts`), and the
+// leader election waits for statuses, so that no leader writes incomplete ones. Only the leader loads cdk8s.
 //
 // Other ways to start faster do not pay. A V8 snapshot needs one CommonJS file for each build of Node, and Node 24
 // cannot take one with `node:tls`. A worker thread for parsing spends as much time on copying as it saves. A larger

@@ -1,4 +1,6 @@
+import { systemClock } from "../../../core/lib/index.ts";
 import { abortable } from "../abortable.ts";
+import { letEnvoysGoFirst } from "../envoys-first.ts";
 import { listenForProxies } from "../listening.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { Assembly } from "./assembly.ts";
@@ -39,8 +41,10 @@ export function startServing(
     if (signal.aborted) return;
     await (listening = listen());
     onServing();
-    // Envoys are served first, and statuses are computed afterwards. Join the election only then, because a leader must
-    // not write before it knows them.
+    const routes = reconciler.translation.rules.size();
+    await abortable(letEnvoysGoFirst({ routes, attendees: ads.attendees, clock: systemClock }), signal);
+    if (signal.aborted) return;
+    // Statuses are computed only now. Join the election afterwards, because a leader must not write before it knows them.
     await reconciler.started();
     parts.health.start();
     options.onStarted?.();
