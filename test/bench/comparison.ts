@@ -8,7 +8,7 @@ import { formatCircumstances } from "./cluster/report-tables.ts";
 import { fillParts } from "./cluster/report.ts";
 import { readResults, type Results } from "./cluster/results.ts";
 import type { SideName } from "./cluster/sides/side.ts";
-import { published, updateReadme } from "./readme.ts";
+import { published } from "./readme.ts";
 
 export type Comparison = {
   /** Of the command, its folder of results and its page. */
@@ -20,8 +20,6 @@ export type Comparison = {
   readonly routes: number;
   /** A smaller number of routes with which each turn is repeated, to show how costs grow. */
   readonly fewerRoutes?: number;
-  /** Its figures do not depend on other work on the machine, so the page does not warn of any. */
-  readonly ignoresLoad?: true;
   /** About how long a turn takes. */
   readonly seconds: (side: SideName) => number;
   /** Builds what the turns need while there is a network, and returns the function that measures one. */
@@ -114,16 +112,15 @@ async function writePage(comparison: Comparison, out: string): Promise<number> {
   }
   await fillPage(comparison, results);
   await writeFile(published(`${comparison.name}-results.json`), `${JSON.stringify(results, undefined, 1)}\n`);
-  await updateReadme();
   console.log(`wrote docs/performance/${comparison.name}.md`);
   return 0;
 }
 
 export async function fillPage(comparison: Comparison, results: readonly Results[]): Promise<void> {
-  const { name, labels, parts, ignoresLoad } = comparison;
+  const { name, labels, parts } = comparison;
   const page = published(`${name}.md`);
   const generated = {
-    circumstances: formatCircumstances(results, labels, ignoresLoad),
+    circumstances: formatCircumstances(results, labels),
     ...parts(results.flatMap(({ cells }) => cells)),
   };
   await writeFile(page, fillParts(await readFile(page, "utf8"), generated));

@@ -3,7 +3,6 @@ import { writeFile } from "node:fs/promises";
 import { cpus, release } from "node:os";
 import { parseArgs } from "node:util";
 import type { Layout } from "./routes.ts";
-import { benchCertificates } from "./certificates.ts";
 import { benchChain } from "./chain.ts";
 import { benchChecks, benchDiff } from "./check.ts";
 import { benchReconnect } from "./cluster/fleet-return.ts";
@@ -13,21 +12,15 @@ import { compareConversion } from "./conversion/main.ts";
 import { countCode } from "./counts/code.ts";
 import { countRequests } from "./counts/requests.ts";
 import { benchUnused } from "./counts/unused.ts";
-import { benchDashboard } from "./dashboard.ts";
-import { benchEndpoints } from "./endpoints.ts";
 import { failover } from "./failover/index.ts";
-import { benchFilterEdits } from "./filter-edits.ts";
 import { benchImport } from "./import.ts";
-import { instructions } from "./instructions/index.ts";
 import { listenerSets } from "./listener-sets.ts";
-import { benchModules } from "./modules.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMiddleware } from "./middleware.ts";
 import { benchMtls } from "./mtls.ts";
 import { compareWithPeer } from "./neighbours/beside-peer.ts";
 import { runDrill } from "./neighbours/drill.ts";
 import { writePages } from "./pages.ts";
-import { benchTranslation } from "./production/translation.ts";
 import { runProperty } from "./property.ts";
 import { publicBenchmark } from "./public/index.ts";
 import { throughput } from "./public/throughput.ts";
@@ -41,11 +34,7 @@ const usage = `Usage: npm run bench -- [options]
 Measures standalone mode with a real Envoy: start-up, and edits of one route among many. \`npm run bench -- cluster --help\`: implementations
 beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes. Likewise \`explain\`.
 \`npm run bench -- diff [10000]\`: \`gatewright diff\` of one edit among so many routes, beside \`check\`.
-\`npm run bench -- endpoints [routes [created a second [changes]]]\`: how soon a changed endpoint is served while routes are created.
-\`npm run bench -- filters [all|oidc,jwt [/,/api]]\`: what an edit costs Envoy beside 100 hosts with each typed filter, on rules for these paths.
 \`npm run bench -- reconnect [Envoys [Services]]\`: the operator's memory, and the wait for an endpoint, while many Envoys reconnect.
-\`npm run bench -- certificates FOLDER [2500 [rejected]]\`: a start with so many ListenerSets and certificates, beside the checkout in FOLDER.
-\`npm run bench -- translation [hosts]\`: the CPU of translating hosts, with and without a Gateway's limit and gzip.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
 \`npm run bench -- code\`: those of a request that a filter, a script, a plugin, a module or a processor checks.
@@ -53,13 +42,10 @@ beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,
 \`npm run bench -- import\`: \`gatewright import\` of 5,000 Ingresses, and a replay of 10,000 log lines.
 \`npm run bench -- conversion --help\`: whether imported manifests of Envoy Gateway answer as they do there.
 \`npm run bench -- traffic --help\`: requests, also while things change. \`npm run bench -- listener-sets --help\`: 2,500 ListenerSets.
-\`npm run bench -- instructions --help\`: the instructions of requests, beside Envoy Gateway.
 \`npm run bench -- scale --help\`: 100,000 routes and 50,000 endpoints. \`npm run bench -- failover --help\`: a primary dies and returns.
 \`npm run bench -- public --help\`: the tests of gateway-api-bench, beside Envoy Gateway and Traefik.
 \`npm run bench -- throughput --help\`: the most requests that two workers answer, beside the same peers.
 \`npm run bench -- pages\`: measures nothing; writes the tables of docs/performance and the README's figures from the published results.
-\`npm run bench -- dashboard [routes]\`: how soon the dashboard opens, searches, explains and shows an edit.
-\`npm run bench -- modules [proxies [MiB]]\`: how soon a changed dynamic module serves, and what that costs.
 \`npm run bench -- drill [pattern]\`: what one team's costly objects do to a neighbour, in a lab. \`neighbours [pattern]\`: beside Envoy Gateway.
 \`npm run bench -- mesh\`: latency, CPU and memory of the mesh on one node (needs root).
 \`npm run bench -- middleware [load|memory|cpu]\`: middleware in Node under load while a replica stops, its memory for a large body, and its CPU.
@@ -79,7 +65,7 @@ const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
 if (verb === "unattended") process.exit(await benchUnattended(verbArgs));
 if (verb === "conversion") process.exit(await compareConversion(verbArgs));
-const comparisons = [traffic, instructions, listenerSets, scale, failover, publicBenchmark, throughput];
+const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
 if (verb === "pages") process.exit(await writePages(comparisons));
 const comparison = comparisons.find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
@@ -90,15 +76,7 @@ if (process.argv.includes("--help")) {
 if (verb === "check") process.exit(await benchChecks(verbArgs[0]));
 if (verb === "diff") process.exit(await benchDiff(verbArgs[0]));
 if (verb === "explain") process.exit(await benchChecks(verbArgs[0], ["explain", "http://r0.example.com/"]));
-if (verb === "endpoints") {
-  const [routes = 1000, perSecond = 50, changes = 60] = verbArgs.map(Number);
-  console.log(JSON.stringify(await benchEndpoints(routes, perSecond, changes), undefined, 2));
-  process.exit(0);
-}
-if (verb === "certificates") process.exit(await benchCertificates(...verbArgs));
-if (verb === "filters") process.exit(await benchFilterEdits(...verbArgs));
 if (verb === "reconnect") process.exit(await benchReconnect(...verbArgs.map(Number)));
-if (verb === "translation") process.exit(benchTranslation(...verbArgs.map(Number)));
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));
 if (verb === "requests" || verb === "code") {
@@ -106,8 +84,6 @@ if (verb === "requests" || verb === "code") {
   process.exit(0);
 }
 if (verb === "unused") process.exit(await benchUnused(verbArgs[0]));
-if (verb === "dashboard") process.exit(await benchDashboard(...verbArgs.map(Number)));
-if (verb === "modules") process.exit(await benchModules(verbArgs.map(Number)));
 if (verb === "drill") process.exit(await runDrill(new RegExp(verbArgs[0] ?? "")));
 if (verb === "neighbours") process.exit(await compareWithPeer(new RegExp(verbArgs[0] ?? "")));
 if (verb === "mesh") process.exit(await benchMesh());

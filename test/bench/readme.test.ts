@@ -10,13 +10,10 @@ describe("the figures of the README", () => {
     assert.equal(page, await withFigures(page));
   });
 
-  it("stand on the pages that the README links to", async () => {
-    for (const { page: name, figures } of await claims()) {
-      assert.ok(page.includes(`(docs/performance/${name}`), name);
-      const text = (await readFile(published(name), "utf8")).replaceAll("*", "");
-      for (const figure of figures)
-        assert.ok(text.includes(`| ${figure.replaceAll("*", "")} `), `docs/performance/${name} lacks ${figure}`);
-    }
+  it("stand on the page that the README links to", async () => {
+    assert.ok(page.includes("(docs/performance/README.md)"));
+    const text = await readFile(published("README.md"), "utf8");
+    for (const { figures } of await claims()) assert.ok(text.includes(`| ${figures.join(" | ")} |`), String(figures));
   });
 
   it("are corrected where they differ", async () => {

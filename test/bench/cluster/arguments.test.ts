@@ -13,8 +13,8 @@ describe("the options of the cluster benchmark", () => {
     assert.deepEqual(
       { sides, counts, rounds, workloads, ofSources },
       {
-        sides: ["ours", "ours-split", "envoy-gateway", "envoy-gateway-qps-500", "null"],
-        counts: [1, 100, 1_000, 5_000, 10_000],
+        sides: ["ours", "ours-split", "envoy-gateway", "null"],
+        counts: [100, 1_000, 10_000],
         rounds: 3,
         workloads: undefined,
         ofSources: false,

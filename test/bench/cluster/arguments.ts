@@ -3,7 +3,7 @@ import { parseArgs } from "node:util";
 import { envoySides, isEnvoySide, type SideName } from "./sides/side.ts";
 import { workloads as known } from "./workload-list.ts";
 
-const workloadNames = ["W1", ...known.map(({ name }) => name), "W11"];
+const workloadNames = ["W1", ...known.map(({ name }) => name)];
 const outFolder = path.resolve(import.meta.dirname, "../out/cluster");
 const reportFolder = path.resolve(import.meta.dirname, "../../../docs/performance");
 
@@ -12,11 +12,12 @@ export const usage = `Usage: npm run bench -- cluster [options]
 
 Compares implementations of the Gateway API: a Kubernetes API server without a cluster, the same objects, one real Envoy.
 Needs Linux, and root or unprivileged user namespaces. Programs are built once, from their sources. An interrupted run resumes
-if it is started again with the same options.
+if it is started again with the same options. Without options, it measures all figures of README.md and docs/performance/README.md,
+in about 25 minutes on two cores.
 
   --impl LIST       any of ${envoySides.join(", ")} (default all)
-  --n LIST          numbers of routes (default 1,100,1000,5000,10000)
-  --rounds N        how often each implementation has its turn (default 3)
+  --n LIST          numbers of routes (default 100,1000,10000)
+  --rounds N        how often the largest measurement is made (default 3)
   --workloads LIST  replaces the default workloads at each number of routes
   --probes N        the maximum number of changes of each kind (default 50)
   --repeat N        how often to repeat a measurement that other processes disturbed (default 2)
@@ -26,11 +27,11 @@ if it is started again with the same options.
   --node-flags TEXT flags of Node for our operator, for profiles
   --out FOLDER      where results are kept (default test/bench/out/cluster)
   --fresh           delete existing results
-  --report          write the tables of such folders, or of a results.json, into docs/performance
+  --report          replace the published figures with those of such folders, or of a results.json
   --to FOLDER       another place for the report
   --help            print this help
 
-Workloads: W1 routes are loaded, ${known.map(({ name, title }) => `${name} ${title}`).join(", ")}, W11 all routes are deleted.
+Workloads: W1 routes are loaded, ${known.map(({ name, title }) => `${name} ${title}`).join(", ")}.
 `;
 
 export type RunArguments = {
@@ -66,7 +67,7 @@ const smoke = {
 
 const texts = {
   impl: envoySides.join(","),
-  n: "1,100,1000,5000,10000",
+  n: "100,1000,10000",
   rounds: "3",
   probes: "50",
   repeat: "2",

@@ -4,7 +4,7 @@ import { loadavg } from "node:os";
 import path from "node:path";
 import { ask, isOk, NotSeen } from "./asking.ts";
 import { watchForeignCpu } from "./foreign-cpu.ts";
-import { deleteRoutes, loadRoutes, seedRoutes } from "./load.ts";
+import { loadRoutes, seedRoutes } from "./load.ts";
 import { routeName } from "./objects.ts";
 import { isCreated, type Plan } from "./plan.ts";
 import { endPrograms, until } from "./program.ts";
@@ -178,10 +178,6 @@ async function measureLoaded(
       left[workload.name] = error.message;
     }
     report(`${side.name}, ${routes} routes, ${workload.name}: ${Math.round((performance.now() - beganMs) / 1000)} s`);
-  }
-  if (plan.workloads.includes("W11")) {
-    await session.quiet(wantedMs);
-    await record("W11", await deleteRoutes(session, routes));
   }
 }
 

@@ -1,4 +1,4 @@
-// Creates and deletes all routes.
+// Creates all routes.
 import { ask, askUntil, isNotFound, isOk } from "./asking.ts";
 import { inParallel, objectPath } from "./cluster-writer.ts";
 import { costFigures } from "./figures.ts";
@@ -63,21 +63,4 @@ export async function seedRoutes(session: Session, from: number, to: number): Pr
 export async function statusOf({ writer }: Session, name: string): Promise<unknown> {
   const read = await writer.read(objectPath(route(name)));
   return (read as { readonly status?: unknown }).status;
-}
-
-export async function deleteRoutes(session: Session, count: number): Promise<Figures> {
-  const { writer, watch, side } = session;
-  const indexes = Array.from({ length: count }, (_, index) => index);
-  const last = routeName(count - 1);
-  const { result, cost } = await session.measure(async () => {
-    await inParallel(indexes, creators, (index) => writer.remove(route(routeName(index))));
-    const removedMs = performance.now();
-    await askUntil(last, isNotFound, isOk, { withinMs: timeoutMs(count), everyMs: 20 });
-    const goneMs = performance.now() - removedMs;
-    if (side.writesStatuses)
-      await until("attachedRoutes is 0", () => watch.attachedRoutes() === 0, { withinMs: timeoutMs(count) });
-    return { goneMs, detachedMs: performance.now() - removedMs };
-  });
-  const { side: sideMemory } = await session.memory();
-  return { ...result, ...costFigures(cost), sideMiB: sideMemory.residentMiB };
 }

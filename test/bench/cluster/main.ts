@@ -8,6 +8,8 @@ import type { Cell } from "./cell.ts";
 import { enterOwnNetwork } from "./own-network.ts";
 import { buildProduct, type Product } from "./product.ts";
 import { endOnSignals } from "./program.ts";
+import { createFigureSource } from "./report-figures.ts";
+import { missingFigures } from "./report-tables.ts";
 import { writeReport } from "./report.ts";
 import { machineOf, openResults, readResults, thisMachine } from "./results.ts";
 import { type RunOptions, runRounds } from "./run.ts";
@@ -25,12 +27,22 @@ export async function benchCluster(args: readonly string[]): Promise<number> {
       console.error(`${parsed.problem}\n\n${usage}`);
       return 2;
     case "report":
-      await writeReport(parsed.to, await readResults(parsed.folders));
-      await updateReadme();
-      return 0;
+      return await publish(parsed.folders, parsed.to);
     case "run":
       return await runBenchmark(parsed.run, `npm run bench -- cluster ${args.join(" ")}`.trim());
   }
+}
+
+async function publish(folders: readonly string[], to: string): Promise<number> {
+  const results = await readResults(folders);
+  const missing = missingFigures(createFigureSource(results));
+  if (missing.length > 0) {
+    console.error(`Nothing was written, because the results lack:\n${missing.join("\n")}`);
+    return 1;
+  }
+  await writeReport(to, results);
+  await updateReadme();
+  return 0;
 }
 
 const report = (line: string): void => console.error(`${new Date().toISOString().slice(11, 19)} ${line}`);

@@ -1,38 +1,35 @@
 import assert from "node:assert/strict";
 import { planOf } from "./plan.ts";
-import { shownWorkloads } from "./report-tables.ts";
-import { envoySides } from "./sides/side.ts";
+import { shownFigures } from "./report-tables.ts";
+import { envoySides, type SideName } from "./sides/side.ts";
 import { workloads } from "./workload-list.ts";
 
-const counts = [1, 100, 1_000, 5_000, 10_000];
-const planned = (side: (typeof envoySides)[number], round: number) =>
-  new Set(counts.flatMap((routes) => planOf(side, routes, round, { mostChanges: 50 }).workloads));
+const counts = [100, 1_000, 10_000];
+const planned = (side: SideName, routes: number, round: number) =>
+  planOf(side, routes, round, { mostChanges: 50 }).workloads;
 
 describe("the plan of a run", () => {
-  it("measures all that the page shows", () => {
+  it("measures all that the page shows, and nothing else", () => {
     // `W6 certificate` is a part of W6.
-    const shown = shownWorkloads.map((workload) => workload.split(" ")[0] ?? "");
-    const missing = [...new Set(shown)].filter((name) => !planned("ours", 1).has(name));
-    assert.deepEqual(missing, []);
+    const shown = shownFigures.map(([side, [, workload, , , routes]]) => `${side} ${routes} ${workload.split(" ")[0]}`);
+    const measured = envoySides.flatMap((side) =>
+      counts.flatMap((routes) => planned(side, routes, 1).map((name) => `${side} ${routes} ${name}`)),
+    );
+    assert.deepEqual(new Set(measured), new Set(shown));
   });
 
   it("names only existing workloads", () => {
-    const known = new Set(["W1", "W11", ...workloads.map(({ name }) => name)]);
-    for (const side of envoySides) for (const name of planned(side, 1)) assert.ok(known.has(name), name);
+    const known = new Set(["W1", ...workloads.map(({ name }) => name)]);
+    for (const side of envoySides)
+      for (const routes of counts) for (const name of planned(side, routes, 1)) assert.ok(known.has(name), name);
   });
 
-  it("measures the peer as it measures ours", () => {
-    assert.deepEqual(planned("envoy-gateway", 2), planned("ours", 2));
-  });
-
-  it("measures the starts of the page in every round, and the floor of the target", () => {
-    for (const [side, routes] of [
-      ["ours", 1_000],
-      ["ours", 10_000],
-      ["null", 10_000],
-    ] as const)
-      for (const round of [1, 2, 3])
-        assert.ok(planOf(side, routes, round, { mostChanges: 50 }).workloads.includes("W10"));
+  it("measures the peer as it measures ours, and the largest set-up in every round", () => {
+    for (const round of [1, 2, 3]) {
+      for (const routes of counts)
+        assert.deepEqual(planned("envoy-gateway", routes, round), planned("ours", routes, round));
+      assert.deepEqual(planned("ours", 10_000, round), ["production"]);
+    }
   });
 
   it("never has more changes than were asked for", () => {

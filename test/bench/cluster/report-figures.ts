@@ -1,23 +1,16 @@
 // Looks up the figures of runs.
 import type { Row } from "./report-rows.ts";
 import type { Results } from "./results.ts";
-import { type SideName, sideNames } from "./sides/side.ts";
+import type { SideName } from "./sides/side.ts";
 
 export type Spread = { readonly median: number; readonly low: number; readonly high: number; readonly count: number };
 
 export type FigureSource = {
-  /** The measured implementations, in the order of `sideNames`. */
-  readonly sides: readonly SideName[];
-  /** Numbers of routes, ascending. */
-  readonly counts: readonly number[];
-  /** The figures of each run alone. */
-  readonly runs: () => readonly FigureSource[];
   /** Over the rounds of the last run that has the figure, since machines differ too much to mix runs. */
   readonly at: (row: Pick<Row, "workload" | "figure">, side: SideName, routes: number) => Spread | undefined;
 };
 
 export function createFigureSource(results: readonly Results[]): FigureSource {
-  const cells = results.flatMap((one) => one.cells);
   const values = (
     run: Results,
     { workload, figure }: Pick<Row, "workload" | "figure">,
@@ -28,17 +21,11 @@ export function createFigureSource(results: readonly Results[]): FigureSource {
       if (cell.side !== side || cell.routes !== routes) return [];
       return cell.outcomes.flatMap((outcome) => {
         if (outcome.workload !== workload) return [];
-        const { figures } = outcome;
-        const writes = (figures["routeStatusWrites"] ?? Number.NaN) / (figures["routes"] ?? Number.NaN);
-        const value = figure === "statusWritesPerRoute" ? writes : figures[figure];
+        const value = outcome.figures[figure];
         return value === undefined || !Number.isFinite(value) ? [] : [value];
       });
     });
-  const counts = [...new Set(cells.map(({ routes }) => routes))].toSorted((a, b) => a - b);
   return {
-    sides: sideNames.filter((side) => cells.some((cell) => cell.side === side)),
-    counts,
-    runs: () => results.map((run) => createFigureSource([run])),
     at: (row, side, routes) => results.map((run) => spreadOf(values(run, row, side, routes))).findLast(Boolean),
   };
 }

@@ -24,7 +24,6 @@ export const labels: Readonly<Record<SideName, string>> = {
   ours: "Gatewright",
   "ours-split": "Gatewright, split tables",
   "envoy-gateway": "Envoy Gateway",
-  "envoy-gateway-qps-500": "Envoy Gateway, qps 500",
   null: "floor",
   traefik: "Traefik",
 };

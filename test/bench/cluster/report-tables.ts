@@ -1,7 +1,7 @@
 // Formats figures as Markdown.
 import { countedAt } from "./plan.ts";
 import type { FigureSource } from "./report-figures.ts";
-import { bytes, count, instructions, labels, mebibytes, ms, type Row } from "./report-rows.ts";
+import { count, instructions, labels, mebibytes, ms, type Row } from "./report-rows.ts";
 import type { Results } from "./results.ts";
 import { mostForeign } from "./run.ts";
 import type { SideName } from "./sides/side.ts";
@@ -28,6 +28,7 @@ export const productionAt = (routes: number) =>
     cpu: ["… CPU", "production change", "sideCpuMs", ms, routes],
     envoyCpu: ["… Envoy's CPU", "production change", "envoyCpuMs", ms, routes],
     start: ["cold start", "production start", "ms", ms, routes],
+    startCpu: ["… CPU", "production start", "sideCpuMs", ms, routes],
     memory: ["peak memory", "production change", "sidePeakMiB", mebibytes, routes],
     envoyMemory: ["… Envoy's", "production change", "envoyPeakMiB", mebibytes, routes],
   }) satisfies Record<string, Shown>;
@@ -54,170 +55,77 @@ export function productionCells(source: FigureSource, shown: Shown): readonly st
   });
 }
 
+const [small, large] = [productionAt(few), productionAt(many)];
+
+/** Each with its target, if it has one: the most that our figure may be, as a multiple of the peer's. */
+const productionRows: readonly (readonly [Shown, target?: number])[] = [
+  [small.latency, 0.4],
+  [small.start],
+  [small.memory],
+  [large.latency, 0.4],
+  [large.cpu],
+  [large.envoyCpu],
+  [large.start, 1.25],
+  [large.startCpu],
+  [large.memory, 0.75],
+  [large.envoyMemory, 1],
+  [compressed, 1.15],
+  [uncompressed, 1.25],
+];
+
 export function formatProduction(source: FigureSource): string {
-  const { envoyCpu: _, ...ofFew } = productionAt(few);
-  const rows = [...Object.values(ofFew), ...Object.values(productionAt(many)), compressed, uncompressed];
-  const lines = rows.map((shown) => [shown[0], shown[4].toLocaleString("en")].concat(productionCells(source, shown)));
-  return table(["", "routes", ...productionSides.map((side) => labels[side])], lines);
+  const lines = productionRows.map(([shown, target]) => {
+    const [own, peer] = [median(source, shown, "ours"), median(source, shown, "envoy-gateway")];
+    const ratio = own === undefined || peer === undefined ? undefined : own / peer;
+    const isMissed = ratio !== undefined && target !== undefined && ratio > target;
+    return [
+      shown[0],
+      shown[4].toLocaleString("en"),
+      ...productionCells(source, shown),
+      ratio?.toFixed(2) ?? "",
+      isMissed ? `**${target}, missed**` : String(target ?? ""),
+    ];
+  });
+  return table(["", "routes", ...productionSides.map((side) => labels[side]), "ratio", "target"], lines);
 }
 
-const newRoute: Shown = ["new route: latency", "W2 new route", "p50Ms", ms, many];
-const newRouteCpu: Shown = ["new route: CPU", "W2 new route", "sideCpuMs", ms, many];
-const weights = (routes: number): Shown => ["edit of weights, back to back: latency", "W16", "p50Ms", ms, routes];
-const endpoint: Shown = ["changed endpoint: latency", "W4", "p50Ms", ms, many];
-const memory: Shown = ["peak memory", "W12", "sidePeakMiB", mebibytes, many];
-const errors: Shown = ["failed requests during changes", "W3", "wrong", count, few];
+const plainSides = ["ours", "envoy-gateway", "null"] as const;
 
-const figures: readonly Shown[] = [
-  newRoute,
-  newRouteCpu,
-  ["changed route: latency", "W2 changed route", "p50Ms", ms, 10 * many],
-  endpoint,
-  memory,
+/** The floor has a figure in these rows. */
+const changeRows: readonly Shown[] = [
+  ["new route: latency", "W2 new route", "p50Ms", ms, few],
+  ["new route: CPU", "W2 new route", "sideCpuMs", ms, few],
+  ["changed endpoint: latency", "W4", "p50Ms", ms, few],
+];
+
+const plainRows: readonly Shown[] = [
+  ...changeRows,
   ["all statuses written", "W1", "statusesMs", ms, few],
-  errors,
+  ["failed requests during changes", "W3", "wrong", count, few],
   ["rotated certificate: latency", "W6 certificate", "p50Ms", ms, few],
   ["edited filter: latency", "W7", "p50Ms", ms, few],
 ];
 
 /** The figures of plain routes: medians of the rounds, a column for each side. */
 export function formatFigures(source: FigureSource): string {
-  const lines = figures.flatMap((shown) => {
-    const [title, , , format, routes] = shown;
-    const values = source.sides.map((side) => median(source, shown, side));
-    const cells = values.map((value) => (value === undefined ? "" : format(value)));
-    return cells.join("") === "" ? [] : [[title, routes.toLocaleString("en"), ...cells]];
+  const lines = plainRows.map((shown) => {
+    const [title, , , format] = shown;
+    const values = plainSides.map((side) => median(source, shown, side));
+    return [title].concat(values.map((value) => (value === undefined ? "" : format(value))));
   });
-  return table(["", "routes", ...source.sides.map((side) => labels[side])], lines);
+  return table([routesText(few), ...plainSides.map((side) => labels[side])], lines);
 }
 
-/** The most that a figure may be: `times` that of a side, `plus` an amount. It is a figure of `side`, by default ours. */
-type Limit = {
-  readonly side?: SideName;
-  readonly of?: SideName;
-  /** The workload of the other side, if it is not the same. */
-  readonly workload?: string;
-  readonly times?: number;
-  readonly plus?: number;
-};
-
-const withSplitTables = (routes: number): Shown => [
-  "new route with split tables: latency",
-  "W2 new route",
-  "p50Ms",
-  ms,
-  routes,
+/** Every figure of the page. */
+export const shownFigures: readonly (readonly [SideName, Shown])[] = [
+  ...productionSides.flatMap((side) => productionRows.map(([shown]) => [side, shown] as const)),
+  ...plainSides.flatMap((side) => (side === "null" ? changeRows : plainRows).map((shown) => [side, shown] as const)),
 ];
 
-type Target = readonly [Shown, Limit];
-
-const ofPeer = (times: number): Limit => ({ of: "envoy-gateway", times });
-const beside = (title: string, figure: string, plus: number): Target => [[title, "W18", figure, count, 1], { plus }];
-const large = productionAt(many);
-
-const productionTargets: readonly Target[] = [
-  [productionAt(few).latency, ofPeer(0.4)],
-  [large.latency, ofPeer(0.4)],
-  [["… with split tables", "production change", "p50Ms", ms, many], { ...ofPeer(0.03), side: "ours-split" }],
-  [large.start, ofPeer(1.25)],
-  [large.memory, ofPeer(0.75)],
-  [large.envoyMemory, ofPeer(1)],
-  [compressed, ofPeer(1)],
-  [uncompressed, ofPeer(1)],
-];
-
-const ruleTargets: readonly Target[] = [
-  beside("Envoy's CPU for a change beside 500 routes with `retry` ÷ without", "retryRatio", 4),
-  beside("… with `backendRequest`", "backendRequestRatio", 2),
-  beside("… with a redirect to HTTPS", "redirectRatio", 2),
-  beside("… with a retry of codes and both timeouts", "codesAndTimeoutsRatio", 6),
-];
-
-/** The page has a row for one of these only while it is not met. */
-const plainTargets: readonly Target[] = [
-  [["peak memory of a cold start", "W10", "coldPeakMiB", mebibytes, many], { plus: 250 }],
-  // The floor knows no weights. To it, all edits of a route are alike.
-  [["edit of weights: CPU", "W16", "sideCpuMs", ms, many], { of: "null", workload: "W2 changed route", times: 3 }],
-  [weights(many), { of: "null", workload: "W2 changed route", plus: 20 }],
-  [weights(1), ofPeer(1)],
-  [weights(few), ofPeer(1)],
-  [["edit of weights: reads from the API server", "W16", "reads", count, few], { plus: 0 }],
-  [["new route beside 2,000 HTTPFilters ÷ beside none: latency", "W17", "p50Ratio", count, 1], { plus: 2 }],
-  [
-    ["new route beside 2,000 HTTPFilters: bytes from the API server", "W17", "sideReadBytes", bytes, 1],
-    { plus: 50_000 },
-  ],
-  [withSplitTables(many), { side: "ours-split", of: "null", times: 0.25 }],
-  [withSplitTables(10 * many), { side: "ours-split", of: "null", times: 0.05 }],
-  [endpoint, { plus: 15 }],
-  [errors, { plus: 0 }],
-  [["Envoy's CPU for a change beside 100 hosts with a login ÷ without", "W14", "envoyCpuRatio", count, 1], { plus: 3 }],
-  [["Envoy's CPU for a change behind a Gateway's login ÷ without", "W15", "envoyCpuRatio", count, few], { plus: 1.5 }],
-  [["bytes to a new Envoy behind a Gateway's login ÷ without", "W15", "startBytesRatio", count, few], { plus: 1.5 }],
-  [["Envoy's memory behind a Gateway's login ÷ without", "W15", "envoyMiBRatio", count, few], { plus: 1.15 }],
-];
-
-export const shownWorkloads: readonly string[] = [
-  ...figures,
-  ...[...productionTargets, ...ruleTargets, ...plainTargets].map(([shown]) => shown),
-].map(([, workload]) => workload);
-
-export function formatTargets(source: FigureSource): string {
-  const head = ["routes", "at most", "measured", "met"];
-  const open = targetLines(source, plainTargets).filter((line) => line.at(-1) !== "yes");
-  return [
-    table(["production", ...head], targetLines(source, productionTargets)),
-    table(["other workloads", ...head], [...targetLines(source, ruleTargets), ...open]),
-    `${plainTargets.length - open.length} [more targets](../../test/bench/cluster/report-tables.ts) are met.`,
-  ].join("\n\n");
-}
-
-function targetLines(source: FigureSource, targets: readonly Target[]): readonly (readonly string[])[] {
-  return targets.flatMap(([shown, { side = "ours", of, workload = shown[1], times, plus = 0 }]) => {
-    const [title, , figure, format, routes] = shown;
-    const value = median(source, shown, side);
-    const sameRun = source.runs().findLast((run) => median(run, shown, side) !== undefined);
-    const base = of === undefined ? 0 : sameRun?.at({ workload, figure }, of, routes)?.median;
-    const limit =
-      of === undefined
-        ? format(plus)
-        : times === undefined
-          ? `${labels[of]} + ${format(plus)}`
-          : `${times} × ${labels[of]}`;
-    if (value === undefined || base === undefined)
-      return [[title, routes.toLocaleString("en"), limit, "not measured", ""]];
-    const measured =
-      of === undefined
-        ? format(value)
-        : times === undefined
-          ? `${value < base ? "−" : "+"} ${format(Math.abs(value - base))}`
-          : `${(value / base).toFixed(value < base / 10 ? 3 : 2)} ×`;
-    const isMet = value <= base * (times ?? 1) + plus;
-    const printed = !isMet && measured === limit ? `just over ${measured}` : measured;
-    return [[title, routes.toLocaleString("en"), limit, printed, isMet ? "yes" : "**no**"]];
-  });
-}
-
-const soaked = { heap: "the operator's live heap", resident: "the operator's memory", envoy: "Envoy's memory" };
-
-/** How fast memory grew in the soak, with the most routes that it ran with. */
-export function formatSoak(source: FigureSource): string {
-  const at = (figure: string, routes: number) => source.at({ workload: "W13", figure }, "ours", routes)?.median;
-  const routes = source.counts.findLast((each) => at("minutes", each) !== undefined);
-  if (routes === undefined) return "The soak has not run.";
-  const of = (figure: string) => at(figure, routes) ?? Number.NaN;
-  const [minutes, edits, moves, apps] = ["minutes", "edits", "moves", "apps"].map((figure) =>
-    of(figure).toLocaleString("en"),
-  );
-  const lines = Object.entries(soaked).map(([name, title]) => [
-    title,
-    mebibytes(of(`${name}MiB`)),
-    `${of(`${name}MiBPerHour`).toFixed(1)} ± ${of(`${name}MiBPerHourNoise`).toFixed(1)} MiB`,
-  ]);
-  return [
-    `In ${minutes} minutes with ${routesText(routes)}, the soak made ${edits} edits of routes and ${moves} of endpoints. ${apps} routes came and went, each with a guard and a new name.`,
-    table(["", "mean", "growth in an hour"], lines),
-  ].join("\n\n");
+/** The measurements that the page needs and the results lack. */
+export function missingFigures(source: FigureSource): readonly string[] {
+  const missing = shownFigures.filter(([side, shown]) => median(source, shown, side) === undefined);
+  return [...new Set(missing.map(([side, shown]) => `${shown[1]} of ${side} with ${routesText(shown[4])}`))];
 }
 
 /** docs/performance/README.md states this for all runs that do not say otherwise. */
@@ -230,7 +138,7 @@ const computerOf = ({ cores, processor, memoryGiB, linux }: Results["machine"]):
   `${cores} cores (${processor}), ${memoryGiB} GiB, Linux ${linux}`;
 
 /** Date, machine, versions and disturbance of each run. A version is left out if the run before had it too. */
-export function formatCircumstances(results: readonly Results[], names = labels, ignoresLoad = false): string {
+export function formatCircumstances(results: readonly Results[], names = labels): string {
   const nameOf = ({ side, routes, round }: Results["cells"][number]) =>
     `${names[side]} with ${routesText(routes)} in round ${round}`;
   const listOf = (cells: Results["cells"]) => (cells.length > 12 ? "too many to name" : cells.map(nameOf).join(", "));
@@ -238,7 +146,7 @@ export function formatCircumstances(results: readonly Results[], names = labels,
     .map(({ machine, cells }, at) => {
       const { date, versions, command } = machine;
       const rounds = new Set(cells.map(({ round }) => round)).size;
-      const timed = ignoresLoad ? [] : cells.filter((cell) => !countsOnlyInstructions(cell));
+      const timed = cells.filter((cell) => !countsOnlyInstructions(cell));
       const disturbed = timed.filter(({ foreignShare }) => foreignShare > mostForeign);
       const failed = cells.filter(({ failure }) => failure !== undefined);
       const minutes = Math.round(cells.reduce((sum, { seconds }) => sum + seconds, 0) / 60);

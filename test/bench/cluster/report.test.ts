@@ -1,15 +1,10 @@
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { published, readPublished } from "../readme.ts";
 import type { Cell } from "./cell.ts";
-import { fillParts } from "./report.ts";
+import { fillParts, partsOf } from "./report.ts";
 import { createFigureSource } from "./report-figures.ts";
-import {
-  formatCircumstances,
-  formatFigures,
-  formatLeft,
-  formatProduction,
-  formatSoak,
-  formatTargets,
-} from "./report-tables.ts";
+import { formatCircumstances, formatFigures, formatLeft, formatProduction, missingFigures } from "./report-tables.ts";
 import type { Results } from "./results.ts";
 import type { SideName } from "./sides/side.ts";
 
@@ -42,36 +37,24 @@ const resultsOf = (cells: readonly Cell[]): Results => ({
 const source = createFigureSource([
   resultsOf([
     ...[4, 5, 6].map((value, at) => measured("ours", at + 1, 100, value)),
-    ...[4, 5, 6].map((value, at) => measured("ours", at + 1, 10_000, value)),
+    ...[4, 5, 6].map((value, at) => measured("ours", at + 1, 1_000, value)),
     ...[2, 3, 3.5].map((value, at) => measured("envoy-gateway", at + 1, 100, value)),
-    ...[200, 300, 350].map((value, at) => measured("envoy-gateway", at + 1, 10_000, value)),
-    measured("null", 1, 10_000, 1.5),
+    ...[200, 300, 350].map((value, at) => measured("envoy-gateway", at + 1, 1_000, value)),
+    measured("null", 1, 1_000, 1.5),
   ]),
 ]);
 
 describe("the report", () => {
   it("has the median of the rounds", () => {
-    assert.match(formatFigures(source), /\| new route: CPU \| 10,000 \| 5\.0 ms \| 300 ms \| 1\.5 ms \|/);
+    assert.match(formatFigures(source), /\| new route: CPU \| 5\.0 ms \| 300 ms \| 1\.5 ms \|/);
   });
 
   it("takes a figure from the last run that has it", () => {
-    const runs = [measured("ours", 1, 10_000, 2), measured("ours", 1, 10_000, 7), measured("ours", 1, 100, 1)];
-    assert.match(formatFigures(createFigureSource(runs.map((cell) => resultsOf([cell])))), /10,000 \| 7\.0 ms \|/);
+    const runs = [measured("ours", 1, 1_000, 2), measured("ours", 1, 1_000, 7), measured("ours", 1, 100, 1)];
+    assert.match(formatFigures(createFigureSource(runs.map((cell) => resultsOf([cell])))), /CPU \| 7\.0 ms \|/);
   });
 
-  it("compares a target with the side that it names, in the same run", () => {
-    const cell = (side: SideName, workload: string, sideCpuMs: number) => ({
-      ...measured(side, 1, 10_000, 0),
-      outcomes: [{ workload, figures: { sideCpuMs } }],
-    });
-    const edits = createFigureSource([
-      resultsOf([cell("ours", "W16", 5), cell("null", "W2 changed route", 1.5)]),
-      resultsOf([cell("null", "W2 changed route", 9)]),
-    ]);
-    assert.match(formatTargets(edits), /\| 3 × floor \| 3\.33 × \| \*\*no\*\* \|/);
-  });
-
-  it("marks where the peer wins in the production workload", () => {
+  it("marks where the peer wins, and a missed target, in the production workload", () => {
     const cell = (side: SideName, p50Ms: number, sideCpuMs: number) => ({
       ...measured(side, 1, 10_000, 0),
       outcomes: [{ workload: "production change", figures: { p50Ms, sideCpuMs } }],
@@ -79,20 +62,21 @@ describe("the report", () => {
     const text = formatProduction(
       createFigureSource([resultsOf([cell("ours", 30, 10), cell("envoy-gateway", 20, 40)])]),
     );
-    assert.match(text, /\| 30 ms \| not measured \| \*\*20 ms\*\* \|/);
-    assert.match(text, /\| 10 ms \| not measured \| 40 ms \|/);
+    assert.match(text, /\| 30 ms \| not measured \| \*\*20 ms\*\* \| 1\.50 \| \*\*0\.4, missed\*\* \|/);
+    assert.match(text, /\| 10 ms \| not measured \| 40 ms \| 0\.25 \| {2}\|/);
   });
 
   it("states a target that was not measured, without a verdict", () =>
-    assert.match(formatTargets(source), /\| 1\.25 × Envoy Gateway \| not measured \| {2}\|/));
+    assert.match(formatProduction(source), /cold start \| 10,000 \|( not measured \|){3} {2}\| 1\.25 \|/));
 
-  it("has the slopes of the soak with their noise", () => {
-    const figures = { minutes: 30, edits: 18_000, heapMiB: 60, heapMiBPerHour: -0.25, heapMiBPerHourNoise: 1 };
-    const cell = { ...measured("ours", 1, 100, 1), outcomes: [{ workload: "W13", figures }] };
-    const text = formatSoak(createFigureSource([resultsOf([cell])]));
-    assert.match(text, /^In 30 minutes with 100 routes, the soak made 18,000 edits/);
-    assert.match(text, /live heap \| 60 MiB \| -0\.3 ± 1\.0 MiB \|/);
-    assert.equal(formatSoak(source), "The soak has not run.");
+  it("names the measurements that a run lacks, and the published results lack none", async () => {
+    assert.ok(missingFigures(source).includes("W4 of null with 1,000 routes"));
+    assert.deepEqual(missingFigures(createFigureSource(await readPublished("results.json"))), []);
+  });
+
+  it("is what the page shows; `npm run bench -- pages` writes it", async () => {
+    const page = await readFile(published("README.md"), "utf8");
+    assert.equal(page, fillParts(page, partsOf(await readPublished("results.json"))));
   });
 
   it("says in a sentence what could not be measured", () => {

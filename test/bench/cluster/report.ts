@@ -2,29 +2,25 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { createFigureSource } from "./report-figures.ts";
-import {
-  formatCircumstances,
-  formatFigures,
-  formatLeft,
-  formatProduction,
-  formatSoak,
-  formatTargets,
-} from "./report-tables.ts";
+import { formatCircumstances, formatFigures, formatLeft, formatProduction } from "./report-tables.ts";
 import type { Results } from "./results.ts";
 
-/** Writes the results, and the parts between marks of the folder's README.md; all else in it is left as it is. */
-export async function writeReport(folder: string, results: readonly Results[]): Promise<void> {
+/** The generated parts of the page. */
+export function partsOf(results: readonly Results[]): Readonly<Record<string, string>> {
   const source = createFigureSource(results);
-  await mkdir(folder, { recursive: true });
-  await writeFile(path.join(folder, "results.json"), `${JSON.stringify(results, undefined, 1)}\n`);
-  const page = path.join(folder, "README.md");
-  const parts: Readonly<Record<string, string>> = {
+  return {
     production: formatProduction(source),
     circumstances: formatCircumstances(results),
     figures: [formatFigures(source), formatLeft(results)].filter((text) => text !== "").join("\n\n"),
-    targets: formatTargets(source),
-    soak: formatSoak(source),
   };
+}
+
+/** Writes the results, and the parts between marks of the folder's README.md; all else in it is left as it is. */
+export async function writeReport(folder: string, results: readonly Results[]): Promise<void> {
+  await mkdir(folder, { recursive: true });
+  await writeFile(path.join(folder, "results.json"), `${JSON.stringify(results, undefined, 1)}\n`);
+  const page = path.join(folder, "README.md");
+  const parts = partsOf(results);
   const before = await readFile(page, "utf8").catch(() => "");
   const marked =
     before === ""

@@ -69,6 +69,7 @@ describe("results of the cluster benchmark", () => {
         sides: [ours],
         counts: [10],
         rounds: 2,
+        workloads: ["W2"],
         mostChanges: 1,
         repeats: 0,
         soakMs: 1,

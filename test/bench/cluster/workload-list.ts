@@ -2,17 +2,10 @@
 import { production, productionRequest } from "../production/index.ts";
 import type { Workload } from "./workload.ts";
 import { badFilter } from "./bad-filter.ts";
-import { churn } from "./churn.ts";
 import { filterEdit } from "./filter-edit.ts";
-import { fleet } from "./fleet.ts";
 import { idle } from "./idle.ts";
-import { behindGatewayLogin, besideLogins } from "./logins.ts";
-import { besideFilters } from "./many-filters.ts";
-import { poison } from "./poison.ts";
 import { probeChange, probeEndpoints, probeNew } from "./probes.ts";
-import { restart } from "./restart.ts";
 import { rotation } from "./rotation.ts";
-import { besideRuleFeatures } from "./rule-features.ts";
 import { soak } from "./soak.ts";
 import { changeUnderLoad } from "./under-load.ts";
 import { weights } from "./weights.ts";
@@ -44,31 +37,14 @@ export const workloads: readonly Workload[] = [
     title: "endpoint changes",
     run: async ({ session, changes, record }) => record("W4", await probeEndpoints(session, changes("W4"))),
   },
-  {
-    name: "W5",
-    title: "churn of routes, with new ones in between",
-    run: async ({ session, routes, record }) => record("W5", await churn(session, routes, 10, 10)),
-  },
   weights,
   rotation,
   filterEdit,
-  besideLogins,
-  behindGatewayLogin,
   badFilter,
-  poison,
-  fleet,
   {
     name: "W12",
     title: "idling",
     run: async ({ session, changes, record }) => record("W12", await idle(session, changes("W12"))),
   },
   soak,
-  {
-    name: "W10",
-    title: "restart, cold start",
-    run: async ({ session, routes, record }) => record("W10", await restart(session, routes)),
-  },
-  // Last, because their objects would raise the peak of memory in other workloads.
-  besideRuleFeatures,
-  besideFilters,
 ];

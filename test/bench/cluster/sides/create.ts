@@ -21,8 +21,6 @@ export async function createSide(name: SideName, { product, nodeFlags, report }:
       return createOurs({ nodeFlags, splitsTables: name === "ours-split", ...(product !== undefined && { product }) });
     case "envoy-gateway":
       return await createEnvoyGateway(report);
-    case "envoy-gateway-qps-500":
-      return await createEnvoyGateway(report, 500);
     case "null":
       return createNull(product);
     case "traefik":

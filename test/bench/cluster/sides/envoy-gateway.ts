@@ -25,7 +25,7 @@ const certificates = "/certs";
 export async function createEnvoyGateway(report: (line: string) => void, qps?: number): Promise<Side> {
   const { source, program } = await envoyGateway(report);
   return {
-    name: qps === undefined ? "envoy-gateway" : "envoy-gateway-qps-500",
+    name: "envoy-gateway",
     version,
     className: "envoy-gateway",
     controllerName: "gateway.envoyproxy.io/gatewayclass-controller",
