@@ -118,7 +118,7 @@ const ofHost = (routes: number, bytes: number, encodedMessages: number, decodedF
   decodedFields: {
     figure: decodedFields,
     margin: Math.round(decodedFields / 10),
-    why: "the host without its listener's lists, for its compact form",
+    why: "the host without its routes and its listener's lists, for its compact form",
   },
 });
 
@@ -128,7 +128,7 @@ export const featureBudgets = {
   retry: ofHost(2, 881, 1, 0, "the route and its copy for uploads, each with a policy and a header"),
   backendRequest: ofHost(1, 265, 1, 0, "a policy and a header"),
   redirectToHttps: ofHost(1, 82, 1, 0, "the redirect states its host"),
-  gatewayLimit: ofHost(1, 1_021, 2, 29, "the names of two lists in the table, and the cuts of idle backstops"),
-  gatewayGzip: ofHost(1, 274, 2, 18, "the name of a list in the table"),
-  gatewayLimitLoginGzip: ofHost(1, 947, 2, 29, "the names of two lists in the table, and the cuts of idle backstops"),
+  gatewayLimit: ofHost(1, 1_021, 2, 7, "the names of two lists in the table, and the cuts of idle backstops"),
+  gatewayGzip: ofHost(1, 274, 2, 6, "the name of a list in the table"),
+  gatewayLimitLoginGzip: ofHost(1, 947, 2, 7, "the names of two lists in the table, and the cuts of idle backstops"),
 };
