@@ -1,4 +1,4 @@
-// What Envoy builds again for an edit beside a host with filters. `npm run bench -- filters` measures what that takes.
+// What Envoy builds again for an edit beside a host with filters.
 import assert from "node:assert/strict";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { Sensitive } from "../../../operator/src/core/lib/index.ts";
