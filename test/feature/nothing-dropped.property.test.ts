@@ -1,8 +1,13 @@
 // Each object and field that we read is served, or fails closed and says so.
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import { formatPath, type Path, validate } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
+import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
+import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { resourceTypes } from "../../operator/src/xds/index.ts";
 import { happeningsIn } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
+import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { leavesOf, schemaAt, valueAt, valuesOf, withValue } from "../support/fields.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
@@ -142,6 +147,30 @@ const findingsFor = (objects: readonly Manifest[]) =>
     nowMs: Date.now(),
   }).findings;
 
+const knownObjects = new WeakMap<Proxy, unknown>();
+
+/** The Kubernetes objects that run a Gateway's Envoys, with their bootstrap configuration. */
+function objectsOf(proxy: Proxy): unknown {
+  if (!knownObjects.has(proxy))
+    knownObjects.set(
+      proxy,
+      desiredInfra(proxy, {
+        controllerName,
+        files: proxyFiles(proxy, { name: "operator", port: 18_000 }),
+        identity: {},
+      }),
+    );
+  return knownObjects.get(proxy);
+}
+
+/** What leaves the operator. `text` has Envoy's resources and the statuses. A change of the IR alone does not count. */
+type Outcome = { readonly text: string; readonly proxies: readonly Proxy[] };
+
+const differ = (left: Outcome, right: Outcome): boolean =>
+  left.text !== right.text ||
+  (!isDeepStrictEqual(left.proxies, right.proxies) &&
+    !isDeepStrictEqual(left.proxies.map(objectsOf), right.proxies.map(objectsOf)));
+
 describe("Each field of the API", () => {
   /** Fields that are not meant to change anything, at least not in this cluster. */
   const inert: readonly RegExp[] = [
@@ -176,6 +205,17 @@ describe("Each field of the API", () => {
     /^(TLS|TCP|UDP)Route .*rules\[0\]\.name$|^TrafficExtension .* spec\.priority$/,
   ];
 
+  /** Fields that change the IR, but that Envoy gets only together with something that this cluster lacks. */
+  const endingInIr: readonly RegExp[] = [
+    // No listener verifies client certificates, no rule has sessions, and no list has two filters.
+    /^MeshConfig .* spec\.(clients\.(forwardClientCertificate|sessionCookies)\.|extensionFilters\.ordering$)/,
+    // The sample of a patch is empty, that of a node port names no listener, and that of `maxReplicas` is 1.
+    /^MeshConfig .* spec\.proxy\.(patches\[0\]\.(kind|type)|service\.nodePorts\[0\]\.(nodePort|protocol))$/,
+    /^MeshConfig shop\/own spec\.proxy\.autoscaling\.minReplicas$/,
+    // No rule has several backends.
+    /^ServicePolicy .*\.hashAcrossBackends$/,
+  ];
+
   const subjects = healthyObjects.filter(
     (object) =>
       object.apiVersion.includes(".") &&
@@ -191,16 +231,18 @@ describe("Each field of the API", () => {
         [...cluster.statuses.keys()].map((key) => [key, cluster.statuses.get(key)?.status]),
       );
       /** Undefined if an API server would reject the object. */
-      function outcomeOf(object: Manifest): string | undefined {
+      function outcomeOf(object: Manifest, withIr: boolean): Outcome | undefined {
         if (readObjects(object).problems.length > 0) return undefined;
         cluster.write(object);
-        const orders = cluster.databaseOrders && dumpTable(cluster.databaseOrders);
-        return JSON.stringify([
-          dumpTranslation(cluster),
+        const text = JSON.stringify([
+          resourceTypes.map((type) => dumpTable(cluster.xds[type], ({ version }) => version)),
+          dumpTable(cluster.statuses, ({ status }) => status),
           dumpTable(cluster.mesh),
-          dumpTable(cluster.classFilters),
-          orders,
+          cluster.databaseOrders && dumpTable(cluster.databaseOrders),
+          withIr && [dumpTranslation(cluster), dumpTable(cluster.classFilters)],
         ]);
+        const { proxies } = cluster.ir;
+        return { text, proxies: [...proxies.keys()].toSorted().flatMap((key) => proxies.get(key) ?? []) };
       }
 
       function reportsProblem(): boolean {
@@ -245,13 +287,14 @@ describe("Each field of the API", () => {
         const object = withParents(subject, path);
         const all = [...new Set([undefined, valueAt(object, path), ...valuesOf(schemaAt(subject.kind, path))])];
         const [values = []] = fc.sample(fc.shuffledSubarray(all, { minLength: all.length }), fuzzSettings(1));
-        const outcomes: string[] = [];
+        const mayEndInIr = endingInIr.some((pattern) => pattern.test(`${nameOf(subject)} ${formatPath(path)}`));
+        const outcomes: Outcome[] = [];
         for (const value of values) {
-          const outcome = outcomeOf(withValue(object, path, value));
+          const outcome = outcomeOf(withValue(object, path, value), mayEndInIr);
           if (outcome === undefined) continue;
           outcomes.push(outcome);
           assertToldForFiles(withValue(object, path, value));
-          if (outcome !== outcomes[0] || reportsProblem()) return false;
+          if (differ(outcome, outcomes[0] ?? outcome) || reportsProblem()) return false;
         }
         return outcomes.length > 1;
       });
