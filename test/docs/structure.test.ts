@@ -47,7 +47,10 @@ describe("the Markdown of the repository", () => {
     assert.deepEqual(long, []);
   });
 
-  for (const [files, maxWords] of [["ARCHITECTURE.md", 2_500]] as const)
+  for (const [files, maxWords] of [
+    ["ARCHITECTURE.md", 2_500],
+    ["docs/*.md", 145_000],
+  ] as const)
     it(`has at most ${maxWords} words in ${files}`, () => {
       const words = filesOf(files).flatMap((page) => read(page).match(/\S+/g) ?? []).length;
       assert.ok(words <= maxWords, `${words} words`);
