@@ -1,12 +1,12 @@
 // The answers of `gatewright explain` as data for programs.
 import {
+  appliedFilters,
+  backendShares,
   explain,
   type ExplainOptions,
-  filtersOf,
   formatExplanation,
   parseQuestion,
-  sharesOf,
-  type Tables,
+  type TranslationTables,
 } from "../../operator/src/inspect/explain/index.ts";
 import type { ObjectId, Outcome, Request } from "./api.ts";
 
@@ -34,7 +34,7 @@ const options: ExplainOptions = {
 };
 
 export function outcomeOf(
-  tables: Tables,
+  tables: TranslationTables,
   { url, headers = {}, ...request }: Request,
   place: (kind: string, key: string) => string | undefined,
   notes: readonly string[],
@@ -50,8 +50,8 @@ export function outcomeOf(
   return {
     isKnown: certainty !== "unknown",
     ...(/^\w+Route /.test(object) && { route: parseId(object), ...ruleIn(route) }),
-    backends: sharesOf(tables, answer).map(({ kind, key, ...share }) => ({ ...idOf(kind, key), ...share })),
-    filters: filtersOf(tables, answer).map(({ kind, key }) => idOf(kind, key)),
+    backends: backendShares(tables, answer).map(({ kind, key, ...share }) => ({ ...idOf(kind, key), ...share })),
+    filters: appliedFilters(tables, answer).map(({ kind, key }) => idOf(kind, key)),
     ...(status !== undefined && others.length === 0 && { status }),
     ...(response?.location !== undefined && { location: response.location }),
     ...(path !== undefined && { path }),

@@ -3,7 +3,7 @@ import type * as api from "./api.ts";
 import { inputsOf } from "./inputs.ts";
 import { madeUpSecret, withOutsideGateways } from "./outside-gateways.ts";
 
-const withoutMadeUp = (version: review.Version): review.Version => ({
+const withoutMadeUp = (version: review.ReviewVersion): review.ReviewVersion => ({
   ...version,
   assumed: new Set([...version.assumed].filter((name) => !name.endsWith(`/${madeUpSecret}`))),
 });
@@ -12,7 +12,7 @@ const gapsOf = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
   gaps.map(({ object, text }) => (object === undefined ? text : `${object}: ${text}`));
 
 const adviceOn = ({ gaps }: review.Diff | review.Exposure) =>
-  review.adviceOn(gaps, "the setting `values`", "the setting `accept`");
+  review.adviceForGaps(gaps, "the setting `values`", "the setting `accept`");
 
 const notesOn = (outside: Iterable<string>): readonly string[] =>
   [...outside].map(
@@ -24,11 +24,11 @@ export function exposureOf(
   options: review.ReviewOptions,
   allowed?: readonly api.Allowed[],
 ): api.Exposure {
-  const list = review.readAllowed(allowed);
+  const list = review.parseAllowList(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
   const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
-  const version = withoutMadeUp(review.translateVersion(review.readSide(inputsOf(objects), options), options));
-  const found = review.exposure(version, Infinity, allowed && list.entries);
+  const version = withoutMadeUp(review.translateVersion(review.readSource(inputsOf(objects), options), options));
+  const found = review.computeExposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
   const text = review.exposureAsText({ ...found, notes: [...adviceOn(found), ...notesOn(outside), ...notes] });
   return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapsOf(found), text };
@@ -49,7 +49,7 @@ export function diffOf(
   // A Gateway that one side has is not outside: the other side lacks it.
   const { outside } = withOutsideGateways([...before, ...after], options.gatewayClass);
   const isAssumed = [...earlier.outside, ...later.outside].every((key) => outside.has(key));
-  const sources = review.readSides(
+  const sources = review.readSourcePair(
     [inputsOf(isAssumed ? earlier.objects : before), inputsOf(isAssumed ? later.objects : after)],
     options,
   );

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Explanation, Lost, Step } from "../src/inspect/explain/explanation.ts";
+import type { Explanation, ExplanationStep, LosingRoute } from "../src/inspect/explain/explanation.ts";
 import { describeFailure, get } from "./api.ts";
 import { Filter, Paged, State } from "./controls.tsx";
 import type { Tables } from "./live.ts";
@@ -170,7 +170,7 @@ function Answer({ explanation }: { readonly explanation: Explanation }) {
 }
 
 /** The closest come first. Those for other hosts can be thousands, and are folded. */
-function OtherRoutes({ lost, omitted }: { readonly lost: readonly Lost[]; readonly omitted: number }) {
+function OtherRoutes({ lost, omitted }: { readonly lost: readonly LosingRoute[]; readonly omitted: number }) {
   // If no route is for this host, its name may have a typo.
   const nearHosts = lost.every(({ by }) => ["host", "port", "gateway"].includes(by)) ? 3 : 0;
   const near = lost.findLastIndex(({ by }) => by !== "host") + 1 + nearHosts;
@@ -189,7 +189,7 @@ function OtherRoutes({ lost, omitted }: { readonly lost: readonly Lost[]; readon
 
 type DetailsProps = {
   readonly title: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly ExplanationStep[];
   readonly omitted: number;
   readonly isClosed?: true;
 };
@@ -207,7 +207,7 @@ const Details = ({ title, steps, omitted, isClosed }: DetailsProps) =>
     </details>
   );
 
-const Steps = ({ steps, class: style }: { readonly steps: readonly Step[]; readonly class: string }) => (
+const Steps = ({ steps, class: style }: { readonly steps: readonly ExplanationStep[]; readonly class: string }) => (
   <ol class={style}>
     {steps.map(({ label, text, place, isProblem }, index) => (
       <li key={index}>

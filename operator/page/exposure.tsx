@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Access, Exposure, Line } from "../src/inspect/review/results.ts";
+import type { AccessLevel, Exposure, ExposureLine } from "../src/inspect/review/results.ts";
 import { describeFailure, get } from "./api.ts";
 import { State, Table, type Tone } from "./controls.tsx";
 import { isFound } from "./paths.ts";
@@ -7,7 +7,7 @@ import { hidden, listSome } from "./words.ts";
 
 const refreshMs = 3_000;
 
-const states: Readonly<Record<Access, readonly [Tone, string]>> = {
+const states: Readonly<Record<AccessLevel, readonly [Tone, string]>> = {
   guarded: ["ok", "guarded"],
   open: ["warning", "open"],
   "cannot-say": ["warning", "cannot say"],
@@ -48,7 +48,7 @@ const noticesOf = ({ partlyGuarded, sharedHosts, leftOut }: Exposure): readonly 
   ...(leftOut ? [`${leftOut.count} more lines are left out; gatewright exposure lists them.`] : []),
 ];
 
-const textOf = ({ access, url, answer, guards, otherGuards, rule }: Line): string =>
+const textOf = ({ access, url, answer, guards, otherGuards, rule }: ExposureLine): string =>
   [states[access][1], url, answer, ...guards, ...otherGuards, rule].join(" ");
 
 export function ExposureView() {

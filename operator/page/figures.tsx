@@ -1,6 +1,6 @@
 // Rate, errors and latency, for one rule or for many.
 import { addCounts, noCounts, quantileMs } from "../src/inspect/dashboard/counts.ts";
-import type { Counts, Traffic } from "../src/inspect/dashboard/items.ts";
+import type { RequestCounts, Traffic } from "../src/inspect/dashboard/items.ts";
 import { State } from "./controls.tsx";
 import { formatDuration, formatNumber, formatRate, percent } from "./words.ts";
 
@@ -8,7 +8,7 @@ export const periods = { recent: "Last minute", all: "Since Envoy started" } as 
 
 export type Period = keyof typeof periods;
 
-export type Sum = Counts & {
+export type Sum = RequestCounts & {
   readonly p95Ms: number | undefined;
   /** The rate, or since the start the number. */
   readonly volume: string;
@@ -17,7 +17,7 @@ export type Sum = Counts & {
 export const slowFromMs = 1_000;
 
 export function sumOf(traffic: readonly (Traffic | undefined)[], period: Period): Sum {
-  const counts = traffic.reduce<Counts>(
+  const counts = traffic.reduce<RequestCounts>(
     (sum, each) => addCounts(sum, (period === "all" ? each : each?.recent) ?? noCounts),
     noCounts,
   );

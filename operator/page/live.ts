@@ -1,11 +1,13 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Item, Update } from "../src/inspect/dashboard/items.ts";
+import type { DashboardItem, DashboardUpdate } from "../src/inspect/dashboard/items.ts";
 import { describeFailure, get } from "./api.ts";
 
 /** Items by type and id. A table stays the same object until one of its items changes. */
-export type Tables = { readonly [T in Item["type"]]: ReadonlyMap<string, Extract<Item, { type: T }>> };
+export type Tables = {
+  readonly [T in DashboardItem["type"]]: ReadonlyMap<string, Extract<DashboardItem, { type: T }>>;
+};
 
-export type Live = Partial<Pick<Update, "asOfMs" | "user" | "gaps">> & {
+export type Live = Partial<Pick<DashboardUpdate, "asOfMs" | "user" | "gaps">> & {
   readonly tables: Tables;
   /** Why the tables are no longer updated. */
   readonly failure?: string;
@@ -52,7 +54,7 @@ export function useLive(): Live {
   return live;
 }
 
-async function* updates(): AsyncGenerator<Update> {
+async function* updates(): AsyncGenerator<DashboardUpdate> {
   const silence = new AbortController();
   const { body } = await get("stream", silence.signal);
   if (!body) return;
@@ -72,9 +74,9 @@ async function* updates(): AsyncGenerator<Update> {
   }
 }
 
-function apply(tables: Tables, { put, remove }: Pick<Update, "put" | "remove">): Tables {
-  const changed: Record<string, Map<string, Item>> = {};
-  const copyOf = (type: Item["type"]) => (changed[type] ??= new Map<string, Item>(tables[type]));
+function apply(tables: Tables, { put, remove }: Pick<DashboardUpdate, "put" | "remove">): Tables {
+  const changed: Record<string, Map<string, DashboardItem>> = {};
+  const copyOf = (type: DashboardItem["type"]) => (changed[type] ??= new Map<string, DashboardItem>(tables[type]));
   for (const { type, id } of remove) copyOf(type).delete(id);
   for (const item of put) copyOf(item.type).set(item.id, item);
   return { ...tables, ...changed };

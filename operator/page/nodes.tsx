@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { ProblemItem, Rule, RuleBackend } from "../src/inspect/dashboard/items.ts";
+import type { ProblemItem, RuleBackend, RuleItem } from "../src/inspect/dashboard/items.ts";
 import { State } from "./controls.tsx";
 import { Figures, type Period, type Sum, sumOf } from "./figures.tsx";
 import { FilterChip } from "./filters.tsx";
@@ -165,7 +165,7 @@ function foldedNode(path: Path, { by, ends }: FoldedEnd, { tables, problems, per
   );
 }
 
-const redirectNode = ({ redirect }: Rule) => <Node title={<code class="target">{redirect}</code>}>redirect</Node>;
+const redirectNode = ({ redirect }: RuleItem) => <Node title={<code class="target">{redirect}</code>}>redirect</Node>;
 
 function backendNodes({ end }: Path, { tables }: Scene) {
   if (end.kind === "no route") return [];

@@ -1,5 +1,5 @@
 // The map as a list of paths from a Gateway to a rule. The tree and the table show the same list.
-import type { Attachment, FilterUse, RouteItem, Rule } from "../src/inspect/dashboard/items.ts";
+import type { FilterUse, RouteAttachment, RouteItem, RuleItem } from "../src/inspect/dashboard/items.ts";
 import type { Tables } from "./live.ts";
 import { count, keyOf, sortedBy, titleOf } from "./words.ts";
 
@@ -21,8 +21,8 @@ type Branch = { readonly id: string; readonly size: number };
 export type RuleEnd = {
   readonly kind: "rule";
   readonly route: RouteItem;
-  readonly attachment: Attachment;
-  readonly rule: Rule;
+  readonly attachment: RouteAttachment;
+  readonly rule: RuleItem;
   readonly index: number;
 };
 
@@ -117,7 +117,7 @@ export function textOf({ listener, host, end }: Path): string {
 }
 
 /** The id of its traffic. */
-export const ruleId = ({ object }: RouteItem, { name }: Rule): string => `${keyOf(object)}/${name}`;
+export const ruleId = ({ object }: RouteItem, { name }: RuleItem): string => `${keyOf(object)}/${name}`;
 
 /** Those of its listener, and then its own. */
 export const filtersOf = ({ attachment, rule }: RuleEnd): readonly FilterUse[] => [

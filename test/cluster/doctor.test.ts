@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse } from "yaml";
-import type { Diagnosis } from "../../operator/src/inspect/doctor/index.ts";
+import type { DoctorReport } from "../../operator/src/inspect/doctor/index.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { until } from "../lab/testing/until.ts";
@@ -58,7 +58,7 @@ function describeDoctor(): void {
       "the diagnosis",
       async () => {
         const { code, stdout } = await lab.run([process.execPath, ...gatewrightMain, "doctor", "-o", "json", ...flags]);
-        const { results }: Diagnosis = JSON.parse(stdout);
+        const { results }: DoctorReport = JSON.parse(stdout);
         const text = [`exit ${code}`, ...results.map((each) => Object.values(each).join(" "))].join("\n");
         for (const pattern of patterns) assert.match(text, pattern);
         return text;

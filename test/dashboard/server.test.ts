@@ -6,7 +6,7 @@ import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import type { Finding } from "../../operator/src/inspect/check/index.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
-import type { Item, Update } from "../../operator/src/inspect/dashboard/index.ts";
+import type { DashboardItem, DashboardUpdate } from "../../operator/src/inspect/dashboard/index.ts";
 import { secret } from "../import/support/ingresses.ts";
 import { until } from "../lab/testing/until.ts";
 import { asYaml, inferencePool, pickerService, pod } from "../support/backend-objects.ts";
@@ -19,10 +19,10 @@ import { filteredRule, httpFilter, openShop, route, rule, type Site } from "./su
 describe("the dashboard's server in standalone mode", function () {
   this.timeout(90_000);
   let shop: Site;
-  const updates: Update[] = [];
-  const items = new Map<string, Item>();
-  const all = <T extends Item["type"]>(type: T) =>
-    [...items.values()].filter((item): item is Extract<Item, { type: T }> => item.type === type);
+  const updates: DashboardUpdate[] = [];
+  const items = new Map<string, DashboardItem>();
+  const all = <T extends DashboardItem["type"]>(type: T) =>
+    [...items.values()].filter((item): item is Extract<DashboardItem, { type: T }> => item.type === type);
   const eventually = (look: () => unknown, expected: unknown) =>
     until(
       "the stream has it",
@@ -45,7 +45,7 @@ describe("the dashboard's server in standalone mode", function () {
     createInterface({ input: Readable.from(body) })
       .on("error", () => items.clear())
       .on("line", (line) => {
-        const update = JSON.parse(line) as Update;
+        const update = JSON.parse(line) as DashboardUpdate;
         updates.push(update);
         for (const { type, id } of update.remove) items.delete(`${type} ${id}`);
         for (const item of update.put) items.set(`${item.type} ${item.id}`, item);
@@ -133,7 +133,7 @@ describe("the dashboard's server in standalone mode", function () {
       const input = Readable.from(body);
       let shown: readonly (number | undefined)[] | undefined;
       for await (const line of createInterface({ input })) {
-        const item = (JSON.parse(line) as Update).put.find(
+        const item = (JSON.parse(line) as DashboardUpdate).put.find(
           ({ type, object }) => type === "route" && object.name === "closed",
         );
         shown = item?.type === "route" ? item.rules.map(({ answers }) => answers) : undefined;

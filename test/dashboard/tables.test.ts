@@ -17,13 +17,13 @@ import { isStoredKind, storedKinds } from "../../operator/src/core/store/index.t
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import { opaqueFields } from "../../operator/src/inspect/dashboard/table-values.ts";
-import { answerTables } from "../../operator/src/inspect/dashboard/tables.ts";
-import { ownerOfFiles, type Viewer } from "../../operator/src/inspect/dashboard/viewer.ts";
+import { queryTables } from "../../operator/src/inspect/dashboard/tables.ts";
+import { unrestrictedViewer, type Viewer } from "../../operator/src/inspect/dashboard/viewer.ts";
 
 type Tables = Pick<Reconciler, "read" | "inspectTables">;
 
-const ask = async (tables: Tables, query: Record<string, string>, viewer = ownerOfFiles) =>
-  fieldsOf(JSON.parse(JSON.stringify(await answerTables(new URLSearchParams(query), viewer, tables))));
+const ask = async (tables: Tables, query: Record<string, string>, viewer = unrestrictedViewer) =>
+  fieldsOf(JSON.parse(JSON.stringify(await queryTables(new URLSearchParams(query), viewer, tables))));
 
 function tablesOf(graph: Graph): Tables {
   graph.settle();
@@ -44,7 +44,7 @@ function shop(routeCount = 1) {
   return { graph, tables: tablesOf(graph) };
 }
 
-describe("answerTables()", () => {
+describe("queryTables()", () => {
   it("lists tables and keys, and computes nothing", async () => {
     const { graph, tables } = shop();
     const before = graph.computations();
@@ -198,7 +198,7 @@ const planted = [
   ),
 ].join("\n---\n");
 
-describe("answerTables(): the operator's tables", () => {
+describe("queryTables(): the operator's tables", () => {
   let reconciler: Reconciler;
   before(async () => {
     const settings = { controllerName, rootNamespace: "a", sessionKey: new Sensitive("PLANTED-session") };

@@ -1,7 +1,7 @@
 // test/e2e/clients/applications.test.ts and guards/path-parameters.test.ts have Envoy's answers to these requests.
 import assert from "node:assert/strict";
 import { loadText } from "../../operator/src/cluster/source/index.ts";
-import type { QuestionOptions, Tables } from "../../operator/src/inspect/explain/index.ts";
+import type { QuestionOptions, TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { service } from "../e2e/support/manifests.ts";
 import { ask, classWith, manifest, tablesOf } from "./support/tables.ts";
@@ -19,7 +19,7 @@ describe("the settings for applications", () => {
     filters: [filterRef(filter)],
     backendRefs,
   });
-  let tables: Tables;
+  let tables: TranslationTables;
   before(async () => {
     tables = await tablesOf(
       [

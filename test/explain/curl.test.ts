@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { exec } from "node:child_process";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
-import type { Tables } from "../../operator/src/inspect/explain/index.ts";
+import type { TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { makeCertificate } from "../support/certificates.ts";
@@ -59,7 +59,7 @@ describe("explain beside the real curl", function () {
   before(() => needProgram("curl"));
   let backend: Server;
   let product: Standalone;
-  let tables: Tables;
+  let tables: TranslationTables;
   let origins: readonly string[];
 
   before(async () => {

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { explain, type RequestQuestion, type Tables } from "../../operator/src/inspect/explain/index.ts";
+import { explain, type RequestQuestion, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { hasCondition, startStandalone } from "../e2e/support/standalone.ts";
 import { startHttpAuth } from "../support/auth-server.ts";
@@ -155,7 +155,7 @@ const mutations = {
 
 describe(`explain against a real Envoy (seed ${seed})`, function () {
   this.timeout(240_000);
-  let tables: Tables;
+  let tables: TranslationTables;
   let observations: readonly Observation[];
 
   before(async () => {

@@ -1,6 +1,6 @@
 // `explain` gives the reason for the rows of docs/reference/protections.md.
 import assert from "node:assert/strict";
-import { explain, type Tables } from "../../operator/src/inspect/explain/index.ts";
+import { explain, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { manifest, tablesOf } from "./support/tables.ts";
@@ -46,7 +46,7 @@ const site = joinDocuments(
 const override = (method: string) => `x-http-method-override: ${method}`;
 
 describe("explain, about what Gatewright does by itself", () => {
-  let tables: Tables;
+  let tables: TranslationTables;
   before(async () => void (tables = await tablesOf(site)));
 
   for (const [expected, path, ...headers] of [

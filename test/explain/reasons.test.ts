@@ -4,7 +4,7 @@ import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { parseAllDocuments } from "yaml";
 import { extensionFilterNames, knownReplays } from "../../operator/src/filters/index.ts";
-import type { Criterion, QuestionOptions, Tables } from "../../operator/src/inspect/explain/index.ts";
+import type { Criterion, QuestionOptions, TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
@@ -212,7 +212,7 @@ describe("explain", () => {
 
   it("cannot say if Envoy is sent a field that it does not know", async () => {
     const tables = await tablesOf(base + route("r"));
-    const get: Tables["xds"]["virtualHost"]["get"] = (key) => {
+    const get: TranslationTables["xds"]["virtualHost"]["get"] = (key) => {
       const resource = tables.xds.virtualHost.get(key);
       if (resource === undefined) return undefined;
       const host = fromBinary(VirtualHostSchema, resource.body);
@@ -376,7 +376,7 @@ describe("explain knows all that translation sends to Envoy:", () => {
 });
 
 /** A request for each filter chain and each route. */
-function* requestsTo({ ir }: Tables): Generator<readonly [string, QuestionOptions]> {
+function* requestsTo({ ir }: TranslationTables): Generator<readonly [string, QuestionOptions]> {
   for (const { proxy, port, udp, captures, bind, filterChains } of [...ir.listeners.keys()].flatMap(
     (key) => ir.listeners.get(key) ?? [],
   )) {

@@ -23,7 +23,7 @@ import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/
 import { askPeer } from "../../operator/src/commands/operator/peer-view.ts";
 import { viewMethods } from "../../operator/src/commands/operator/view-service.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
-import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/requests.ts";
+import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/server.ts";
 import { askOperator } from "../../operator/src/mesh/node-identity/ask-operator.ts";
 import { readAccess } from "../../operator/src/serve/agent/operator-access.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";

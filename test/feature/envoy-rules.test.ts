@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 import { readInputs } from "../../operator/src/inspect/check/read.ts";
-import { createServed } from "../../operator/src/inspect/check/served.ts";
-import { createTally } from "../../operator/src/inspect/check/tally.ts";
+import { createClusterKinds } from "../../operator/src/inspect/check/cluster-kinds.ts";
+import { createFindingCollector } from "../../operator/src/inspect/check/collector.ts";
 import { translateOnce } from "../../operator/src/inspect/check/translate.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { conditionsIn } from "../support/translation-dump.ts";
@@ -14,11 +14,11 @@ type Tree = Record<string, unknown>;
 const objects = parseAllDocuments(readFileSync(new URL("envoy-rules.yaml", import.meta.url), "utf8")).map(
   (document) => document.toJS() as { readonly kind: string; readonly metadata: { name: string }; readonly spec: Tree },
 );
-const served = createServed("experimental", undefined);
+const served = createClusterKinds("experimental", undefined);
 
 /** Empty if an API server would reject the object. */
 const admitted = (object: object) =>
-  readInputs([{ name: "objects", values: [structuredClone(object)] }], served, createTally()).changes;
+  readInputs([{ name: "objects", values: [structuredClone(object)] }], served, createFindingCollector()).changes;
 
 const translateAll = () =>
   translateOnce(objects.flatMap(admitted), {

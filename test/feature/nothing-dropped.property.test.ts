@@ -16,7 +16,7 @@ import { conditionsIn, dumpTable, dumpTranslation } from "../support/translation
 import { controllerName, type Manifest, rootNamespace } from "../support/translation.ts";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
-import { rowOf } from "../../operator/src/inspect/overview/index.ts";
+import { statusToRow } from "../../operator/src/inspect/overview/index.ts";
 
 const pathsIn = (value: unknown, path: Path): readonly Path[] => [
   path,
@@ -271,7 +271,7 @@ describe("Each field of the API", () => {
             place: () => undefined,
           };
           assert.ok(
-            rowOf(status, context).problems.some((line) => line.message.includes(words)),
+            statusToRow(status, context).problems.some((line) => line.message.includes(words)),
             `standalone: ${message}`,
           );
           const findings = findingsFor(healthyObjects.map((each) => (each === subject ? object : each)));

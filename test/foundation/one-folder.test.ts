@@ -12,7 +12,7 @@ const filters: Readonly<Record<string, readonly [RegExp, Readonly<Record<string,
   "direct-response": [
     // Envoy's action of a route has the same name.
     /(?<!case(?::| ===| !==) ")\b[dD]irectResponse\b(?!: \{ status)|direct-response\//,
-    { "inspect/explain/reasons/of-routes.ts": "names it to users as the cause of an answer" },
+    { "inspect/explain/reasons/routes.ts": "names it to users as the cause of an answer" },
   ],
   cache: [
     /"cache"|form cache|spec\??\.cache\b|Cache(Limits|Policy|Settings)|\/cache\/(index|caching|context|limits)/,

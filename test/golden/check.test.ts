@@ -4,7 +4,13 @@ import { existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Schema, validate } from "@gatewright/crd-types/schema";
-import { check, formatFindings, type Input, outputFormats, summarize } from "../../operator/src/inspect/check/index.ts";
+import {
+  check,
+  formatCheckSummary,
+  formatFindings,
+  type Input,
+  outputFormats,
+} from "../../operator/src/inspect/check/index.ts";
 
 const folder = fileURLToPath(new URL("check", import.meta.url));
 const updates = process.env["UPDATE_GOLDEN"] === "1";
@@ -28,7 +34,7 @@ describe("golden: check", () => {
   for (const format of outputFormats)
     it(`as ${format}`, () => {
       const file = join(folder, `out.${format}`);
-      const text = outputOf(format) + (format === "text" ? `${summarize(verdict)}\n` : "");
+      const text = outputOf(format) + (format === "text" ? `${formatCheckSummary(verdict)}\n` : "");
       if (updates) writeFileSync(file, text);
       else assert.equal(text, existsSync(file) ? readFileSync(file, "utf8") : "");
     });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { failsWith } from "../../constructs/src/strictness.ts";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
-import { listServed } from "../../operator/src/inspect/review/index.ts";
+import { listExposureEntries } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { ask, askAbout, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
 import { manifestText } from "../support/manifest.ts";
@@ -99,7 +99,9 @@ describe("the cause of a closed rule", () => {
         manifest("HTTPRoute", "shop/shop", { parentRefs: [{ namespace: "infra", name: "edge" }] }),
     );
     assert.deepEqual(
-      listServed(tables).flatMap((each) => redactServed(each, (_, namespace) => namespace === "shop")?.line.causes),
+      listExposureEntries(tables).flatMap(
+        (each) => redactServed(each, (_, namespace) => namespace === "shop")?.line.causes,
+      ),
       ["an HTTPFilter of another namespace, which guards the listener, cannot be used; requests get 500"],
     );
   });

@@ -1,25 +1,28 @@
 import assert from "node:assert/strict";
 import {
-  applyTo,
-  type Cluster,
+  applyFilesToCluster,
+  type ClusterObjects,
   diff,
-  fromCluster,
-  fromInputs,
+  sourceFromCluster,
+  sourceFromInputs,
   translateVersions,
 } from "../../operator/src/inspect/review/index.ts";
 import { manifest } from "../explain/support/tables.ts";
 import { gateway, login, route, rule } from "./support/site.ts";
 import { options } from "./support/versions.ts";
 
-const sourceOf = (text: string) => fromInputs([{ name: "new.yaml", bytes: Buffer.from(text) }]);
+const sourceOf = (text: string) => sourceFromInputs([{ name: "new.yaml", bytes: Buffer.from(text) }]);
 
 function diffWith(stored: string, applied: string, forbidden: readonly string[] = []) {
-  const cluster: Cluster = {
+  const cluster: ClusterObjects = {
     changes: sourceOf(stored).changes,
     forbidden,
     isUnread: (kind) => forbidden.includes(kind),
   };
-  return diff(translateVersions([fromCluster(cluster), applyTo(cluster, sourceOf(applied))], options), 100);
+  return diff(
+    translateVersions([sourceFromCluster(cluster), applyFilesToCluster(cluster, sourceOf(applied))], options),
+    100,
+  );
 }
 
 describe("diff with a cluster", () => {

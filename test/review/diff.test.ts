@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import { deriveChanges } from "../../operator/src/inspect/request-classes/index.ts";
 import {
-  type Diff,
   diff,
+  type Diff,
   diffAsMarkdown,
   diffAsText,
-  fromInputs,
+  sourceFromInputs,
   translateVersions,
 } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
@@ -484,7 +484,7 @@ describe("diff", () => {
 
   it("cannot say what a changed file of a chart does", () => {
     const chart = (values: string) =>
-      fromInputs(
+      sourceFromInputs(
         Object.entries({ "Chart.yaml": "apiVersion: v2", "values.yaml": values, "web.yaml": gateway }).map(
           ([name, text]) => ({ name: `shop/${name}`, bytes: Buffer.from(text), isFound: true }),
         ),

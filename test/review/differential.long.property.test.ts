@@ -7,8 +7,8 @@ import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
 import { covers } from "../../operator/src/gatewayapi/index.ts";
-import { deriveChanges, holds, type Site } from "../../operator/src/inspect/request-classes/index.ts";
-import { type Change, diff } from "../../operator/src/inspect/review/index.ts";
+import { deriveChanges, holds, type ListenerHost } from "../../operator/src/inspect/request-classes/index.ts";
+import { diff, type DiffChange } from "../../operator/src/inspect/review/index.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
@@ -77,7 +77,7 @@ async function send(commands: readonly string[], port: number): Promise<readonly
   );
 }
 
-const isAt = ({ host, hosts }: Site, name: string): boolean =>
+const isAt = ({ host, hosts }: ListenerHost, name: string): boolean =>
   covers(host, name) && ![...hosts].some((other) => other !== host && covers(host, other) && covers(other, name));
 
 const sampleOf = ({ host, domain, path, method, headers, query, from }: Request) =>
@@ -90,7 +90,7 @@ const sampleOf = ({ host, domain, path, method, headers, query, from }: Request)
   ]);
 
 /** Whether the printed URL of a class has the request. */
-function isPrinted({ url, pathType }: Change, request: Request): boolean {
+function isPrinted({ url, pathType }: DiffChange, request: Request): boolean {
   const [, host = "", path = ""] = /^http:\/\/([^:]+):\d+(.*)$/.exec(url) ?? [];
   if (!covers(host, `${request.host}.${request.domain}`)) return false;
   if (pathType === "RegularExpression") return new RegExp(`^/?(?:${path.slice(1)})$`).test(request.path);
@@ -178,7 +178,8 @@ describe(`diff against a real Envoy (seed ${seed})`, function () {
     const different = requests.filter((_, index) => differs(2 * examples.length + index));
     const isReported = (request: Request) =>
       classes.some(
-        ({ site, when }) => isAt(site, `${request.host}.${request.domain}`) && holds(when, sampleOf(request)),
+        ({ listenerHost, when }) =>
+          isAt(listenerHost, `${request.host}.${request.domain}`) && holds(when, sampleOf(request)),
       ) &&
       (request.path.includes(";") || changes.some((change) => isPrinted(change, request)));
     const pairOf = (text: string) => pairs[Number(/\bp(\d+)\.io/.exec(text)?.[1])];

@@ -4,7 +4,12 @@ import assert from "node:assert/strict";
 import { createPublicKey, hash } from "node:crypto";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { deepEqual, type Fields, fieldsOf, isFields } from "../../operator/src/core/lib/index.ts";
-import { diff, fromInputs, translateVersions, type Version } from "../../operator/src/inspect/review/index.ts";
+import {
+  diff,
+  type ReviewVersion,
+  sourceFromInputs,
+  translateVersions,
+} from "../../operator/src/inspect/review/index.ts";
 import { resourceTypes } from "../../operator/src/xds/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { allFeatures, diceOf, featuresOf } from "../e2e/support/features.ts";
@@ -136,10 +141,11 @@ function* editsOf(value: unknown, other: unknown, field: string): Generator<Edit
   if (value !== undefined && field.includes(".")) yield { field: `${field}-`, value: undefined };
 }
 
-const sentIn = ({ configuration: { xds } }: Version) =>
+const sentIn = ({ configuration: { xds } }: ReviewVersion) =>
   resourceTypes.flatMap((type) => [...xds[type].keys()].toSorted().map((key) => [key, xds[type].get(key)?.version]));
 
-const sourceOf = (values: readonly object[]) => fromInputs([{ name: "a", values: JSON.parse(JSON.stringify(values)) }]);
+const sourceOf = (values: readonly object[]) =>
+  sourceFromInputs([{ name: "a", values: JSON.parse(JSON.stringify(values)) }]);
 
 describe("diff, for an edit of a single field", function () {
   this.timeout(3_600_000);

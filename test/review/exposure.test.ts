@@ -3,13 +3,13 @@ import { parse } from "yaml";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { deriveServed, testsIn } from "../../operator/src/inspect/request-classes/index.ts";
 import {
-  type Allowed,
+  type AllowListEntry,
   diffAsText,
-  readAllowed,
   type Exposure,
   exposureAsMarkdown,
   exposureAsText,
-  listServed,
+  listExposureEntries,
+  parseAllowList,
 } from "../../operator/src/inspect/review/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
@@ -228,7 +228,7 @@ describe("exposure", () => {
         "shop/shop",
         ["/", "/a", "/a/b", "/ab", "~/a/c|/d"].map((path) => rule(path)),
       );
-    const refused = (...allowed: readonly Allowed[]) =>
+    const refused = (...allowed: readonly AllowListEntry[]) =>
       exposureOf(site, allowed, 1).notAllowed?.map(({ url }) => url.slice(14));
     assert.deepEqual(refused({ url: "http://shop.io" }), ["/a", "/a/b", "/a/c|/d", "/ab"]);
     assert.deepEqual(refused({ url: "http://shop.io/a/*" }), ["/", "/a/c|/d", "/ab"]);
@@ -253,7 +253,7 @@ describe("exposure", () => {
     const [lenient, strict] = [exposureOf(site("web"), vague), exposureOf(site("web"), vague, 10, true)];
     assert.deepEqual([lenient.notAllowed, strict.notAllowed?.length], [[], strict.lines.length]);
     assert.match(lenient.notes.join(), /name none of the Gateways, so a route may move/);
-    const pasted = readAllowed(parse(/```yaml\n(.*?)```/s.exec(exposureAsMarkdown(strict))?.[1] ?? ""));
+    const pasted = parseAllowList(parse(/```yaml\n(.*?)```/s.exec(exposureAsMarkdown(strict))?.[1] ?? ""));
     assert.equal(pasted.kind, "list");
     const refusedAt = (name: string) => exposureOf(site(name), pasted.entries, 10, true).notAllowed?.length;
     assert.deepEqual([refusedAt("web"), refusedAt("public")], [0, strict.lines.length]);
@@ -296,7 +296,7 @@ describe("exposure", () => {
       takeover +
       route("shop/shop", [rule("/")], "*.io") +
       route("blog/own", [rule("/a")], "blog.io");
-    const visible = listServed(versionsOf(manifests, manifests)[0].configuration).flatMap(
+    const visible = listExposureEntries(versionsOf(manifests, manifests)[0].configuration).flatMap(
       (each) => redactServed(each, (_, namespace) => namespace === "shop")?.line ?? [],
     );
     assert.deepEqual(
@@ -310,7 +310,7 @@ describe("exposure", () => {
     const rules = (index: number) => [rule({ headers: [{ name: "x-tenant", value: `t${index}` }] })];
     const text = gateway + Array.from({ length: 20 }, (_, index) => route(`shop/r${index}`, rules(index))).join("");
     const { classes } = deriveServed(versionsOf(text, text)[0].configuration);
-    const sizes = classes.flatMap(({ handlings, when }) => (handlings[1]?.rule ? testsIn(when).length : []));
+    const sizes = classes.flatMap(({ outcomes, when }) => (outcomes[1]?.rule ? testsIn(when).length : []));
     assert.equal(sizes.length, 20);
     assert.equal(new Set(sizes).size, 1);
   });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parseAllDocuments } from "yaml";
-import { diff, exposure, ReviewError } from "../../operator/src/inspect/review/index.ts";
+import { computeExposure, diff, ReviewError } from "../../operator/src/inspect/review/index.ts";
 import { manifest } from "../explain/support/tables.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { failsPipeline, release } from "./support/gitops.ts";
@@ -57,7 +57,7 @@ function passing([before = "", after = ""]: readonly string[]): readonly string[
   try {
     const versions = versionsOf(before, after);
     const found = diff(versions, 1);
-    const { notAllowed = [], gaps } = exposure(versions[1], 1, []);
+    const { notAllowed = [], gaps } = computeExposure(versions[1], 1, []);
     return [
       ...(failsPipeline(found) ? [] : ["no guard is lost"]),
       ...(Object.keys(found.counts).length > 0 ? [] : ["nothing changes"]),

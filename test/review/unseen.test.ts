@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import {
+  computeExposure,
   diff,
   diffAsText,
-  exposure,
-  fromInputs,
   type ReviewOptions,
+  sourceFromInputs,
   translateVersion,
 } from "../../operator/src/inspect/review/index.ts";
 import { manifest } from "../explain/support/tables.ts";
@@ -167,7 +167,7 @@ describe("an object that generates others", () => {
         name: `site/${name}.yaml`,
         bytes: Buffer.from(text),
       }));
-      return exposure(translateVersion(fromInputs(inputs), options), 1).gaps.length;
+      return computeExposure(translateVersion(sourceFromInputs(inputs), options), 1).gaps.length;
     };
     const lists = ["[a.yaml, ./b.yaml]", "[a.yaml]", "[a.yaml, b.yaml, ../more]", "[a.yaml, b.yaml]\nnamePrefix: a-"];
     assert.deepEqual(
@@ -207,7 +207,7 @@ describe("an encrypted Secret", () => {
       findingsOf(site).filter(({ kind, message }) => kind === "Secret" || message.includes("Secret")),
       [],
     );
-    const { lines, gaps } = exposure(versionsOf(site, site, true)[0], 10);
+    const { lines, gaps } = computeExposure(versionsOf(site, site, true)[0], 10);
     assert.deepEqual([lines.map(({ access }) => access), gaps], [["guarded"], []]);
   });
 

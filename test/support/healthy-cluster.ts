@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readClusterObject } from "../../operator/src/cluster/source/kubernetes/index.ts";
 import { type Change, isStoredKind, keyOf } from "../../operator/src/core/store/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
-import { explain, parseQuestion, type Tables } from "../../operator/src/inspect/explain/index.ts";
+import { explain, parseQuestion, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
 import { makeCertificate } from "./certificates.ts";
 import { parseDocuments } from "./golden.ts";
@@ -168,7 +168,7 @@ export function fromCluster(object: Manifest): Change {
   return reading.change;
 }
 
-export type HealthyCluster = World<Tables> & {
+export type HealthyCluster = World<TranslationTables> & {
   /** Creates or replaces objects. */
   readonly write: (...objects: readonly Manifest[]) => void;
   /** Whether a request or connection reaches any backend. */

@@ -3,5 +3,5 @@ export {
   type FormatOptions,
   type OutputFormat,
   outputFormats,
-  summarize,
+  formatCheckSummary as summarize,
 } from "../inspect/check/formats/index.ts";

@@ -1,5 +1,5 @@
 export {
-  arrange,
+  sortAndDeduplicate as arrange,
   type Channel,
   channels,
   check,
@@ -14,11 +14,11 @@ export {
   formatFindings,
   type Input,
   kubernetesMinors,
-  objectsIn,
+  objectsInDocument as objectsIn,
   type OutputFormat,
   outputFormats,
   type ServedFiles,
-  summarize,
+  formatCheckSummary as summarize,
 } from "../inspect/check/index.ts";
 export {
   /** @deprecated Use `CheckResult`. */

@@ -1,5 +1,5 @@
 export {
   /** @deprecated */ readSnapshot,
-  /** @deprecated */ type Snapshot,
+  /** @deprecated */ type ClusterSnapshot as Snapshot,
   /** @deprecated */ standInsFor,
 } from "../inspect/explain/kubernetes/index.ts";

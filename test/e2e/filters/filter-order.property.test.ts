@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { explain, type RequestQuestion, type Tables } from "../../../operator/src/inspect/explain/index.ts";
+import { explain, type RequestQuestion, type TranslationTables } from "../../../operator/src/inspect/explain/index.ts";
 import { compare, logFormat, type Observation, observe } from "../../explain/support/observe.ts";
 import { classWith, manifest, tablesOf } from "../../explain/support/tables.ts";
 import { type Asked, startHttpAuth } from "../../support/auth-server.ts";
@@ -145,7 +145,7 @@ const textOf = (header: unknown) => (typeof header === "string" ? header.replace
 
 describe(`random lists of filters that are to run as written (seed ${seed})`, function () {
   this.timeout(240_000);
-  let tables: Tables;
+  let tables: TranslationTables;
   let observations: readonly Observation[];
   let asked: readonly Asked[];
   const limited: number[] = [];

@@ -3,8 +3,17 @@ import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { causesOf, virtualHostKey } from "../../../operator/src/core/ir/index.ts";
 import { check, type Finding } from "../../../operator/src/inspect/check/index.ts";
-import { explain, type RequestExplanation, type Tables } from "../../../operator/src/inspect/explain/index.ts";
-import { exposure, type Line, readSide, translateVersion } from "../../../operator/src/inspect/review/index.ts";
+import {
+  explain,
+  type RequestExplanation,
+  type TranslationTables,
+} from "../../../operator/src/inspect/explain/index.ts";
+import {
+  computeExposure,
+  type ExposureLine,
+  readSource,
+  translateVersion,
+} from "../../../operator/src/inspect/review/index.ts";
 import { options } from "../../review/support/versions.ts";
 import { freePort } from "../../support/free-port.ts";
 import { send } from "../../support/http-client.ts";
@@ -30,7 +39,11 @@ import { inRounds } from "./platform.ts";
 const { seed, numbers, diceFor } = numberedInputs(60);
 
 /** What the statuses and the commands say about the sites of a round. */
-type Reports = { readonly tables: Tables; readonly findings: readonly Finding[]; readonly lines: readonly Line[] };
+type Reports = {
+  readonly tables: TranslationTables;
+  readonly findings: readonly Finding[];
+  readonly lines: readonly ExposureLine[];
+};
 
 /** A request with Envoy's response, and what `explain` has said of it. */
 type Exchange = Request & { readonly status: number; readonly signature: unknown; readonly said: RequestExplanation };
@@ -169,7 +182,7 @@ describe(`reports (seed ${seed})`, function () {
     // A connection that the server closes just as Envoy uses it would fail a request.
     backend.server.keepAliveTimeout = 0;
 
-    async function ask(site: Site, port: number, tables: Tables): Promise<readonly Exchange[]> {
+    async function ask(site: Site, port: number, tables: TranslationTables): Promise<readonly Exchange[]> {
       const agent = new Agent({ keepAlive: true });
       const exchanges: Exchange[] = [];
       for (const request of requests) {
@@ -199,7 +212,7 @@ describe(`reports (seed ${seed})`, function () {
         const reports = {
           tables: { ...translation, store, xds },
           findings: check(files, { ...settings, channel: "experimental", nowMs: 0 }).findings,
-          lines: exposure(translateVersion(readSide(files, settings), settings), Infinity).lines,
+          lines: computeExposure(translateVersion(readSource(files, settings), settings), Infinity).lines,
         };
         await Promise.all(round.map(async (site) => judge(site, await ask(site, port, reports.tables), reports)));
       }

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { parseLogLine } from "../../../operator/src/inspect/explain/access-log.ts";
+import { parseAccessLogLine } from "../../../operator/src/inspect/explain/access-log.ts";
 import { asYaml, routeTo } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -211,7 +211,7 @@ for (const [layout, { settings, read }] of Object.entries(layouts))
 
     it("lets explain read a retried request once", async () => {
       await linesOf(() => send({ port, host }, "/503"));
-      const logged = product.output().split("\n").map(parseLogLine);
+      const logged = product.output().split("\n").map(parseAccessLogLine);
       assert.equal(logged.filter((line) => line?.path === "/503").length, 1);
     });
 

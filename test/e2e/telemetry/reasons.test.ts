@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findReason, readLogLine } from "../../../operator/src/inspect/explain/index.ts";
+import { findReason, readAccessLogFields } from "../../../operator/src/inspect/explain/index.ts";
 import type { reasons } from "../../../operator/src/inspect/explain/reasons/index.ts";
 import { accessibilityFaults, launchBrowser, openTab, visit } from "../../dashboard/support/browser.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -22,7 +22,7 @@ import { httpGateway, joinDocuments, service } from "../support/manifests.ts";
 const asBrowser = { accept: "text/html,*/*;q=0.8" };
 
 function reasonIn(line: string) {
-  const logged = readLogLine(line);
+  const logged = readAccessLogFields(line);
   return findReason({ ...logged, status: Number(logged.status), attempts: Number(logged.attempts) });
 }
 
@@ -180,7 +180,7 @@ describe("the reasons why the gateway ends a request", function () {
   });
 
   it("come with the number of attempts", async () => {
-    assert.equal(readLogLine(await ask("retried", "/503")).attempts, "3");
+    assert.equal(readAccessLogFields(await ask("retried", "/503")).attempts, "3");
   });
 
   for (const [host, path, name] of [
@@ -223,7 +223,7 @@ describe("the reasons why the gateway ends a request", function () {
         /3 attempts/,
       ])
         await page.getByRole("row").filter({ hasText: name }).first().waitFor();
-      await page.getByRole("searchbox").fill(readLogLine(await ask("empty")).id);
+      await page.getByRole("searchbox").fill(readAccessLogFields(await ask("empty")).id);
       await page.getByRole("row").nth(1).getByText("has no ready endpoint").waitFor();
       await page.goto(`http://127.0.0.1:${site.port}/`);
       await page.getByRole("heading", { name: "Page not found" }).waitFor();

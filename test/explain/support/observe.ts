@@ -5,7 +5,11 @@ import { Agent as TlsAgent, request as httpsRequest } from "node:https";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import type { Backend, RequestExplanation, RequestQuestion } from "../../../operator/src/inspect/explain/index.ts";
+import type {
+  ExplainedBackend,
+  RequestExplanation,
+  RequestQuestion,
+} from "../../../operator/src/inspect/explain/index.ts";
 import type { Echo } from "../../support/echo-backend.ts";
 
 /** The JSON format of the access log. */
@@ -108,7 +112,7 @@ const ignored = /^(x-case|content-length|x-envoy-(original-|expected-).*)$/;
 
 function headersAt(
   question: RequestQuestion,
-  { setHeaders, removedHeaders = [], opaqueHeaders = [] }: Partial<Backend>,
+  { setHeaders, removedHeaders = [], opaqueHeaders = [] }: Partial<ExplainedBackend>,
   echo: Echo | undefined,
 ) {
   const sent = [...Map.groupBy(pairsOf(question), ([name]) => name.toLowerCase())].map(
@@ -163,7 +167,9 @@ export function compare(
     details,
     location: response.location,
   };
-  const ends: readonly Partial<Backend>[] = explanation.response ? [explanation.response] : explanation.backends;
+  const ends: readonly Partial<ExplainedBackend>[] = explanation.response
+    ? [explanation.response]
+    : explanation.backends;
   const pairs = ends.map((end) => {
     const told = {
       chain,

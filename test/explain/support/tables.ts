@@ -7,7 +7,7 @@ import {
   parseQuestion,
   type QuestionOptions,
   type RequestExplanation,
-  type Tables,
+  type TranslationTables,
 } from "../../../operator/src/inspect/explain/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { withDefaultClass } from "../../../operator/src/inspect/overview/index.ts";
@@ -17,7 +17,7 @@ import { bareManifest, manifestText } from "../../support/manifest.ts";
 const settings = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
 
 /** Translates manifests, which must be valid. */
-export async function tablesOf(manifests: string): Promise<Tables> {
+export async function tablesOf(manifests: string): Promise<TranslationTables> {
   const { changes, problems } = loadText("test.yaml", Buffer.from(manifests));
   assert.deepEqual(
     problems.filter(({ severity }) => severity === "error"),
@@ -33,20 +33,24 @@ export async function tablesOf(manifests: string): Promise<Tables> {
   return { ...translation, store, xds };
 }
 
-function answerOf(tables: Tables, line: string, options: QuestionOptions & ExplainOptions) {
+function answerOf(tables: TranslationTables, line: string, options: QuestionOptions & ExplainOptions) {
   const question = parseQuestion(line, options);
   const answer = question.kind === "invalid" ? question : explain(tables, question, options);
   if (answer.kind === "invalid") throw new Error(answer.message);
   return answer;
 }
 
-export function ask(tables: Tables, line: string, options: QuestionOptions & ExplainOptions = {}): RequestExplanation {
+export function ask(
+  tables: TranslationTables,
+  line: string,
+  options: QuestionOptions & ExplainOptions = {},
+): RequestExplanation {
   const answer = answerOf(tables, line, options);
   assert.ok(answer.kind === "request");
   return answer;
 }
 
-export function askAbout(tables: Tables, line: string, options: ExplainOptions = {}): ObjectExplanation {
+export function askAbout(tables: TranslationTables, line: string, options: ExplainOptions = {}): ObjectExplanation {
   const answer = answerOf(tables, line, options);
   assert.ok(answer.kind === "object");
   return answer;

@@ -1,7 +1,7 @@
 // Follows the advice of each warning about guards to the letter. The warning must go, and nothing more may be open.
 import assert from "node:assert/strict";
 import { checkRules } from "../../../operator/src/core/ir/index.ts";
-import type { Change } from "../../../operator/src/inspect/review/results.ts";
+import type { DiffChange } from "../../../operator/src/inspect/review/results.ts";
 import { manifest } from "../../explain/support/tables.ts";
 import { diffOf, findingsOf } from "../support/versions.ts";
 import { cases } from "./cases.ts";
@@ -10,7 +10,7 @@ import { withoutCase } from "./other-warnings.ts";
 const service = manifest("Service", "shop/app", { ports: [{ name: "http", port: 80 }] });
 
 /** Whether a stranger may now reach a backend, or is kept from it only on a new assumption. */
-function opens({ before, after }: Change): boolean {
+function opens({ before, after }: DiffChange): boolean {
   if (after === undefined) return true;
   if (after.access === "no-backend" || before?.access === "open") return false;
   if (after.access !== "guarded") return after.access !== before?.access;

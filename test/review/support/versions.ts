@@ -2,15 +2,15 @@ import { translateInputs } from "../../../operator/src/inspect/check/check.ts";
 import { check } from "../../../operator/src/inspect/check/index.ts";
 import type { Translated } from "../../../operator/src/inspect/check/translate.ts";
 import {
-  type Allowed,
+  type AllowListEntry,
+  computeExposure,
   diff,
-  exposure,
-  readSide,
-  readSides,
+  readSource,
+  readSourcePair,
   type ReviewOptions,
+  type ReviewVersion,
   translateVersion,
   translateVersions,
-  type Version,
 } from "../../../operator/src/inspect/review/index.ts";
 
 export const options = {
@@ -27,15 +27,23 @@ export function versionsOf(
   after: string,
   isComplete = false,
   more: Partial<ReviewOptions> = {},
-): readonly [Version, Version] {
+): readonly [ReviewVersion, ReviewVersion] {
   const settings = { ...options, isComplete, ...more };
-  return translateVersions(readSides([inputsOf("old.yaml", before), inputsOf("new.yaml", after)], settings), settings);
+  return translateVersions(
+    readSourcePair([inputsOf("old.yaml", before), inputsOf("new.yaml", after)], settings),
+    settings,
+  );
 }
 
 export const diffOf = (before: string, after: string, maxClasses = 100) => diff(versionsOf(before, after), maxClasses);
 
-export const exposureOf = (text: string, allowed?: readonly Allowed[], maxLines = 1_000, isStrict = false) =>
-  exposure(translateVersion(readSide(inputsOf("all.yaml", text), options), options), maxLines, allowed, isStrict);
+export const exposureOf = (text: string, allowed?: readonly AllowListEntry[], maxLines = 1_000, isStrict = false) =>
+  computeExposure(
+    translateVersion(readSource(inputsOf("all.yaml", text), options), options),
+    maxLines,
+    allowed,
+    isStrict,
+  );
 
 /** The tables of a translation in which missing objects are made up, and modules load. */
 export const translatedOf = (text: string): Translated =>

@@ -6,7 +6,7 @@ import {
   type ExplainOptions,
   type Explanation,
   hostsNeededBy,
-  type Invalid,
+  type InvalidInput,
   type Question,
 } from "../../inspect/explain/index.ts";
 import { createLogger, deepEqual } from "../../core/lib/index.ts";
@@ -23,7 +23,7 @@ export class ExplainError extends Error {
 }
 
 export type Explainer = {
-  readonly ask: (question: Question, maxLost: number) => Promise<Explanation | Invalid>;
+  readonly ask: (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
   readonly ports: CaseOptions["ports"];
   /** Notes that apply to all answers. */
   readonly notes: readonly string[];
@@ -90,7 +90,7 @@ function withClusterIP(change: Change, index: number): Change {
 
 export async function explainCluster(options: SourceOptions, io: Io): Promise<Explainer> {
   const { connectCommand } = await import("./connect-command.ts");
-  const { readSnapshot, standInsFor, unreadRivals } = await import("../../inspect/explain/kubernetes/index.ts");
+  const { readSnapshot, standInsFor, unreadCompetingKinds } = await import("../../inspect/explain/kubernetes/index.ts");
   const { api, namespace = "default" } = await connectCommand(options, io);
   if (io.terminal !== undefined) io.err("Reading the cluster…\n");
   const snapshot = await readSnapshot(api, [namespace, options.namespace ?? namespace]).finally(api.close);
@@ -121,7 +121,7 @@ export async function explainCluster(options: SourceOptions, io: Io): Promise<Ex
     if (answer.kind === "invalid" || answer.certainty === "unknown") return answer;
     const on = [...answer.on, "assumption" as const];
     const rivals =
-      question.kind === "request" && answer.kind === "request" ? unreadRivals(snapshot, question, answer) : [];
+      question.kind === "request" && answer.kind === "request" ? unreadCompetingKinds(snapshot, question, answer) : [];
     if (rivals.length === 0) return { ...answer, certainty: "depends", on };
     const summary = `Cannot say: you may not list each ${rivals.join(" and ")} that could take the request, as the ClusterRole gatewright-routes-view would allow. Of those that you can read: ${answer.summary}`;
     return { ...answer, certainty: "unknown", on, summary };

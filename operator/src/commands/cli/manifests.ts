@@ -1,6 +1,6 @@
 import {
+  createFileLocator,
   lacksClass,
-  placeIn,
   type Problem,
   problemsOfFiles,
   type RowContext,
@@ -73,6 +73,6 @@ export async function readManifests(paths: readonly string[], options: ManifestO
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),
       new Map(texts.map(({ name, bytes }) => [name, bytes])),
     ),
-    place: (kind, key) => parts.map((part) => placeIn(part)(kind, key)).find((place) => place !== undefined),
+    place: (kind, key) => parts.map((part) => createFileLocator(part)(kind, key)).find((place) => place !== undefined),
   };
 }

@@ -1,7 +1,7 @@
 // Reads the YAML files that options name.
 import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { isFields } from "../../core/lib/index.ts";
-import { collectInputs, type LateValues } from "../../inspect/check/index.ts";
+import { collectInputs, type PlaceholderValues } from "../../inspect/check/index.ts";
 import type { Io } from "./io.ts";
 
 /** The message is for the user. */
@@ -26,7 +26,7 @@ export async function readDocuments(path: string, io: Io): Promise<readonly unkn
   });
 }
 
-export async function readValues(path: string | undefined, io: Io): Promise<LateValues["values"]> {
+export async function readValues(path: string | undefined, io: Io): Promise<PlaceholderValues["values"]> {
   if (path === undefined) return undefined;
   const entries = (await readDocuments(path, io)).flatMap((document) => {
     if (isFields(document)) return Object.entries(document);

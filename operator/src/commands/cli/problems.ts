@@ -1,5 +1,11 @@
 import { formatOrigin } from "../../core/ir/index.ts";
-import { formatProblem, listenersOf, type Problem, type RowContext, rowOf } from "../../inspect/overview/index.ts";
+import {
+  createListenerLookup,
+  formatProblem,
+  type Problem,
+  type RowContext,
+  statusToRow,
+} from "../../inspect/overview/index.ts";
 import type { XdsProblem } from "../../xds/index.ts";
 import type { OfflineTranslation } from "./translation.ts";
 
@@ -10,13 +16,13 @@ export function problemsOf(
 ): readonly Problem[] {
   const context: RowContext = {
     member: () => undefined,
-    listeners: listenersOf(store),
+    listeners: createListenerLookup(store),
     hostnames: () => [],
     place,
   };
   const ofObjects = [...statuses.keys()].flatMap((key) => {
     const status = statuses.get(key);
-    return status === undefined ? [] : rowOf(status, context).problems;
+    return status === undefined ? [] : statusToRow(status, context).problems;
   });
   const ofEnvoy = [...xds.problems.keys()].flatMap((key) => {
     const problem = xds.problems.get(key);

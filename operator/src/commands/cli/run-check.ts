@@ -1,17 +1,17 @@
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import {
-  arrange,
   type Channel,
   check,
+  type CheckOptions,
+  type CheckResult,
   checkWithEnvoy,
   collectInputs,
   compareWithCluster,
+  formatCheckSummary,
   formatFindings,
-  type CheckOptions,
-  type CheckResult,
   type Input,
   type OutputFormat,
-  summarize,
+  sortAndDeduplicate,
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { deepEqual, printable, printableLines } from "../../core/lib/index.ts";
@@ -131,11 +131,11 @@ async function checkPaths(
     return exitCodes.failed;
   }
   const compared = api === undefined ? [] : await compareWithCluster(checked, api);
-  const result = { ...checked, findings: arrange([...checked.findings, ...compared]) };
+  const result = { ...checked, findings: sortAndDeduplicate([...checked.findings, ...compared]) };
   const isColoured = io.terminal !== undefined && (io.env["NO_COLOR"] ?? "") === "";
   io.out(formatFindings(output, result, { isStrict: strict, isColoured, version: productVersion() }));
   if (dependsOnDefaults(read.inputs, settings, checked)) io.err(`note: ${assumedDefaults}\n`);
-  if (output === "text") io.err(`${summarize(result)}\n`);
+  if (output === "text") io.err(`${formatCheckSummary(result)}\n`);
   const fails = result.findings.some(({ severity }) => strict || severity === "error");
   return fails ? exitCodes.problems : exitCodes.ok;
 }

@@ -1,6 +1,11 @@
 import { ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableLines } from "../../core/lib/index.ts";
-import { type Diagnosis, examine, formatDiagnosis, summarize } from "../../inspect/doctor/index.ts";
+import {
+  type DoctorReport,
+  formatDoctorReport,
+  formatDoctorSummary,
+  runDoctorChecks,
+} from "../../inspect/doctor/index.ts";
 import { connectCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { defaultController as controllerName } from "./options.ts";
@@ -17,7 +22,7 @@ export type DoctorCommandOptions = {
 };
 
 export async function runDoctor(options: DoctorCommandOptions, io: Io): Promise<ExitCode> {
-  let diagnosis: Diagnosis;
+  let diagnosis: DoctorReport;
   try {
     diagnosis = await diagnose(options, io);
   } catch (error) {
@@ -27,8 +32,8 @@ export async function runDoctor(options: DoctorCommandOptions, io: Io): Promise<
   }
   if (options.output === "json") io.out(printableLines(`${JSON.stringify(diagnosis, undefined, 2)}\n`));
   else {
-    io.out(formatDiagnosis(diagnosis));
-    io.err(`${summarize(diagnosis)}\n`);
+    io.out(formatDoctorReport(diagnosis));
+    io.err(`${formatDoctorSummary(diagnosis)}\n`);
   }
   const verdicts = new Set(diagnosis.results.map(({ verdict }) => verdict));
   if (verdicts.has("error") || (options.strict && verdicts.has("warning"))) return exitCodes.problems;
@@ -38,14 +43,14 @@ export async function runDoctor(options: DoctorCommandOptions, io: Io): Promise<
 async function diagnose(
   { namespace, mesh, skipProviders = false, production = false, ...where }: DoctorCommandOptions,
   io: Io,
-): Promise<Diagnosis> {
+): Promise<DoctorReport> {
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(namespace))
     throw new ClusterError(`--namespace: "${namespace}" is not the name of a namespace`);
   const { api } = await connectCommand(where, io);
   try {
     const reached = await checkApiServer(api);
     if (reached.kind !== "reachable") throw new ClusterError(reached.message);
-    return await examine(api, {
+    return await runDoctorChecks(api, {
       namespace,
       mesh,
       skipsProviders: skipProviders,

@@ -2,21 +2,21 @@ import { readFile, stat } from "node:fs/promises";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
   agreesWithLog,
-  type Ask,
-  type Case,
   caseOfLog,
   type CaseResult,
   expectationProblem,
+  type ExplainCase,
   explainLogged,
+  type ExplainRequest,
+  formatCaseResult,
   formatExplanation,
   formatLine,
-  formatResult,
-  type Logged,
+  type LoggedRequest,
   parseCases,
   parseQuestion,
   type Question,
   type QuestionOptions,
-  readLogLine,
+  readAccessLogFields,
   type RequestExplanation,
   type RequestQuestion,
   runCase,
@@ -135,8 +135,8 @@ async function open(paths: readonly string[], options: ExplainCommandOptions, io
 const maxLostOf = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
 
 /** The parsed line, if the user's question is a line of an access log. */
-function loggedIn([question = ""]: readonly string[]): Logged | undefined {
-  const logged = readLogLine(question.trim());
+function loggedIn([question = ""]: readonly string[]): LoggedRequest | undefined {
+  const logged = readAccessLogFields(question.trim());
   if (logged.status !== "") return logged;
   if (!/^(\{|\[\d{4}-)/.test(question)) return undefined;
   throw new ExplainError("pass one whole line of the access log, in the default format or as JSON with a status");
@@ -147,7 +147,7 @@ function loggedIn([question = ""]: readonly string[]): Logged | undefined {
  * routed.
  */
 async function runLogged(
-  logged: Logged,
+  logged: LoggedRequest,
   paths: readonly string[],
   options: ExplainCommandOptions,
   io: Io,
@@ -160,7 +160,7 @@ async function runLogged(
   return explanation.certainty === "unknown" ? exitCodes.cannotSay : exitCodes.ok;
 }
 
-async function replayLogged(logged: Logged, now: Explainer, options: ExplainCommandOptions) {
+async function replayLogged(logged: LoggedRequest, now: Explainer, options: ExplainCommandOptions) {
   const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: now.ports });
   if (found === undefined) return undefined;
   const ask = askerOf(now, found);
@@ -238,7 +238,7 @@ async function readText(file: string, io: Io): Promise<string> {
 }
 
 const askerOf =
-  ({ ask }: Explainer, { place }: Case): Ask =>
+  ({ ask }: Explainer, { place }: ExplainCase): ExplainRequest =>
   async (question, maxLost) => {
     const answer = await ask(question, maxLost);
     if (answer.kind === "request") return answer;
@@ -246,7 +246,7 @@ const askerOf =
   };
 
 async function runCases(
-  cases: readonly Case[],
+  cases: readonly ExplainCase[],
   fileNotes: readonly string[],
   { options, io, now, before }: Run,
 ): Promise<ExitCode> {
@@ -261,7 +261,7 @@ async function runCases(
     counts[result.result]++;
     if (before !== undefined && result.result === "ok") continue;
     if (options.output === "json") results.push(result);
-    else io.out(formatResult(result));
+    else io.out(formatCaseResult(result));
   }
   const notes = [...fileNotes, ...now.notes, ...(before?.notes ?? [])];
   const totals = Object.entries(counts).flatMap(([name, count]) =>

@@ -3,25 +3,25 @@ import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/inde
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import {
-  adviceOn,
-  type Allowed,
-  applyTo,
-  type Cluster,
-  type Diff,
+  adviceForGaps,
+  type AllowListEntry,
+  applyFilesToCluster,
+  type ClusterObjects,
+  computeExposure,
   diff,
+  type Diff,
   diffAsMarkdown,
   diffAsText,
-  exposure,
   exposureAsMarkdown,
   exposureAsText,
-  fromCluster,
-  fromInputs,
-  readAllowed,
-  readSide,
-  readSides,
+  parseAllowList,
+  readSource,
+  readSourcePair,
   ReviewError,
   type ReviewOptions,
-  type Source,
+  type ReviewSource,
+  sourceFromCluster,
+  sourceFromInputs,
   translateVersion,
   translateVersions,
 } from "../../inspect/review/index.ts";
@@ -85,7 +85,7 @@ async function sidesOf(
   options: DiffOptions,
   settings: ReviewOptions,
   io: Io,
-): Promise<readonly [Source, Source]> {
+): Promise<readonly [ReviewSource, ReviewSource]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
   // The first path is the old version. But if only the old version is named by an option, a single path is the new one.
   const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
@@ -97,11 +97,11 @@ async function sidesOf(
     throw new ReviewError("name the old and the new manifests, or a cluster with --context and only the new manifests");
   if (earlier.includes("-") && later.includes("-")) throw new ReviewError("only one side can be standard input");
   const inputs = await readInputs(later, io);
-  if (!isCluster(options)) return readSides([await readInputs(earlier, io), inputs], settings);
+  if (!isCluster(options)) return readSourcePair([await readInputs(earlier, io), inputs], settings);
   // The cluster has the real values of placeholders, so a sample value would always show up as a difference.
-  const files = fromInputs(inputs, { values: settings.values ?? {} });
+  const files = sourceFromInputs(inputs, { values: settings.values ?? {} });
   const cluster = await readCluster(options, io, files);
-  return [fromCluster(cluster), applyTo(cluster, files)];
+  return [sourceFromCluster(cluster), applyFilesToCluster(cluster, files)];
 }
 
 export const runExposure = (paths: readonly string[], options: ExposureOptions, io: Io): Promise<ExitCode> =>
@@ -111,12 +111,12 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const allowed = options.allow === undefined ? undefined : await readAllowedFile(options.allow, io);
     const settings = await settingsOf(options, io);
     const source = isCluster(options)
-      ? fromCluster(await readCluster(options, io))
-      : readSide(await readInputs(paths, io), settings);
+      ? sourceFromCluster(await readCluster(options, io))
+      : readSource(await readInputs(paths, io), settings);
     const result = notingDefaults(
       settings,
       (each) => [translateVersion(source, each)] as const,
-      ([version]) => exposure(version, options.maxClasses, allowed, options.strict),
+      ([version]) => computeExposure(version, options.maxClasses, allowed, options.strict),
     );
     io.out(
       { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](withAdvice(result)),
@@ -126,7 +126,7 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
 
 const withAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result): Result => ({
   ...result,
-  notes: [...adviceOn(result.gaps, "--values", "--accept"), ...result.notes],
+  notes: [...adviceForGaps(result.gaps, "--values", "--accept"), ...result.notes],
 });
 
 /** `run` resolves to true if the command has found something that gives exit code 1. */
@@ -159,16 +159,16 @@ async function readInputs(paths: readonly string[], io: Io): Promise<readonly In
   return read.inputs;
 }
 
-async function readAllowedFile(path: string, io: Io): Promise<readonly Allowed[]> {
+async function readAllowedFile(path: string, io: Io): Promise<readonly AllowListEntry[]> {
   return (await readDocuments(path, io)).flatMap((document) => {
-    const list = readAllowed(document);
+    const list = parseAllowList(document);
     if (list.kind === "invalid") throw new ReviewError(`${path}: ${list.message}`);
     return list.entries;
   });
 }
 
 /** Reads the cluster, including the Secrets and ConfigMaps that only the objects in `applied` refer to. */
-async function readCluster(options: CommonOptions, io: Io, applied?: Source): Promise<Cluster> {
+async function readCluster(options: CommonOptions, io: Io, applied?: ReviewSource): Promise<ClusterObjects> {
   const { connectCommand } = await import("./connect-command.ts");
   const { readSnapshot } = await import("../../inspect/explain/kubernetes/index.ts");
   const { api, namespace = "default" } = await connectCommand(options, io);

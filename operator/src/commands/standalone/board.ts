@@ -6,7 +6,7 @@ import {
   type RouteRow,
   type Row,
   type RowContext,
-  rowOf,
+  statusToRow,
 } from "../../inspect/overview/index.ts";
 
 export type RowChange = { readonly before: Row | undefined; readonly after: Row | undefined };
@@ -35,7 +35,7 @@ export function createBoard(context: RowContext): Board {
 
   function put(key: string, status: DesiredStatus | undefined): RowChange | undefined {
     const before = rows.get(key);
-    const after = status === undefined ? undefined : rowOf(status, context);
+    const after = status === undefined ? undefined : statusToRow(status, context);
     if (after === undefined) rows.delete(key);
     else rows.set(key, after);
     return deepEqual(before, after) ? undefined : { before, after };

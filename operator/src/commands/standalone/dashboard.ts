@@ -1,9 +1,9 @@
 import {
   createDashboard,
   createRecentRequests,
-  createReporting,
-  ownerOfFiles,
+  createReplicaReporter,
   serveOnLoopback,
+  unrestrictedViewer,
 } from "../../inspect/dashboard/index.ts";
 import { askAdmin } from "../../serve/envoy/index.ts";
 import { gatewayOf } from "../../core/ir/index.ts";
@@ -30,7 +30,7 @@ export type LocalDashboard = {
 /** Serves the dashboard on loopback. Call it before the first round. */
 export async function startDashboard(session: Session, options: LocalDashboardOptions): Promise<LocalDashboard> {
   const requests = createRecentRequests(session.reconciler.translation);
-  const report = createReporting({
+  const report = createReplicaReporter({
     replica: "",
     cuts: requests.cuts,
     clients: session.clients,
@@ -48,7 +48,7 @@ export async function startDashboard(session: Session, options: LocalDashboardOp
     reportIntervalMs: 1_000,
     // `serveOnLoopback` has already checked the random key of the dashboard's link, so the caller is the user who runs
     // this process.
-    authenticate: async () => ownerOfFiles,
+    authenticate: async () => unrestrictedViewer,
   });
   const server = await serveOnLoopback(options.port, options.logger, handle);
   return { link: server.link, filesChanged, addRequest: requests.add, close: server.close };

@@ -12,15 +12,15 @@ import {
   printableLines,
 } from "../../core/lib/index.ts";
 import {
+  assumedDefaults,
   createDanglingReferences,
+  createFileLocator,
   invalidObjects,
-  withOpenRoutes,
-  placeIn,
+  lacksClass,
   type Problem,
   problemsOfFiles,
   withDefaultClass,
-  assumedDefaults,
-  lacksClass,
+  withOpenRoutes,
 } from "../../inspect/overview/index.ts";
 import { createFileSource, type FileSource, memoryProblem } from "../../cluster/source/index.ts";
 import type { Board } from "./board.ts";
@@ -160,13 +160,13 @@ async function serve(
       showProblems();
     },
   });
-  const dangling = createDanglingReferences(settings.controllerName, placeIn(source), { hasNodes: false });
+  const dangling = createDanglingReferences(settings.controllerName, createFileLocator(source), { hasNodes: false });
   let shown = dangling.problems();
   const outputs = {
     ...sessionOptions.outputs,
     ...(options.dashboard && { requests: byLine((line) => dashboard?.addRequest(line)) }),
   };
-  const session = await startSession({ ...sessionOptions, outputs, place: placeIn(source) });
+  const session = await startSession({ ...sessionOptions, outputs, place: createFileLocator(source) });
   const { reconciler } = session;
   const statusFiles =
     statusFolder === undefined ? undefined : keepStatusFiles(reconciler, statusFolder, settings, logger);

@@ -8,7 +8,7 @@ import { configurationOf, gatewayOf, heapLimitOf } from "../../core/ir/index.ts"
 import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
 import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
-import { listenersOf, type RowContext } from "../../inspect/overview/index.ts";
+import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../xds/index.ts";
 import { type AdminPorts, createAdminPorts } from "./admin-ports.ts";
@@ -243,7 +243,7 @@ function wantsOf({ ir, store }: Reconciler): readonly Want[] {
 function rowContext({ store, translation }: Reconciler, fleet: () => Fleet, place: RowContext["place"]): RowContext {
   return {
     member: (gateway) => fleet().members().get(gateway),
-    listeners: listenersOf(store),
+    listeners: createListenerLookup(store),
     filters: (kind, key, name) =>
       describeFilters(
         translation.listenerGroups.get(parentKey(kind, key))?.listeners.find((each) => each.name === name),

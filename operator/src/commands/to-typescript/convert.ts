@@ -7,7 +7,7 @@ import { unquotedNumberMessage, unquotedNumbersIn } from "@gatewright/constructs
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import { fieldsOf } from "../../core/lib/index.ts";
-import { arrange, check, type CheckResult, type Finding, type Input } from "../../inspect/check/index.ts";
+import { check, type CheckResult, type Finding, type Input, sortAndDeduplicate } from "../../inspect/check/index.ts";
 import { writeApp } from "./app.ts";
 import { hugeIntegerIn, manifestOf } from "./manifest.ts";
 
@@ -45,7 +45,7 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
   const ofSkipped = check(skipped.flatMap(asManifest), settings).findings.filter(({ rule }) => rule === "yaml");
   const stop = (findings: readonly Finding[]): Conversion => ({
     text: undefined,
-    result: { ...checked, findings: arrange(findings) },
+    result: { ...checked, findings: sortAndDeduplicate(findings) },
     notes: [],
   });
   const { objects = [], kustomizations = [] } = Object.groupBy(checked.objects, ({ group }) =>
@@ -140,7 +140,7 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
     ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
     ...skipped.map(({ name }) => `${name} was skipped: it contains no complete object`),
   ];
-  return { text, result: { ...checked, findings: arrange([...ofReading, ...errors, ...warnings]) }, notes };
+  return { text, result: { ...checked, findings: sortAndDeduplicate([...ofReading, ...errors, ...warnings]) }, notes };
 }
 
 /** The file as if the user had named it, if it looks like a manifest. */

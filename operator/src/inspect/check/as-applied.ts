@@ -5,23 +5,23 @@ import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts
 import { storedKindOf, storedKinds } from "../../core/store/index.ts";
 import type { WrittenObject } from "./documents.ts";
 import type { Identity } from "./finding.ts";
-import { indexMakers, targetNamespaceOf } from "./releases.ts";
+import { indexGenerators, targetNamespaceOf } from "./releases.ts";
 
 /** `values` are the user's, and `samples` are made up. Without either, placeholders are plain text. */
-export type LateValues = { readonly values?: Values | undefined; readonly samples?: Values | undefined };
+export type PlaceholderValues = { readonly values?: Values | undefined; readonly samples?: Values | undefined };
 
-type Applied = Pick<WrittenObject, "value" | "unsampled" | "variables" | "unknownData">;
+type AppliedObject = Pick<WrittenObject, "value" | "unsampled" | "variables" | "unknownData">;
 
 const ciphertext = /^ENC\[AES256_GCM,/;
 
 /**
  * Matches values and files that SOPS has encrypted, and values masked by flate, `argocd app manifests` or `flux build`.
  */
-const hidden = /ENC\[AES256_GCM,|^\.\.PLACEHOLDER_|^\+{8,}$|^\*\*SOPS\*\*$/;
+const encryptedOrMasked = /ENC\[AES256_GCM,|^\.\.PLACEHOLDER_|^\+{8,}$|^\*\*SOPS\*\*$/;
 
 /** Whether an entry is encrypted or masked, in plain text or in Base64. */
-const isHidden = (entry: unknown): boolean =>
-  hidden.test(textOf(entry)) || hidden.test(Buffer.from(textOf(entry), "base64").toString());
+const isEncryptedOrMasked = (entry: unknown): boolean =>
+  encryptedOrMasked.test(textOf(entry)) || encryptedOrMasked.test(Buffer.from(textOf(entry), "base64").toString());
 
 /** Outside of a Secret's or ConfigMap's data, an encrypted value is treated as a placeholder. */
 const withPlaceholders = (object: Fields): Fields =>
@@ -29,7 +29,7 @@ const withPlaceholders = (object: Fields): Fields =>
     ciphertext.test(textOf(each)) ? `\${ENCRYPTED_${hash("sha256", textOf(each)).slice(0, 8).toUpperCase()}}` : each,
   );
 
-export function asApplied(written: Fields, { values, samples }: LateValues): Applied {
+export function asApplied(written: Fields, { values, samples }: PlaceholderValues): AppliedObject {
   const { sops, ...rest } = written;
   const plain = isFields(sops) ? rest : written;
   const kind = storedKindOf(textOf(written["apiVersion"]), textOf(written["kind"]));
@@ -38,7 +38,7 @@ export function asApplied(written: Fields, { values, samples }: LateValues): App
   const withValues = (object: Fields) => (values ? filled(object, givenOrDefault(values, object)) : object);
   const isUnknown =
     (kind === "Secret" || kind === "ConfigMap") &&
-    (Object.values(entries).some(isHidden) || (values !== undefined && hasLateData(withValues(plain))));
+    (Object.values(entries).some(isEncryptedOrMasked) || (values !== undefined && hasLateData(withValues(plain))));
   const known = isUnknown ? shell : plain;
   const unsampled = withValues(isFields(sops) ? withPlaceholders(known) : known);
   const value = samples && kind ? filled(unsampled, lookupIn(samples)) : unsampled;
@@ -52,14 +52,16 @@ export function asApplied(written: Fields, { values, samples }: LateValues): App
 }
 
 /** Many charts omit the namespace, and rely on their Helm release to set it. */
-export function inNamespacesOfMakers<Each extends WrittenObject & Identity>(objects: readonly Each[]): readonly Each[] {
-  const makers = objects.filter(targetNamespaceOf);
-  if (makers.length === 0) return objects;
-  const makersOf = indexMakers(makers);
+export function withReleaseNamespaces<Each extends WrittenObject & Identity>(
+  objects: readonly Each[],
+): readonly Each[] {
+  const generators = objects.filter(targetNamespaceOf);
+  if (generators.length === 0) return objects;
+  const generatorsOf = indexGenerators(generators);
   return objects.map((object) => {
     const kind = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
-    const lacksOne = object.namespace === "" && (kind === undefined || storedKinds[kind].namespaced);
-    const [namespace] = lacksOne ? makersOf(object).map(targetNamespaceOf) : [];
+    const lacksNamespace = object.namespace === "" && (kind === undefined || storedKinds[kind].namespaced);
+    const [namespace] = lacksNamespace ? generatorsOf(object).map(targetNamespaceOf) : [];
     if (namespace === undefined) return object;
     const metadata = { ...fieldsOf(object.value["metadata"]), namespace };
     return { ...object, namespace, ...(kind && { value: { ...object.value, metadata } }) };

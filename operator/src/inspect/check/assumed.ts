@@ -6,7 +6,7 @@ import { standInUid } from "../../gatewayapi/index.ts";
  * Stand-ins for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways
  * that accept everything. Their absence is reported elsewhere, and they get no findings.
  */
-export type Assumed = {
+export type AssumedObjects = {
   readonly changes: readonly Change[];
   /** The assumed objects, each as `kind key`. */
   readonly names: ReadonlySet<string>;
@@ -44,12 +44,12 @@ export type AssumeOptions = {
   readonly mayHaveMesh?: boolean;
 };
 
-export function assume(changes: readonly Change[], options: AssumeOptions): Assumed {
+export function assumeMissingParents(changes: readonly Change[], options: AssumeOptions): AssumedObjects {
   const { controllerName, className, isWritten } = options;
-  const made = new Map<string, Change>();
+  const created = new Map<string, Change>();
   const parents = new Map<string, Map<string, Listener>>();
 
-  const add = (change: Change) => made.set(`${change.kind} ${change.key}`, change);
+  const add = (change: Change) => created.set(`${change.kind} ${change.key}`, change);
 
   function assumeClass(name: string): void {
     if (isWritten("GatewayClass", name)) return;
@@ -85,16 +85,17 @@ export function assume(changes: readonly Change[], options: AssumeOptions): Assu
       for (const ref of change.object.spec.parentRefs ?? []) assumeParent(ref, namespace, protocols[kind]);
   }
   const needsMesh = changes.some(({ object }) => object?.kind === "ServicePolicy" && object.spec.mtls !== undefined);
-  if (needsMesh && options.mayHaveMesh && !changes.some(({ kind }) => kind === "XMesh")) add(meshOf(controllerName));
-  for (const [name, listeners] of parents) add(parentOf(name, [...listeners.values()], className));
-  if ([...made.values()].some(({ kind }) => kind === "ListenerSet"))
-    add(parentOf(`Gateway ${holder.namespace}/${holder.name}`, [], className));
-  return { changes: [...made.values()], names: new Set(made.keys()) };
+  if (needsMesh && options.mayHaveMesh && !changes.some(({ kind }) => kind === "XMesh"))
+    add(createAssumedMesh(controllerName));
+  for (const [name, listeners] of parents) add(createAssumedParent(name, [...listeners.values()], className));
+  if ([...created.values()].some(({ kind }) => kind === "ListenerSet"))
+    add(createAssumedParent(`Gateway ${assumedGateway.namespace}/${assumedGateway.name}`, [], className));
+  return { changes: [...created.values()], names: new Set(created.keys()) };
 }
 
 export const assumedMesh = "gatewright-assumed";
 
-const meshOf = (controllerName: string): Change => ({
+const createAssumedMesh = (controllerName: string): Change => ({
   kind: "XMesh",
   key: assumedMesh,
   object: {
@@ -123,14 +124,14 @@ const listenerFor = (name: string, protocol: string, port: number): Listener => 
 });
 
 /** The parent of assumed ListenerSets. */
-const holder = { namespace: "gatewright-assumed", name: "gateway" } as const;
+const assumedGateway = { namespace: "gatewright-assumed", name: "gateway" } as const;
 
-function parentOf(kindAndKey: string, listeners: readonly Listener[], className: string): Change {
+function createAssumedParent(kindAndKey: string, listeners: readonly Listener[], className: string): Change {
   const [kind = "", key = ""] = kindAndKey.split(" ");
   const [namespace = "", name = ""] = key.split("/");
   const metadata = { namespace, name, generation: 1, uid: standInUid };
   if (kind === "ListenerSet") {
-    const spec = { parentRef: { ...holder }, listeners: [...listeners] };
+    const spec = { parentRef: { ...assumedGateway }, listeners: [...listeners] };
     return { kind, key, object: { apiVersion, kind, metadata, spec } };
   }
   const spec = {

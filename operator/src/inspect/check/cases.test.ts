@@ -165,7 +165,7 @@ spec:
 
 describe("check() of reported mistakes", () => {
   for (const [name, [text, ...expected]] of Object.entries(cases))
-    it(`tells ${name}`, () => assert.deepEqual(told(text).toSorted(), expected.toSorted()));
+    it(`reports ${name}`, () => assert.deepEqual(told(text).toSorted(), expected.toSorted()));
 
   it("warns of a header that belongs to the connection", () => {
     assert.deepEqual(told(header("{set: [{name: connection, value: close}]}")), [
@@ -248,7 +248,7 @@ spec:
       ["that is empty", "", one.privateKey],
       ["that is no PEM", "\u0030\u0082", one.privateKey],
     ] as const)
-      it(`tells one ${name}, and nothing of its neighbour`, () =>
+      it(`reports one ${name}, and nothing of its neighbour`, () =>
         assert.deepEqual(told(listener + fine + secret("mixed", certificate, key)), refused));
   });
 

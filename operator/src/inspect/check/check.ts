@@ -2,20 +2,27 @@ import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { unknownAcknowledgements } from "../../gatewayapi/index.ts";
-import type { LateValues } from "./as-applied.ts";
-import { askEnvoy, type Validate } from "./ask-envoy.ts";
-import { assume } from "./assumed.ts";
-import { tellListenerOrder } from "./filter-order.ts";
-import { arrange, type Finding, formatIdentity, type Identity, isOpen, nobody } from "./finding.ts";
+import type { PlaceholderValues } from "./as-applied.ts";
+import { findEnvoyRejections, type Validate } from "./envoy-validation.ts";
+import { assumeMissingParents } from "./assumed.ts";
+import { reportListenerFilterOrder } from "./filter-order.ts";
+import {
+  type Finding,
+  formatIdentity,
+  type Identity,
+  isUnacknowledged,
+  noObject,
+  sortAndDeduplicate,
+} from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
-import { tellWithStandIns } from "./lacking.ts";
-import { tellDanglingReferences } from "./dangling.ts";
-import { lostPolicies } from "./lost-policies.ts";
+import { reportWithStandIns } from "./missing-references.ts";
+import { reportDanglingReferences } from "./report-translation.ts";
+import { checkForeignPolicies } from "./foreign-policies.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createReporter } from "./reporter.ts";
-import { createTally } from "./tally.ts";
+import { createFindingCollector } from "./collector.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
-import { type Channel, createServed } from "./served.ts";
+import { type Channel, createClusterKinds } from "./cluster-kinds.ts";
 import { type Translated, translateOnce } from "./translate.ts";
 
 export type CheckOptions = {
@@ -37,7 +44,7 @@ export type CheckOptions = {
   /** The objects that the cluster is known to have although the files lack them, each as `kind key`. */
   readonly existing?: ReadonlySet<string>;
   /** The values of placeholders. With them, defaults are filled in too. */
-  readonly values?: LateValues["values"];
+  readonly values?: PlaceholderValues["values"];
 };
 
 export type CheckResult = {
@@ -53,7 +60,7 @@ export type CheckResult = {
 
 /** Validates the objects in these files as a cluster, the operator and Envoy would. Bad input never throws. */
 export const check = (inputs: readonly Input[], options: CheckOptions): CheckResult =>
-  inspect(inputs, options).result();
+  runChecks(inputs, options).result();
 
 /** Does what `check` does, and lets a real Envoy validate the configuration of each Gateway. */
 export async function checkWithEnvoy(
@@ -61,8 +68,9 @@ export async function checkWithEnvoy(
   options: CheckOptions,
   validate: Validate,
 ): Promise<CheckResult> {
-  const { result, rendered } = inspect(inputs, options);
-  if (rendered !== undefined) for (const told of await askEnvoy(rendered, validate)) rendered.reporter.tell(told);
+  const { result, rendered } = runChecks(inputs, options);
+  if (rendered !== undefined)
+    for (const rejections of await findEnvoyRejections(rendered, validate)) rendered.reporter.report(rejections);
   return result();
 }
 
@@ -71,7 +79,7 @@ export async function checkWithEnvoy(
  * missing objects, and modules are assumed to load. Throws if the files are too large, or if a step fails.
  */
 export function translateInputs(inputs: readonly Input[], options: CheckOptions) {
-  const { result, rendered, written } = inspect(inputs, options, true);
+  const { result, rendered, written } = runChecks(inputs, options, true);
   if (rendered === undefined) throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
   const { findings, objects } = result();
   const crash = findings.find(({ rule }) => rule === "internal");
@@ -80,38 +88,53 @@ export function translateInputs(inputs: readonly Input[], options: CheckOptions)
   return { translated, objects, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
 }
 
-function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
+function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
   const { controllerName, gatewayClass, defaults, rootNamespace, nowMs, isComplete } = options;
-  const served = { ...createServed(options.channel, options.kubernetesMinor), hasOverlay: options.hasOverlay === true };
-  const tally = createTally();
-  const { objects, changes, written, passedOver, skipped, foreign } = readInputs(inputs, served, tally, options);
-  const byPlace = new Map(objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]));
+  const clusterKinds = {
+    ...createClusterKinds(options.channel, options.kubernetesMinor),
+    hasOverlay: options.hasOverlay === true,
+  };
+  const collector = createFindingCollector();
+  const { objects, changes, written, passedOver, skipped, foreign } = readInputs(
+    inputs,
+    clusterKinds,
+    collector,
+    options,
+  );
+  const byPosition = new Map(objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]));
   const result = (): CheckResult => ({
-    findings: arrange(
-      tally.findings().filter((each) => isOpen(each, byPlace.get(`${each.file} ${formatIdentity(each)}`))),
+    findings: sortAndDeduplicate(
+      collector
+        .findings()
+        .filter((each) => isUnacknowledged(each, byPosition.get(`${each.file} ${formatIdentity(each)}`))),
     ),
     objects,
     files: inputs.length - skipped,
     passedOver,
     ...(skipped > 0 && { skipped }),
   });
-  const tooMuch = memoryProblem(changes);
-  if (tooMuch !== undefined) {
+  const limitExceeded = memoryProblem(changes);
+  if (limitExceeded !== undefined) {
     const [first, ...others] = inputs.map(({ name }) => name);
     const file = others.length === 0 && first !== undefined ? first : `${inputs.length} files`;
-    tally.add({ ...nowhere, file, rule: "file", message: tooMuch });
+    collector.add({ ...unlocatedError, file, rule: "file", message: limitExceeded });
     return { result, written };
   }
   const mayAllowMore = !isComplete && !hasClassSettings(changes, controllerName);
-  const reporter = createReporter({ tally, written, isComplete, mayAllowMore, existing: options.existing });
+  const reporter = createReporter({ collector, written, isComplete, mayAllowMore, existing: options.existing });
   for (const [name, { kind, value }] of written)
     for (const problem of unknownAcknowledgements(value))
-      reporter.tellProblem(kind, name.slice(kind.length + 1), problem);
+      reporter.reportProblem(kind, name.slice(kind.length + 1), problem);
   const isWritten = (kind: string, key: string) =>
     written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
-  const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [classOf(gatewayClass, controllerName)];
+  const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [createGatewayClass(gatewayClass, controllerName)];
   const present = [...own, ...changes];
-  const assumed = assume(present, { controllerName, className: gatewayClass, isWritten, mayHaveMesh: mayAllowMore });
+  const assumed = assumeMissingParents(present, {
+    controllerName,
+    className: gatewayClass,
+    isWritten,
+    mayHaveMesh: mayAllowMore,
+  });
   const all = [...present, ...assumed.changes];
   const translate = (some: readonly Change[]) =>
     translateOnce(some, {
@@ -119,18 +142,18 @@ function inspect(inputs: readonly Input[], options: CheckOptions, assumesModules
       rootNamespace,
       defaults,
       nowMs,
-      absent: served.absent,
+      absent: clusterKinds.absent,
       assumesModules,
-      onError: (table, key, error) => tally.add(bugOf(table, key, error)),
+      onError: (table, key, error) => collector.add(internalErrorFinding(table, key, error)),
     });
   const translated = translate(all);
   const mayBeAsWritten = defaults === undefined && !changes.some(({ kind }) => kind === "GatewayClass");
   const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
-  const standIns = tellWithStandIns(translated, conditions, controllerName);
+  const standIns = reportWithStandIns(translated, conditions, controllerName);
   const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
-  if (mayBeAsWritten) tellListenerOrder(rendered);
-  for (const finding of lostPolicies({ foreign, objects }, translated, assumed.names)) tally.add(finding);
-  tellDanglingReferences(present, { reporter, controllerName, isComplete });
+  if (mayBeAsWritten) reportListenerFilterOrder(rendered);
+  for (const finding of checkForeignPolicies({ foreign, objects }, translated, assumed.names)) collector.add(finding);
+  reportDanglingReferences(present, { reporter, controllerName, isComplete });
   return { result, written, rendered };
 }
 
@@ -147,7 +170,7 @@ function hasClassSettings(changes: readonly Change[], controllerName: string): b
   });
 }
 
-function classOf(name: string, controllerName: string): Change {
+function createGatewayClass(name: string, controllerName: string): Change {
   const apiVersion = `${storedKinds.GatewayClass.group}/v1`;
   const object = {
     apiVersion,
@@ -158,10 +181,10 @@ function classOf(name: string, controllerName: string): Change {
   return { kind: "GatewayClass", key: name, object: { ...object, apiVersion: "gateway.networking.k8s.io/v1" } };
 }
 
-const nowhere = { ...nobody, severity: "error", file: "", line: 1, column: 1, field: "" } as const;
+const unlocatedError = { ...noObject, severity: "error", file: "", line: 1, column: 1, field: "" } as const;
 
-const bugOf = (table: string, key: string, error: unknown): Finding => ({
-  ...nowhere,
+const internalErrorFinding = (table: string, key: string, error: unknown): Finding => ({
+  ...unlocatedError,
   rule: "internal",
   message: `a bug: a translation step failed (${table}, ${key}): ${messageOf(error)}`,
 });

@@ -4,6 +4,6 @@ import type { Finding } from "./finding.ts";
 
 /** Reports where a cluster's verdicts differ from ours. Loads the client lazily, because offline checks do not need it. */
 export async function compareWithCluster(result: CheckResult, api: ApiServer): Promise<readonly Finding[]> {
-  const { askCluster } = await import("./against.ts");
-  return askCluster(result, api);
+  const { compareByDryRun } = await import("./dry-run.ts");
+  return compareByDryRun(result, api);
 }

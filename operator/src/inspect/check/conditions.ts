@@ -1,9 +1,11 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
+import { ruleOfReason } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import type { StoredKind } from "../../core/store/index.ts";
 import {
   dataRefsOf,
   hasTargets,
-  validateFilter,
   type ParentView,
   parseParentKey,
   parseRouteKey,
@@ -13,21 +15,21 @@ import {
   remarkableFiltersOf,
   remarksAt,
   routeKey as keyOfRoute,
+  statusKey,
+  unsupportedPatches,
+  validateExtension,
+  validateFilter,
   warningOf,
 } from "../../gatewayapi/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
-import type { StoredKind } from "../../core/store/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import { assumedMesh } from "./assumed.ts";
-import { tellExtensions } from "./extensions.ts";
-import { tellDatabaseSecrets, tellModuleSources } from "./module-sources.ts";
-import type { Reporter } from "./reporter.ts";
-import { ruleOfReason } from "../../core/ir/index.ts";
+import { reportDatabaseSecrets, reportPlainHttpSources } from "./module-sources.ts";
+import type { FindingReporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {
-  readonly reporter: Reporter;
+  readonly reporter: FindingReporter;
   /** The stand-ins for objects that the files lack, each as `kind key`. */
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
@@ -37,18 +39,18 @@ export type ConditionOptions = {
 };
 
 /** Reports the problems in all objects' conditions, and the configuration that Envoy would reject. */
-export function tellConditions(translated: Translated, options: ConditionOptions): void {
-  tellRoutes(translated, options);
-  tellFilters(translated, options);
-  tellPolicies(translated, options);
-  tellExtensions(translated, options.reporter, options.isComplete);
-  tellModuleSources(translated, options.reporter);
-  tellDatabaseSecrets(translated, options.reporter, options.assumed);
-  tellStatuses(translated, options);
-  tellEnvoy(translated, options);
+export function reportConditions(translated: Translated, options: ConditionOptions): void {
+  reportRoutes(translated, options);
+  reportFilters(translated, options);
+  reportPolicies(translated, options);
+  reportExtensions(translated, options.reporter, options.isComplete);
+  reportPlainHttpSources(translated, options.reporter);
+  reportDatabaseSecrets(translated, options.reporter, options.assumed);
+  reportStatuses(translated, options);
+  reportEnvoyViolations(translated, options);
 }
 
-function tellRoutes(translated: Translated, options: ConditionOptions): void {
+function reportRoutes(translated: Translated, options: ConditionOptions): void {
   const { attachments, store } = translated;
   const { reporter } = options;
   for (const routeKey of attachments.keys()) {
@@ -56,26 +58,26 @@ function tellRoutes(translated: Translated, options: ConditionOptions): void {
     const route = store.objects[kind].get(key);
     if (route === undefined) continue;
     for (const parent of attachments.get(routeKey)?.parents ?? []) {
-      tellParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
+      reportParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
       const view = translated.rulesAt?.(routeKey, parent);
       if (view === undefined) continue;
-      for (const problem of problemsOf(view)) reporter.tellProblem(kind, key, problem);
+      for (const problem of problemsOf(view)) reporter.reportProblem(kind, key, problem);
       // A MeshConfig that the files lack may lift a denial that is only the default.
       const denials = view.denials.filter(({ isByDefault }) => options.isComplete || !isByDefault);
       for (const { message, field } of [...denials, ...view.causesInFilters])
-        reporter.tellProblem(kind, key, warningOf("closed-rule", message, field));
+        reporter.reportProblem(kind, key, warningOf("closed-rule", message, field));
       const group = translated.listenerGroups.get(parent.parent);
       const ofListeners = group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
-      // `tellFilterOrder` reports the order of filters.
-      for (const remark of [...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"), ...ofListeners])
-        reporter.tell({ kind, key, rule: "no-effect", severity: "warning", ...remark });
+      // `reportRuleFilterOrder` reports the order of filters.
+      for (const warning of [...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"), ...ofListeners])
+        reporter.report({ kind, key, rule: "no-effect", severity: "warning", ...warning });
     }
   }
 }
 
 type ParentRefs = readonly { readonly name: string; readonly sectionName?: string; readonly port?: number }[];
 
-function tellParent(
+function reportParent(
   kind: StoredKind,
   key: string,
   { accepted, parent, parentRef }: ParentView,
@@ -103,34 +105,36 @@ function tellParent(
     options.assumed.has(`Namespace ${namespaceOf(key)}`) &&
     allowed.some((each) => !deepEqual(each, allowed[0]));
   const isByLabels = (reason === "NotAllowedByListeners" || mayFit) && allowed.some(needsLabels);
-  tellAdmission({ kind, key }, problem, isByLabels, options);
+  reportAdmission({ kind, key }, problem, isByLabels, options);
 }
 
 /**
  * Reports why a parent does not admit an object. It is only a warning if that depends on the labels of a Namespace that
  * the files lack.
  */
-function tellAdmission(
+function reportAdmission(
   { kind, key }: { readonly kind: string; readonly key: string },
   problem: Problem,
   isByLabels: boolean,
   { reporter, isWritten, isComplete }: ConditionOptions,
 ): void {
   const namespace = namespaceOf(key);
-  if (!isByLabels || isComplete || isWritten("Namespace", namespace)) return reporter.tellProblem(kind, key, problem);
+  if (!isByLabels || isComplete || isWritten("Namespace", namespace)) return reporter.reportProblem(kind, key, problem);
   const { reason, field = "spec", message } = problem;
   const hint = `Namespace ${namespace} is not in the files, and the result depends on its labels`;
   const subject = { kind: "Namespace", key: namespace, trouble: "missing" } as const;
-  reporter.tell({ kind, key, field, message, rule: ruleOfReason(reason), severity: "warning", hint, subject });
+  reporter.report({ kind, key, field, message, rule: ruleOfReason(reason), severity: "warning", hint, subject });
 }
 
 /** Whether the Gateway of this ListenerSet admits ListenerSets by the labels of their namespaces. */
-function selectsSets({ objects }: Translated["store"], key: string): boolean {
+function selectsListenerSetsByLabel({ objects }: Translated["store"], key: string): boolean {
   const { namespace = namespaceOf(key), name } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
   return needsLabels(objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces);
 }
 
-/** Whether a namespace's labels are needed to tell if it is selected. A selector on its name works without them. */
+/**
+ * Whether a namespace's labels are needed to decide whether it is selected. A selector on its name works without them.
+ */
 function needsLabels({ from, selector }: { readonly from?: string; readonly selector?: LabelSelector } = {}): boolean {
   const keys = [
     ...Object.keys(selector?.matchLabels ?? {}),
@@ -147,7 +151,7 @@ function namespacesAllowedBy({ objects }: Translated["store"], parent: string) {
 }
 
 /** Reports each violation of Envoy's rules in a filter at its field. */
-function tellFilters({ filters, store }: Translated, { reporter, assumed }: ConditionOptions): void {
+function reportFilters({ filters, store }: Translated, { reporter, assumed }: ConditionOptions): void {
   for (const key of filters.keys()) {
     const view = filters.get(key);
     if (view?.kind !== "invalid") continue;
@@ -161,35 +165,38 @@ function tellFilters({ filters, store }: Translated, { reporter, assumed }: Cond
       dataRefsOf({ kind: "HTTPFilter", key, object }).some((ref) => assumed.has(`${ref.kind} ${ref.key}`));
     for (const problem of hasAssumedValues ? validateFilter(object, checkExtension, []).problems : view.problems) {
       const { field = "", message, subject } = problem;
-      if (subject === undefined) reporter.tell({ kind: "HTTPFilter", key, field, message, rule });
-      else reporter.tellProblem("HTTPFilter", key, { ...problem, reason: view.reason });
+      if (subject === undefined) reporter.report({ kind: "HTTPFilter", key, field, message, rule });
+      else reporter.reportProblem("HTTPFilter", key, { ...problem, reason: view.reason });
     }
   }
 }
 
-function tellPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOptions): void {
+function reportPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOptions): void {
   const kind = "BackendTLSPolicy";
   for (const key of tlsPolicies.keys()) {
     const { conditions = [], unreached = [] } = tlsPolicies.get(key) ?? {};
     const others = problemsIn(conditions).filter(({ reason }) => reason !== PolicyReasonTargetNotFound);
-    for (const problem of [...unreached, ...others]) reporter.tellProblem(kind, key, problem);
+    for (const problem of [...unreached, ...others]) reporter.reportProblem(kind, key, problem);
   }
 }
 
-type Named = { readonly kind: string; readonly key: string };
+type KindAndKey = { readonly kind: string; readonly key: string };
 
-/** Reports the problems in statuses, except the errors of routes and policies, which their translation has. */
-function tellStatuses({ statuses, filters, store, attachments }: Translated, options: ConditionOptions): void {
+/**
+ * Reports the problems in statuses. Errors of routes and policies are left out, because the functions above report
+ * them.
+ */
+function reportStatuses({ statuses, filters, store, attachments }: Translated, options: ConditionOptions): void {
   // The rules that refer to the filter already report that it is not allowed.
-  const isToldElsewhere = (key: string, { subject }: Problem) =>
+  const isReportedElsewhere = (key: string, { subject }: Problem) =>
     subject?.trouble === "not-allowed" && !hasTargets(store.objects.HTTPFilter.get(key) ?? { spec: {} });
-  const parentsOf = ({ kind, key }: Named) =>
+  const parentsOf = ({ kind, key }: KindAndKey) =>
     kind === "HTTPRoute" || kind === "GRPCRoute" ? attachments.get(keyOfRoute(kind, key))?.parents : undefined;
   const isAssumed = ({ parent }: { readonly parent: string }) => options.assumed.has(parent);
   // A Gateway that the files lack may have a guard.
-  const mayBeGuarded = (route: Named) => parentsOf(route)?.some(isAssumed);
+  const mayBeGuarded = (route: KindAndKey) => parentsOf(route)?.some(isAssumed);
   // In a cluster, a route whose parents do not exist has no status.
-  const isMadeUp = (object: Named) =>
+  const isMadeUp = (object: KindAndKey) =>
     options.assumed.has(`${object.kind} ${object.key}`) || (options.isComplete && parentsOf(object)?.every(isAssumed));
   // A mesh that the files lack may fail closed.
   const isCertain = ({ reason }: Problem) =>
@@ -201,23 +208,25 @@ function tellStatuses({ statuses, filters, store, attachments }: Translated, opt
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
     for (const problem of problems.filter(isCertain)) {
-      // `tellListenerOrder` reports these.
+      // `reportListenerFilterOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       if (problem.reason === "open-credential" && mayBeGuarded(desired)) continue;
-      const isByLabels = kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsSets(store, key);
-      if (kind !== "HTTPFilter" || !isToldElsewhere(key, problem)) tellAdmission(desired, problem, isByLabels, options);
+      const isByLabels =
+        kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsListenerSetsByLabel(store, key);
+      if (kind !== "HTTPFilter" || !isReportedElsewhere(key, problem))
+        reportAdmission(desired, problem, isByLabels, options);
     }
   }
 }
 
-function tellEnvoy({ xds }: Translated, { reporter }: ConditionOptions): void {
+function reportEnvoyViolations({ xds }: Translated, { reporter }: ConditionOptions): void {
   for (const key of xds.problems.keys()) {
     const problem = xds.problems.get(key);
     if (problem?.origin === undefined) continue;
     const { origin, effect, violations } = problem;
     const outcome = effect === "answers-500" ? "its requests would get 500" : "it would be left out";
     for (const { path, message } of violations)
-      reporter.tell({
+      reporter.report({
         kind: origin.kind,
         key: `${origin.namespace}/${origin.name}`,
         field: origin.field ?? "",
@@ -226,3 +235,45 @@ function tellEnvoy({ xds }: Translated, { reporter }: ConditionOptions): void {
       });
   }
 }
+
+/**
+ * Whether a problem is only a warning, because the Gateway may be in other files, or the object may be meant for Istio.
+ * A problem with a `subject`, such as a named target that is missing, gets its severity from the reporter.
+ */
+const isOnlyWarning = ({ reason, subject }: Problem): boolean =>
+  subject === undefined &&
+  ["TargetNotFound", "TargetNotServed", "NoMatchingListener", "UnsupportedValue"].includes(reason);
+
+/** Reports the problems of TrafficExtensions and EnvoyFilters. A script is checked even if it selects no Gateway in the files. */
+function reportExtensions(translated: Translated, reporter: FindingReporter, isComplete: boolean): void {
+  const { store, statuses, sitesSelectedBy } = translated;
+  // Without `targetRefs`, an object selects Gateways by namespace and labels. Selecting none is not a problem if the
+  // files have no Gateway at all and the cluster may have one.
+  const isIrrelevant = ({ reason, field }: Problem) =>
+    reason === "TargetNotFound" && field === undefined && !isComplete && store.objects.Gateway.size() === 0;
+  for (const kind of ["TrafficExtension", "EnvoyFilter"] as const)
+    for (const key of store.objects[kind].keys()) {
+      const object = store.objects[kind].get(key);
+      const own =
+        object?.kind === "TrafficExtension" ? validateExtension(object, [object.metadata.namespace ?? ""]) : undefined;
+      const problems = statuses.get(statusKey(kind, key))?.problems ?? [];
+      const stated = problems.some(isIrrelevant) ? [] : problems;
+      // The status of an EnvoyFilter that selects nothing says nothing of its patches.
+      const isUnvalidated =
+        object?.kind === "EnvoyFilter" && stated.length > 0 && [...sitesSelectedBy(kind, key)].length === 0;
+      const all: readonly Problem[] = [
+        ...(own?.problems ?? []),
+        ...(own?.warnings ?? []).map(asWarning),
+        ...(isUnvalidated ? unsupportedPatches(object).map(asWarning) : []),
+        ...stated,
+      ];
+      for (const problem of new Map(all.map((each) => [`${each.field} ${each.message}`, each])).values())
+        reporter.reportProblem(kind, key, isOnlyWarning(problem) ? asWarning(problem) : problem);
+    }
+}
+
+const asWarning = (problem: Problem): Problem => ({
+  ...problem,
+  ...(problem.closesRules && { reason: "closed-rule" }),
+  isWarning: true,
+});

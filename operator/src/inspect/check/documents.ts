@@ -2,15 +2,15 @@ import type { Path } from "@gatewright/crd-types/schema";
 import { createLocator } from "../../cluster/source/index.ts";
 
 /** A document of a file, with the positions of its fields. */
-export type Document = {
+export type ManifestDocument = {
   readonly file: string;
   /**
    * Returns the position of the field, or else of its nearest existing parent, with the source text of line and value.
    */
-  readonly locate: (path: Path) => Located;
+  readonly locate: (path: Path) => FieldPosition;
 };
 
-export type Located = {
+export type FieldPosition = {
   readonly line: number;
   readonly column: number;
   readonly lineText: string;
@@ -18,27 +18,27 @@ export type Located = {
 };
 
 /** Creates a document that parses `text` for positions only when the first field is located. */
-export function createDocument(file: string, text: string, linesBefore: number): Document {
+export function createDocument(file: string, text: string, linesBefore: number): ManifestDocument {
   let locator: ReturnType<typeof createLocator> | undefined;
   return {
     file,
     locate: (path) => {
       locator ??= createLocator(text);
-      const place = locator(path);
-      return { ...place, line: linesBefore + place.line };
+      const position = locator(path);
+      return { ...position, line: linesBefore + position.line };
     },
   };
 }
 
 /** The document for an object in memory. It has no lines, so its findings have only a field path. */
-export const unwritten = (file: string): Document => ({
+export const inMemoryDocument = (file: string): ManifestDocument => ({
   file,
   locate: () => ({ line: 1, column: 1, lineText: "" }),
 });
 
 /** An object as it is written in the files. */
 export type WrittenObject = {
-  readonly document: Document;
+  readonly document: ManifestDocument;
   /** The path in the document; the object may be an item of a List. */
   readonly path: Path;
   readonly value: Readonly<Record<string, unknown>>;
@@ -50,14 +50,14 @@ export type WrittenObject = {
   readonly unknownData?: Readonly<Record<string, unknown>>;
 };
 
-const part = /\.?([^.[\]]+)|\[(\d+)\]|\["((?:[^"\\]|\\.)*)"\]|\[([^\]]+)\]/y;
+const pathSegment = /\.?([^.[\]]+)|\[(\d+)\]|\["((?:[^"\\]|\\.)*)"\]|\[([^\]]+)\]/y;
 
 /** Parses `spec.rules[0].matches` and `metadata.labels[a/b]`. The path ends at the first part that cannot be parsed. */
-export function parsePath(text: string): Path {
+export function parseFieldPath(text: string): Path {
   const path: (string | number)[] = [];
-  part.lastIndex = 0;
-  while (part.lastIndex < text.length) {
-    const match = part.exec(text);
+  pathSegment.lastIndex = 0;
+  while (pathSegment.lastIndex < text.length) {
+    const match = pathSegment.exec(text);
     if (match === null) break;
     const [, name, index, quoted, key] = match;
     path.push(index === undefined ? (name ?? quoted ?? key ?? "") : Number(index));

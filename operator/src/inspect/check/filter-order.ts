@@ -3,14 +3,14 @@ import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/intern
 import type { Change } from "../../core/store/index.ts";
 import { misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
-import { orderHint, type Reporter } from "./reporter.ts";
+import { type FindingReporter, orderHint } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
 const newInstallation = "a new installation, whose class has ordering: AsWritten,";
 const classHint =
   "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
 
-export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritten }: ConditionOptions): void {
+export function reportRuleFilterOrder(translated: Translated, { reporter, mayBeAsWritten }: ConditionOptions): void {
   const { attachments, rules, classFilters } = translated;
   for (const routeKey of attachments.keys()) {
     const { kind, key } = parseRouteKey(routeKey);
@@ -20,30 +20,38 @@ export function tellFilterOrder(translated: Translated, { reporter, mayBeAsWritt
     for (const settings of new Set(parents.map(({ gateway }) => classFilters.get(gateway)))) {
       const refusals = mayBeAsWritten && settings ? misordersOf(view, { ...settings, isAsWritten: true }) : [];
       for (const { field = "spec", message } of refusals) {
-        const told = `${newInstallation} answers 500 for this rule: ${message}`;
-        reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
+        const reported = `${newInstallation} answers 500 for this rule: ${message}`;
+        reporter.report({
+          kind,
+          key,
+          field,
+          message: reported,
+          severity: "warning",
+          rule: "filter-order",
+          hint: classHint,
+        });
       }
       // The hint for reordered filters recommends `ordering: AsWritten`, which is no help for a rule that this ordering
       // rejects.
       const ruleOf = ({ field = "" }: { readonly field?: string | undefined }) => field.split("]")[0];
       for (const swap of swapsOf(view, settings).filter((each) => !refusals.map(ruleOf).includes(ruleOf(each))))
-        reporter.tell({ kind, key, ...swap, severity: "warning", rule: "filter-order", hint: orderHint });
+        reporter.report({ kind, key, ...swap, severity: "warning", rule: "filter-order", hint: orderHint });
     }
   }
 }
 
-type Rendered = {
+type ListenerOrderInput = {
   readonly changes: readonly Change[];
   readonly translated: Translated;
   readonly translate: (changes: readonly Change[]) => Translated;
-  readonly reporter: Reporter;
+  readonly reporter: FindingReporter;
 };
 
 /**
  * For files without a GatewayClass: reports the listeners that a new installation would reject, and the reordered
  * filters of the other listeners.
  */
-export function tellListenerOrder({ changes, translated, translate, reporter }: Rendered): void {
+export function reportListenerFilterOrder({ changes, translated, translate, reporter }: ListenerOrderInput): void {
   const hasList = changes.some(
     ({ kind, object }) =>
       (kind === "Gateway" || kind === "ListenerSet") &&
@@ -51,13 +59,21 @@ export function tellListenerOrder({ changes, translated, translate, reporter }: 
   );
   const refusals = hasList ? problemsFor(translate(withLatestDefaults(changes)), "InvalidListenerFilterOrder") : [];
   for (const { kind, key, field, message } of refusals) {
-    const told = `${newInstallation} does not accept this listener: ${message}`;
-    reporter.tell({ kind, key, field, message: told, severity: "warning", rule: "filter-order", hint: classHint });
+    const reported = `${newInstallation} does not accept this listener: ${message}`;
+    reporter.report({
+      kind,
+      key,
+      field,
+      message: reported,
+      severity: "warning",
+      rule: "filter-order",
+      hint: classHint,
+    });
   }
   const listenerOf = ({ kind, key, field }: (typeof refusals)[number]) => `${kind} ${key} ${field.split("]")[0]}`;
   const refused = new Set(refusals.map(listenerOf));
   for (const swap of problemsFor(translated, "filter-order"))
-    if (!refused.has(listenerOf(swap))) reporter.tellProblem(swap.kind, swap.key, swap);
+    if (!refused.has(listenerOf(swap))) reporter.reportProblem(swap.kind, swap.key, swap);
 }
 
 const problemsFor = ({ statuses }: Translated, reason: string) =>

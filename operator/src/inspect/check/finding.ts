@@ -11,7 +11,7 @@ export type Identity = {
   readonly name: string;
 };
 
-export const nobody: Identity = { group: "", kind: "", namespace: "", name: "" };
+export const noObject: Identity = { group: "", kind: "", namespace: "", name: "" };
 
 /** An error or warning about the files. */
 export type Finding = Identity & {
@@ -29,27 +29,27 @@ export type Finding = Identity & {
   readonly hint?: string;
 };
 
-/** Sorted by place, then by all other members, so that the order is always the same. */
+/** Sorted by position, then by all other members, so that the order is always the same. */
 const compareFindings = (left: Finding, right: Finding): number =>
   compareText(left.file, right.file) ||
   left.line - right.line ||
   left.column - right.column ||
   compareText(left.severity, right.severity) ||
-  compareText(textOf(left), textOf(right));
+  compareText(findingText(left), findingText(right));
 
-const textOf = ({ group, kind, namespace, name, field, rule, message }: Finding): string =>
+const findingText = ({ group, kind, namespace, name, field, rule, message }: Finding): string =>
   [group, kind, namespace, name, field, rule, message].join("\n");
 
 /** Sorts findings and removes duplicates. */
-export function arrange(findings: readonly Finding[]): readonly Finding[] {
+export function sortAndDeduplicate(findings: readonly Finding[]): readonly Finding[] {
   const byText = new Map(
-    findings.map((finding) => [[finding.file, finding.line, finding.column, textOf(finding)].join("\n"), finding]),
+    findings.map((finding) => [[finding.file, finding.line, finding.column, findingText(finding)].join("\n"), finding]),
   );
   return [...byText.values()].toSorted(compareFindings);
 }
 
 /** Whether a finding is an error, or a warning that its object does not acknowledge. */
-export const isOpen = ({ severity, rule }: Finding, object: unknown): boolean =>
+export const isUnacknowledged = ({ severity, rule }: Finding, object: unknown): boolean =>
   severity === "error" || !acknowledgedBy(object).includes(rule);
 
 /** Names an object for messages, such as `HTTPRoute team-a/x`. */

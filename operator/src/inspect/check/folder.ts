@@ -1,13 +1,13 @@
-// Tells the manifests in a folder from its other files, such as values, charts, patches and playbooks:
+// Separates the manifests in a folder from its other files, such as values, charts, patches and playbooks:
 // docs/reference/commands/check.md#folders
 import { basename, dirname, join, sep } from "node:path";
 import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { fieldOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
-import { type Finding, nobody } from "./finding.ts";
+import { type Finding, noObject } from "./finding.ts";
 import type { Input } from "./input.ts";
 
-export type Sorted = {
+export type ClassifiedFiles = {
   readonly manifests: readonly Input[];
   /** The number of files that are not manifests. */
   readonly skipped: number;
@@ -21,7 +21,7 @@ const ownGroup = /\b(?:gateway\.networking\.(?:x-)?k8s\.io|config\.aether\.io|ex
 const storedKind = new RegExp(String.raw`\bkind["']?\s*:\s*["']?(?:${Object.keys(storedKinds).join("|")})\b`, "i");
 
 /** Skips those files of folders that are not manifests. A file that the user has named always counts as a manifest. */
-export function sortOut(inputs: readonly Input[]): Sorted {
+export function classifyFiles(inputs: readonly Input[]): ClassifiedFiles {
   const named = (pattern: RegExp) => inputs.filter(({ name, isFound }) => isFound && pattern.test(basename(name)));
   const templates = named(/^Chart\.yaml$/).map(({ name }) => join(dirname(name), "templates") + sep);
   const kustomizations = named(/^kustomization\.ya?ml$/);
@@ -39,7 +39,7 @@ export function sortOut(inputs: readonly Input[]): Sorted {
     const message = `this ${what} is not checked: pipe the output of \`${command}\` into \`gatewright check -\``;
     if (ownGroup.test(text))
       warnings.push({
-        ...nobody,
+        ...noObject,
         severity: "warning",
         file,
         line: 1,

@@ -13,13 +13,16 @@ import {
 import { messageOf } from "../../core/lib/index.ts";
 import type { Input } from "./read.ts";
 
-export type Inputs =
+export type CollectedInputs =
   | { readonly kind: "inputs"; readonly inputs: readonly Input[] }
   /** Nothing can be checked: there is no such file. */
   | { readonly kind: "unreadable"; readonly message: string };
 
 /** Reads files, folders (recursively), standard input for `-`, and process substitutions such as `<(command)`. */
-export async function collectInputs(paths: readonly string[], readStdin: () => Promise<Uint8Array>): Promise<Inputs> {
+export async function collectInputs(
+  paths: readonly string[],
+  readStdin: () => Promise<Uint8Array>,
+): Promise<CollectedInputs> {
   const message = pathsProblem(paths);
   if (message !== undefined) return { kind: "unreadable", message };
   const inputs = new Map<string, Input>();

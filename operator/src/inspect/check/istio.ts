@@ -32,7 +32,7 @@ export function replacementHint({ apiVersion, kind, metadata, spec }: Fields): s
  * Replaces a TrafficExtension's `sha256` by a well-formed one. Examples often abbreviate or omit the hash; the object
  * would then be invalid and not be translated, which would hide its other problems.
  */
-export function withAnyHash(extension: Fields): Fields {
+export function withWellFormedHash(extension: Fields): Fields {
   const complete = (code: unknown) =>
     isFields(code) && ("sha256" in code || "url" in code) ? { ...code, sha256: "0".repeat(64) } : code;
   const spec = Object.entries(fieldsOf(extension["spec"])).map(([name, value]) => [name, complete(value)]);

@@ -49,7 +49,7 @@ describe("check: rate limits", () => {
     assert.deepEqual(findings({ ...byClaim, ...onGateway }, { backendRefs, filters: [ref("login")] }), expected);
   });
 
-  it("warns of a limit behind a login that does not tell what it counts by", () => {
+  it("warns of a limit behind a login that does not say what it counts by", () => {
     const rule = { backendRefs, filters: [ref("login"), ref("limit")] };
     const warning = (login: string) => [
       `warning spec: no ${login} runs before this filter for HTTPRoute a/app, so all those requests share one counter`,

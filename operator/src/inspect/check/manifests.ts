@@ -1,10 +1,10 @@
 import type { Change } from "../../core/store/index.ts";
-import type { LateValues } from "./as-applied.ts";
-import { parsePath } from "./documents.ts";
+import type { PlaceholderValues } from "./as-applied.ts";
+import { parseFieldPath } from "./documents.ts";
 import type { Finding } from "./finding.ts";
 import { type Input, type ReadObjects, readInputs } from "./read.ts";
-import { createAnyChannel } from "./served.ts";
-import { createTally } from "./tally.ts";
+import { createAnyChannelKinds } from "./cluster-kinds.ts";
+import { createFindingCollector } from "./collector.ts";
 
 /** Objects as `check` reads them, before translation. */
 export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
@@ -18,14 +18,14 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
   readonly place: (kind: string, key: string, field?: string) => string | undefined;
 };
 
-export function readManifests(inputs: readonly Input[], late?: LateValues): Manifests {
-  const tally = createTally();
-  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannel(), tally, late);
+export function readManifests(inputs: readonly Input[], late?: PlaceholderValues): Manifests {
+  const collector = createFindingCollector();
+  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannelKinds(), collector, late);
   const inMemory = new Set(inputs.flatMap((input) => ("values" in input ? input.name : [])));
   function place(kind: string, key: string, field = ""): string | undefined {
     const { document, path = [] } = written.get(`${kind} ${key}`) ?? {};
     if (document === undefined || inMemory.has(document.file)) return document?.file;
-    return `${document.file}:${document.locate([...path, ...parsePath(field)]).line}`;
+    return `${document.file}:${document.locate([...path, ...parseFieldPath(field)]).line}`;
   }
-  return { inputs, objects, written, changes, findings: tally.findings(), foreignPolicies: foreign.length, place };
+  return { inputs, objects, written, changes, findings: collector.findings(), foreignPolicies: foreign.length, place };
 }

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Table } from "../../core/lib/index.ts";
-import { assume } from "./assumed.ts";
-import { tellConditions } from "./conditions.ts";
+import { assumeMissingParents } from "./assumed.ts";
+import { reportConditions } from "./conditions.ts";
 import { readInputs } from "./read.ts";
 import { createReporter } from "./reporter.ts";
-import { createServed } from "./served.ts";
-import { createTally } from "./tally.ts";
+import { createClusterKinds } from "./cluster-kinds.ts";
+import { createFindingCollector } from "./collector.ts";
 import { translateOnce, type Translated } from "./translate.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../../test/golden/check");
@@ -32,25 +32,25 @@ const mute = <T>(table: Table<T>): Table<T> =>
     },
   });
 
-describe("tellConditions()", () => {
+describe("reportConditions()", () => {
   it("reads no message", () => {
     const files = readdirSync(folder).filter((name) => name.endsWith(".in.yaml"));
     const inputs = files.map((name) => ({ name, bytes: readFileSync(path.join(folder, name)) }));
     const verdicts = (change: (translated: Translated) => Translated) => {
-      const tally = createTally();
-      const { changes, written } = readInputs(inputs, createServed("experimental", undefined), tally);
+      const collector = createFindingCollector();
+      const { changes, written } = readInputs(inputs, createClusterKinds("experimental", undefined), collector);
       const options = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
       const isWritten = (kind: string, key: string) => written.has(`${kind} ${key}`);
-      const assumed = assume(changes, { ...options, className: "gatewright", isWritten });
+      const assumed = assumeMissingParents(changes, { ...options, className: "gatewright", isWritten });
       const translated = translateOnce([...changes, ...assumed.changes], {
         ...options,
         nowMs: Date.parse("2026-12-01"),
         absent: [],
         onError: (_table, _key, error) => assert.fail(String(error)),
       });
-      const reporter = createReporter({ tally, written, isComplete: false, mayAllowMore: true });
-      tellConditions(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
-      return tally.findings().map(({ file, line, column, rule, severity, hint }) => {
+      const reporter = createReporter({ collector, written, isComplete: false, mayAllowMore: true });
+      reportConditions(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
+      return collector.findings().map(({ file, line, column, rule, severity, hint }) => {
         return [file, line, column, rule, severity, hint].join(" ");
       });
     };

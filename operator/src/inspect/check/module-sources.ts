@@ -1,11 +1,11 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { allowsPlainHttp } from "../../core/lib/index.ts";
 import { databaseField, databaseSecretProblems, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
-import type { Reporter } from "./reporter.ts";
+import type { FindingReporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-type Source = { readonly url?: string; readonly sha256?: string };
-type Fetch = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
+type ModuleUrl = { readonly url?: string; readonly sha256?: string };
+type FetchRules = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
 
 /**
  * Matches hosts that probably have no TLS: no public CA issues certificates for such names and addresses, and these
@@ -17,38 +17,39 @@ const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))
  * Warns of modules, GeoIP databases or JWT keys that seem to come over plain HTTP, unless a MeshConfig in the files
  * allows that for their host.
  */
-export function tellModuleSources({ store: { objects }, filters }: Translated, reporter: Reporter): void {
+export function reportPlainHttpSources({ store: { objects }, filters }: Translated, reporter: FindingReporter): void {
   const modules = [...objects.MeshConfig.keys()].map(
     (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,
   );
 
-  function tell(
+  function report(
     kind: string,
     key: string,
     field: string,
-    source: Source | undefined,
-    policies: readonly Fetch[],
+    source: ModuleUrl | undefined,
+    policies: readonly FetchRules[],
   ): void {
-    const message = source && concernOf(source, policies);
-    if (message) reporter.tell({ kind, key, field: `${field}.url`, rule: "plain-http", severity: "warning", message });
+    const message = source && moduleUrlWarning(source, policies);
+    if (message)
+      reporter.report({ kind, key, field: `${field}.url`, rule: "plain-http", severity: "warning", message });
   }
 
   const policies = modules.flatMap(([, each]) => each?.fetch ?? []);
   for (const key of objects.TrafficExtension.keys())
     for (const form of ["wasm", "dynamicModule"] as const)
-      tell("TrafficExtension", key, `spec.${form}`, objects.TrafficExtension.get(key)?.spec[form], policies);
+      report("TrafficExtension", key, `spec.${form}`, objects.TrafficExtension.get(key)?.spec[form], policies);
   for (const [key, { registered = [], fetch = {} } = {}] of modules)
     for (const [index, module] of registered.entries())
-      tell("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
+      report("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
   for (const [key, { fetch = {} } = {}] of modules)
     for (const [kind, database] of databasesNamedBy(objects.MeshConfig.get(key)))
-      tell("MeshConfig", key, databaseField(kind), database, [fetch]);
+      report("MeshConfig", key, databaseField(kind), database, [fetch]);
   for (const key of filters.keys())
     for (const { field, order, backend } of providersOf(filters.get(key))) {
-      const message = backend === undefined && keysConcernOf(order.keysUrl ?? order.issuer ?? "", policies);
+      const message = backend === undefined && jwksUrlWarning(order.keysUrl ?? order.issuer ?? "", policies);
       const at = `${field}.${order.keysUrl === undefined ? "issuer" : "keysURL"}`;
       if (message)
-        reporter.tell({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
+        reporter.report({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
     }
 }
 
@@ -56,22 +57,26 @@ export function tellModuleSources({ store: { objects }, filters }: Translated, r
  * Reports the Secrets of GeoIP databases that are missing or lack an entry. Secrets in `assumed` are skipped: they are
  * stand-ins, made up for another reference.
  */
-export function tellDatabaseSecrets({ store }: Translated, reporter: Reporter, assumed: ReadonlySet<string>): void {
+export function reportDatabaseSecrets(
+  { store }: Translated,
+  reporter: FindingReporter,
+  assumed: ReadonlySet<string>,
+): void {
   for (const key of store.objects.MeshConfig.keys()) {
     const mesh = store.objects.MeshConfig.get(key);
     for (const problem of mesh ? databaseSecretProblems(mesh, store) : [])
-      if (!assumed.has(`Secret ${problem.subject?.key}`)) reporter.tellProblem("MeshConfig", key, problem);
+      if (!assumed.has(`Secret ${problem.subject?.key}`)) reporter.reportProblem("MeshConfig", key, problem);
   }
 }
 
-function keysConcernOf(text: string, policies: readonly Fetch[]): string | undefined {
+function jwksUrlWarning(text: string, policies: readonly FetchRules[]): string | undefined {
   const url = URL.parse(text);
   const named = policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*");
   if (url?.protocol !== "http:" || allowsPlainHttp(url, named)) return undefined;
   return `keys are not fetched over plain HTTP: use https or backendRef, or add ${url.host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
 }
 
-function concernOf({ url = "", sha256 }: Source, policies: readonly Fetch[]): string | undefined {
+function moduleUrlWarning({ url = "", sha256 }: ModuleUrl, policies: readonly FetchRules[]): string | undefined {
   const [, scheme = "oci", host = ""] = /^(?:(\w+):\/\/)?(?:[^/@]*@)?([^/]*)/.exec(url.toLowerCase()) ?? [];
   const server = URL.parse(`http://${host}`);
   const insecureHosts = policies.flatMap((policy) => policy.insecureHosts ?? []);

@@ -22,16 +22,22 @@ import {
 } from "../../cluster/source/index.ts";
 import { type Change, storedKindOf, storedKinds } from "../../core/store/index.ts";
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
-import { asApplied, inNamespacesOfMakers, type LateValues } from "./as-applied.ts";
-import { type Definition, readDefinition } from "./definitions.ts";
-import { createDocument, type Document, parsePath, unwritten, type WrittenObject } from "./documents.ts";
-import { type Finding, type Identity, nobody } from "./finding.ts";
-import { type Sorted, sortOut } from "./folder.ts";
+import { asApplied, type PlaceholderValues, withReleaseNamespaces } from "./as-applied.ts";
+import { parseCrd, type ParsedCrd } from "./crds.ts";
+import {
+  createDocument,
+  inMemoryDocument,
+  type ManifestDocument,
+  parseFieldPath,
+  type WrittenObject,
+} from "./documents.ts";
+import { type Finding, type Identity, noObject } from "./finding.ts";
+import { type ClassifiedFiles, classifyFiles } from "./folder.ts";
 import type { Input } from "./input.ts";
-import { replacementHint, withAnyHash } from "./istio.ts";
+import { replacementHint, withWellFormedHash } from "./istio.ts";
 import type { RuleId } from "../../core/ir/index.ts";
-import type { KnownKind, Served } from "./served.ts";
-import type { Tally } from "./tally.ts";
+import type { ClusterKinds, KnownKind } from "./cluster-kinds.ts";
+import type { FindingCollector } from "./collector.ts";
 
 export type { Input };
 
@@ -48,33 +54,38 @@ export type ReadObjects = {
   readonly skipped: number;
   /**
    * The warnings about policies of other Gateway API implementations. The caller reports them after translation, which
-   * tells it the routes that each policy leaves unprotected.
+   * shows the routes that each policy leaves unprotected.
    */
   readonly foreign: readonly { readonly finding: Finding; readonly policy: ForeignPolicy }[];
 };
 
 /** Reads everything and validates each object by itself, as the API server would. */
-export function readInputs(inputs: readonly Input[], served: Served, tally: Tally, late: LateValues = {}): ReadObjects {
-  const files = sortOut(inputs);
-  for (const warning of files.warnings) tally.add(warning);
-  const reader = createReader(files, served, tally, late);
+export function readInputs(
+  inputs: readonly Input[],
+  served: ClusterKinds,
+  collector: FindingCollector,
+  late: PlaceholderValues = {},
+): ReadObjects {
+  const files = classifyFiles(inputs);
+  for (const warning of files.warnings) collector.add(warning);
+  const reader = createReader(files, served, collector, late);
   for (const input of files.manifests) reader.readFile(input);
   return reader.finish();
 }
 
-type Parsed = WrittenObject & Identity;
+type IdentifiedObject = WrittenObject & Identity;
 
 function createReader(
-  { manifests, skipped, isKustomized }: Sorted,
-  served: Served,
-  { add: report, isOpen }: Tally,
-  late: LateValues,
+  { manifests, skipped, isKustomized }: ClassifiedFiles,
+  served: ClusterKinds,
+  { add: report, isUnderLimit }: FindingCollector,
+  late: PlaceholderValues,
 ) {
-  const objects: Parsed[] = [];
-  const definitions = new Map<string, Extract<Definition, { kind: "definition" }>>();
+  const objects: IdentifiedObject[] = [];
+  const definitions = new Map<string, Extract<ParsedCrd, { kind: "definition" }>>();
   const changes: Change[] = [];
-  const written = new Map<string, Parsed>();
-  const places = new Map<string, Parsed>();
+  const written = new Map<string, IdentifiedObject>();
+  const locations = new Map<string, IdentifiedObject>();
   const foreign: ReadObjects["foreign"][number][] = [];
   const found = new Set(manifests.flatMap(({ name, isFound }) => (isFound ? name : [])));
   let passedOver = 0;
@@ -82,7 +93,7 @@ function createReader(
   function readFile(input: Input): void {
     const { name: file } = input;
     const refuse = (rule: RuleId, message: string, line = 1) =>
-      report({ ...nobody, severity: "error", file, line, column: 1, field: "", rule, message });
+      report({ ...noObject, severity: "error", file, line, column: 1, field: "", rule, message });
     if ("message" in input) return refuse("file", input.message);
     if ("values" in input) return readValues(file, input.values);
     if (input.bytes.length > maxFileBytes)
@@ -96,13 +107,14 @@ function createReader(
   }
 
   function readValues(file: string, values: readonly unknown[]): void {
-    for (const root of values) for (const { value, path } of objectsIn(root)) readOne(unwritten(file), value, path);
+    for (const root of values)
+      for (const { value, path } of objectsInDocument(root)) readOne(inMemoryDocument(file), value, path);
   }
 
   function readDocument(file: string, part: DocumentText): void {
     const { text, linesBefore } = part;
-    const parsed = parseDocument(part, !isOpen(file));
-    const tell = (severity: Finding["severity"], { line, column, message }: LineMessage) =>
+    const parsed = parseDocument(part, !isUnderLimit(file));
+    const reportInDocument = (severity: Finding["severity"], { line, column, message }: LineMessage) =>
       report({
         ...guessIdentity(text),
         severity,
@@ -113,26 +125,26 @@ function createReader(
         rule: "yaml",
         message,
       });
-    if (parsed.kind === "problem") return tell("error", parsed);
-    for (const warning of parsed.warnings) tell("warning", warning);
+    if (parsed.kind === "problem") return reportInDocument("error", parsed);
+    for (const warning of parsed.warnings) reportInDocument("warning", warning);
     const document = createDocument(file, text, linesBefore);
-    for (const { value, path } of objectsIn(parsed.value)) readOne(document, value, path);
+    for (const { value, path } of objectsInDocument(parsed.value)) readOne(document, value, path);
   }
 
-  function readOne(document: Document, value: unknown, path: Path): void {
+  function readOne(document: ManifestDocument, value: unknown, path: Path): void {
     if (!isFields(value) || textOf(value["apiVersion"]) === "" || textOf(value["kind"]) === "") {
       // Report why the value is not an object.
-      for (const problem of readObjects(value, path).problems) reportAt(document, nobody, [], problem);
+      for (const problem of readObjects(value, path).problems) reportAt(document, noObject, [], problem);
       return;
     }
     const applied = asApplied(value, late);
-    const object: Parsed = { document, path, ...applied, ...identify(applied.value) };
+    const object: IdentifiedObject = { document, path, ...applied, ...identify(applied.value) };
     objects.push(object);
-    const definition = readDefinition(value);
+    const definition = parseCrd(value);
     if (definition?.kind === "definition") definitions.set(`${definition.group}/${definition.of}`, definition);
     else if (definition !== undefined) {
       const { field, message } = definition;
-      const problem = { severity: "error", rule: "crd", field, path: parsePath(field), message } as const;
+      const problem = { severity: "error", rule: "crd", field, path: parseFieldPath(field), message } as const;
       reportAt(document, object, path, problem);
     }
   }
@@ -141,30 +153,38 @@ function createReader(
    * Reports a problem of an object. `base` is the object's path in the document; the problems' paths are relative to
    * it.
    */
-  function reportAt(document: Document, identity: Identity, base: Path, problem: Problem, advice?: string): void {
-    const { severity, rule, field = "", path, message } = strictly(problem);
-    const place = isOpen(document.file) ? document.locate([...base, ...path]) : { line: 1, column: 1, lineText: "" };
-    const hint = advice ?? /^ \((.*)\)$/s.exec(hintFor(message, place))?.[1];
+  function reportAt(
+    document: ManifestDocument,
+    identity: Identity,
+    base: Path,
+    problem: ValidationProblem,
+    advice?: string,
+  ): void {
+    const { severity, rule, field = "", path, message } = asError(problem);
+    const position = isUnderLimit(document.file)
+      ? document.locate([...base, ...path])
+      : { line: 1, column: 1, lineText: "" };
+    const hint = advice ?? /^ \((.*)\)$/s.exec(hintFor(message, position))?.[1];
     const { group, kind, namespace, name } = identity;
     const finding = {
       severity,
       file: document.file,
-      line: place.line,
-      column: place.column,
+      line: position.line,
+      column: position.column,
       group,
       kind,
       namespace,
       name,
       field,
       rule,
-      message: withoutField(message, field),
+      message: stripFieldPrefix(message, field),
       ...(hint !== undefined && { hint }),
     };
     if (problem.policy !== undefined) foreign.push({ finding, policy: problem.policy });
     else report(finding);
   }
 
-  function validate(object: Parsed): void {
+  function validate(object: IdentifiedObject): void {
     const { document, path, value, group, kind } = object;
     const apiVersion = textOf(value["apiVersion"]);
     const stored = storedKindOf(apiVersion, kind);
@@ -176,7 +196,7 @@ function createReader(
     if (other === undefined && problems.length === 0 && kind !== "CustomResourceDefinition") passedOver++;
   }
 
-  function validateStored(object: Parsed): void {
+  function validateStored(object: IdentifiedObject): void {
     const { document, path, value } = object;
     const { objects: read, problems } = readObjects(value, path, served);
     for (const problem of problems) reportAt(document, object, [], problem);
@@ -192,11 +212,11 @@ function createReader(
     // The object exists, and a stand-in supplies its data.
     if (object.unknownData !== undefined) return;
     const mayLackHash = read.length === 0 && object.kind === "TrafficExtension";
-    const usable = mayLackHash ? readObjects(withAnyHash(value), path, served).objects : read;
+    const usable = mayLackHash ? readObjects(withWellFormedHash(value), path, served).objects : read;
     for (const { kind, object: whole } of usable) changes.push(...withGeneration(kind, key, whole));
   }
 
-  function validateCustom(object: Parsed, { versions }: KnownKind): void {
+  function validateCustom(object: IdentifiedObject, { versions }: KnownKind): void {
     const { document, path, value, kind } = object;
     const apiVersion = textOf(value["apiVersion"]);
     const custom = versions.get(versionOf(apiVersion));
@@ -206,33 +226,33 @@ function createReader(
       const problem = { severity: "error", rule: "unserved-version", field: "apiVersion", message } as const;
       return reportAt(document, object, path, { ...problem, path: ["apiVersion"] });
     }
-    for (const problem of readCustom(value, custom)) reportAt(document, object, path, softened(problem));
+    for (const problem of readCustom(value, custom)) reportAt(document, object, path, downgradeUnknownCel(problem));
   }
 
-  function noteDuplicate(object: Parsed): void {
+  function noteDuplicate(object: IdentifiedObject): void {
     const { document, path } = object;
     const isFound = found.has(document.file);
     const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
     if (object.name === "" || (isFound && stored === undefined)) return;
     const name = [object.group, object.kind, object.namespace, object.name].join(" ");
-    const first = places.get(name);
-    if (first === undefined) return void places.set(name, object);
+    const first = locations.get(name);
+    if (first === undefined) return void locations.set(name, object);
     const at = first.document.locate(first.path);
     const message = `duplicate of the object in ${first.document.file}:${at.line}`;
     const files = [first.document.file, document.file];
     const getsNamespace = object.group === "" && !fieldsOf(object.value["metadata"])["namespace"];
-    const mayBeApart = isFound && new Set(files.map(dirname)).size > 1 && (getsNamespace || files.some(isKustomized));
-    const problem = { severity: mayBeApart ? "warning" : "error", rule: "duplicate-object", message } as const;
-    const advice = mayBeApart ? "only the first is translated; check each installation by itself" : undefined;
+    const mayDiffer = isFound && new Set(files.map(dirname)).size > 1 && (getsNamespace || files.some(isKustomized));
+    const problem = { severity: mayDiffer ? "warning" : "error", rule: "duplicate-object", message } as const;
+    const advice = mayDiffer ? "only the first is translated; check each installation by itself" : undefined;
     reportAt(document, object, path, { ...problem, path: [] }, advice);
   }
 
   /** Whether a Namespace has a placeholder without letters or digits as its name, which a kustomization replaces. */
-  const isPlaceholder = ({ group, kind, name, document }: Parsed): boolean =>
+  const isPlaceholder = ({ group, kind, name, document }: IdentifiedObject): boolean =>
     group === "" && kind === "Namespace" && !/[a-z0-9]/i.test(name) && isKustomized(document.file);
 
   function finish(): ReadObjects {
-    const all = inNamespacesOfMakers(objects).map((object) => placed(object, definitions));
+    const all = withReleaseNamespaces(objects).map((object) => withDefaultNamespace(object, definitions));
     for (const object of all.filter((each) => !isPlaceholder(each))) {
       noteDuplicate(object);
       validate(object);
@@ -244,14 +264,14 @@ function createReader(
 }
 
 /** The objects of a document: itself, or the items of a List. */
-export function* objectsIn(
+export function* objectsInDocument(
   value: unknown,
   path: Path = [],
 ): Generator<{ readonly value: unknown; readonly path: Path }> {
   if (value === null || value === undefined) return;
   const items = itemsOfList(value);
   if (items === undefined) yield { value, path };
-  else for (const [index, item] of items.entries()) yield* objectsIn(item, [...path, "items", index]);
+  else for (const [index, item] of items.entries()) yield* objectsInDocument(item, [...path, "items", index]);
 }
 
 function identify(value: Fields): Identity {
@@ -261,7 +281,10 @@ function identify(value: Fields): Identity {
 }
 
 /** Defaults the namespace of namespaced objects to `default`, and removes it from cluster-scoped ones. */
-function placed(object: Parsed, definitions: ReadonlyMap<string, Extract<Definition, { kind: "definition" }>>): Parsed {
+function withDefaultNamespace(
+  object: IdentifiedObject,
+  definitions: ReadonlyMap<string, Extract<ParsedCrd, { kind: "definition" }>>,
+): IdentifiedObject {
   const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
   const [custom] = definitions.get(`${object.group}/${object.kind}`)?.versions.values() ?? [];
   const isNamespaced = stored === undefined ? custom?.isNamespaced : storedKinds[stored].namespaced;
@@ -281,13 +304,13 @@ function guessIdentity(text: string): Identity {
   };
 }
 
-type Problem = Omit<ObjectProblem, "rule"> & { readonly rule: RuleId };
+type ValidationProblem = Omit<ObjectProblem, "rule"> & { readonly rule: RuleId };
 
 /**
  * Turns a warning about metadata into an error. Standalone mode tolerates some such problems, but a cluster rejects
  * them.
  */
-function strictly(problem: Problem): Problem {
+function asError(problem: ValidationProblem): ValidationProblem {
   if (problem.rule !== "metadata" || problem.severity !== "warning") return problem;
   return {
     ...problem,
@@ -297,14 +320,16 @@ function strictly(problem: Problem): Problem {
 }
 
 /** Removes the field's path from the start of a message, since a finding has it separately. */
-export const withoutField = (message: string, field: string): string =>
+export const stripFieldPrefix = (message: string, field: string): string =>
   field !== "" && message.startsWith(`${field}: `) ? message.slice(field.length + 2) : message;
 
 /**
  * Downgrades a CEL rule that we cannot evaluate. Rules of other projects' CRDs may use functions that only the API
  * server has, so their result is unknown.
  */
-const softened = (problem: CustomProblem): CustomProblem | (Omit<CustomProblem, "rule"> & { readonly rule: RuleId }) =>
+const downgradeUnknownCel = (
+  problem: CustomProblem,
+): CustomProblem | (Omit<CustomProblem, "rule"> & { readonly rule: RuleId }) =>
   problem.rule === "cel" &&
   / evaluating rule: /.test(problem.message) &&
   /unbound|overload|unknown/i.test(problem.message)
@@ -316,8 +341,8 @@ function withGeneration(kind: Change["kind"], key: string, object: NonNullable<C
   return isChange(change) ? [change] : [];
 }
 
-type ChangeOfSome = { readonly kind: Change["kind"]; readonly key: string; readonly object: unknown };
+type UntypedChange = { readonly kind: Change["kind"]; readonly key: string; readonly object: unknown };
 
 /** `kind` and `object` come from the same document, so they match. */
-const isChange = (change: ChangeOfSome): change is Change =>
+const isChange = (change: UntypedChange): change is Change =>
   isFields(change.object) && change.object["kind"] === change.kind;

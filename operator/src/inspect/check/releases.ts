@@ -3,15 +3,15 @@
 import { fieldAt, type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { Identity } from "./finding.ts";
 
-type Manifest = Identity & { readonly value: Fields };
+type GitOpsObject = Identity & { readonly value: Fields };
 
 const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "resourceset.fluxcd.controlplane.io"];
 
 /**
- * The marks that name an object's generator, from its labels, annotations and owner references, the most specific
- * first.
+ * The tracking IDs that name an object's generator, from its labels, annotations and owner references, the most
+ * specific first.
  */
-function marksOn({ value: { metadata } }: Manifest): readonly string[] {
+function trackingIdsOn({ value: { metadata } }: GitOpsObject): readonly string[] {
   const stated = { ...fieldsOf(fieldOf(metadata, "labels")), ...fieldsOf(fieldOf(metadata, "annotations")) };
   const text = (key: string) => textOf(stated[key]);
   const application = text("argocd.argoproj.io/tracking-id").split(":")[0] || text("argocd.argoproj.io/instance");
@@ -32,15 +32,15 @@ function marksOn({ value: { metadata } }: Manifest): readonly string[] {
 }
 
 /** The namespace that a release or application gives to objects without one. Empty if it gives none. */
-export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: Manifest): string =>
+export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: GitOpsObject): string =>
   textOf(fieldOf(spec, "targetNamespace") ?? fieldOf(fieldOf(spec, "destination"), "namespace")) ||
   (kind === "HelmRelease" ? namespace : "");
 
-/** The marks that `marksOn` finds on the output of this generator. */
-function marksBy(maker: Manifest): readonly string[] {
-  const { group, kind, namespace, name } = maker;
-  const spec = fieldsOf(maker.value["spec"]);
-  const ofHelm = (release: string) => [`release ${targetNamespaceOf(maker)}/${release}`, `release /${release}`];
+/** The tracking IDs that `trackingIdsOn` finds on the output of this generator. */
+function trackingIdsBy(generator: GitOpsObject): readonly string[] {
+  const { group, kind, namespace, name } = generator;
+  const spec = fieldsOf(generator.value["spec"]);
+  const ofHelm = (release: string) => [`release ${targetNamespaceOf(generator)}/${release}`, `release /${release}`];
   switch (`${group} ${kind}`) {
     case "helm.toolkit.fluxcd.io HelmRelease": {
       const byDefault = [textOf(spec["targetNamespace"]), name].filter(Boolean).join("-");
@@ -57,7 +57,7 @@ function marksBy(maker: Manifest): readonly string[] {
       const [source, ...others] = listOf(spec["sources"] ?? [spec["source"]])
         .map(fieldsOf)
         .filter(({ chart, path }) => chart ?? path);
-      // The instance label does not tell which of several sources was rendered, and people also write it by hand.
+      // The instance label does not say which of several sources was rendered, and people also write it by hand.
       if (source === undefined || others.length > 0) return tracked;
       const isPlain = ["chart", "helm", "kustomize", "plugin"].every((field) => source[field] === undefined);
       const release = textOf(fieldOf(source["helm"], "releaseName")) || name;
@@ -69,21 +69,25 @@ function marksBy(maker: Manifest): readonly string[] {
 }
 
 /** In a repository with several stages, applications with different destinations may have the same name. */
-function instanceOf({ namespace, name, value: { spec } }: Manifest): string {
+function instanceOf({ namespace, name, value: { spec } }: GitOpsObject): string {
   const destination = ["server", "name", "namespace"].map((field) => textOf(fieldAt(spec, "destination", field)));
   return [namespace, name, ...destination].join(" ");
 }
 
 /**
- * Returns a function that finds an object's generators among these objects. A mark that fits several generators
+ * Returns a function that finds an object's generators among these objects. A tracking ID that fits several generators
  * identifies none.
  */
-export function indexMakers<Each extends Manifest>(objects: readonly Each[]): (object: Manifest) => readonly Each[] {
-  const marked = objects.flatMap((maker) => marksBy(maker).map((mark) => ({ mark, maker })));
-  const byMark = Map.groupBy(marked, ({ mark }) => mark);
+export function indexGenerators<Each extends GitOpsObject>(
+  objects: readonly Each[],
+): (object: GitOpsObject) => readonly Each[] {
+  const marked = objects.flatMap((generator) => trackingIdsBy(generator).map((mark) => ({ mark, maker: generator })));
+  const byTrackingId = Map.groupBy(marked, ({ mark }) => mark);
   return (object) =>
-    marksOn(object).flatMap((mark) => {
-      const makers = (byMark.get(mark) ?? []).map(({ maker }) => maker).filter((maker) => maker !== object);
-      return new Set(makers.map(instanceOf)).size === 1 ? makers : [];
+    trackingIdsOn(object).flatMap((mark) => {
+      const generators = (byTrackingId.get(mark) ?? [])
+        .map(({ maker: generator }) => generator)
+        .filter((generator) => generator !== object);
+      return new Set(generators.map(instanceOf)).size === 1 ? generators : [];
     });
 }

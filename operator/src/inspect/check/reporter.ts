@@ -1,11 +1,11 @@
 import { type Problem, ruleOfWarning, type Subject } from "../../gatewayapi/index.ts";
-import { parsePath, type WrittenObject } from "./documents.ts";
+import { parseFieldPath, type WrittenObject } from "./documents.ts";
 import type { Identity } from "./finding.ts";
 import { type RuleId, ruleOfReason } from "../../core/ir/index.ts";
-import type { Tally } from "./tally.ts";
+import type { FindingCollector } from "./collector.ts";
 
 /** A finding of translation about an object in the files. */
-export type Told = {
+export type TranslationFinding = {
   /** The object's kind, such as `HTTPRoute`; `key` names the object. Objects that are in no file get no findings. */
   readonly kind: string;
   readonly key: string;
@@ -18,17 +18,17 @@ export type Told = {
   readonly subject?: Subject;
 };
 
-export type Reporter = {
-  readonly tell: (told: Told) => void;
+export type FindingReporter = {
+  readonly report: (finding: TranslationFinding) => void;
   /**
    * Reports a problem, and derives its rule and severity. A reference to an object outside the files is only a warning,
    * unless `isComplete` is set.
    */
-  readonly tellProblem: (kind: string, key: string, problem: Problem) => void;
+  readonly reportProblem: (kind: string, key: string, problem: Problem) => void;
 };
 
 export type ReporterOptions = {
-  readonly tally: Tally;
+  readonly collector: FindingCollector;
   /** The objects in the files, by `kind key`. */
   readonly written: {
     readonly get: (name: string) => (Omit<WrittenObject, "value"> & Identity) | undefined;
@@ -50,62 +50,68 @@ const loginHint =
   "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
 const missingHint = "a cluster may have it; with --complete this is an error";
 
-export function createReporter({ tally, written, isComplete, mayAllowMore, existing }: ReporterOptions): Reporter {
+export function createReporter({
+  collector,
+  written,
+  isComplete,
+  mayAllowMore,
+  existing,
+}: ReporterOptions): FindingReporter {
   const namespaces = new Set([...written.values()].map(({ namespace }) => namespace));
 
-  function tell({ kind, key, field, rule, message, severity = "error", hint }: Told): void {
+  function report({ kind, key, field, rule, message, severity = "error", hint }: TranslationFinding): void {
     const object = written.get(`${kind} ${key}`);
     if (object === undefined) return;
     const { document, path, group, namespace, name } = object;
-    const { line, column } = tally.isOpen(document.file)
-      ? document.locate([...path, ...parsePath(field)])
+    const { line, column } = collector.isUnderLimit(document.file)
+      ? document.locate([...path, ...parseFieldPath(field)])
       : { line: 1, column: 1 };
     const identity = { group, kind: object.kind, namespace, name };
     const at = { severity, file: document.file, line, column };
-    tally.add({ ...at, ...identity, field, rule, message, ...(hint !== undefined && { hint }) });
+    collector.add({ ...at, ...identity, field, rule, message, ...(hint !== undefined && { hint }) });
   }
 
-  function tellProblem(kind: string, key: string, problem: Problem): void {
+  function reportProblem(kind: string, key: string, problem: Problem): void {
     const { reason, field = "spec", message, subject, hint } = problem;
-    const told = { kind, key, field, message, ...(hint !== undefined && { hint }) };
-    if (reason === "filter-order") return tell({ ...told, rule: reason, severity: "warning", hint: orderHint });
-    if (problem.isWarning === true) return tell({ ...told, rule: ruleOfWarning(problem), severity: "warning" });
+    const finding = { kind, key, field, message, ...(hint !== undefined && { hint }) };
+    if (reason === "filter-order") return report({ ...finding, rule: reason, severity: "warning", hint: orderHint });
+    if (problem.isWarning === true) return report({ ...finding, rule: ruleOfWarning(problem), severity: "warning" });
     if (reason === "ClaimsUnknown" && !isComplete)
-      return tell({ ...told, rule: reason, severity: "warning", hint: loginHint });
-    if (subject === undefined) return tell({ ...told, rule: ruleOfReason(reason) });
+      return report({ ...finding, rule: reason, severity: "warning", hint: loginHint });
+    if (subject === undefined) return report({ ...finding, rule: ruleOfReason(reason) });
     switch (subject.trouble) {
       case "missing":
-        return tellMissing(told, subject);
+        return reportMissing(finding, subject);
       case "not-granted":
-        return tellUngranted(told, subject);
+        return reportMissingGrant(finding, subject);
       case "not-allowed":
-        return tell({
-          ...told,
+        return report({
+          ...finding,
           rule: ruleOfReason(reason),
           ...(mayAllowMore && { severity: "warning", hint: allowHint }),
         });
       case "invalid":
         // An HTTPFilter reports its own problems.
-        if (subject.kind !== "HTTPFilter") tell({ ...told, rule: ruleOfReason(reason) });
+        if (subject.kind !== "HTTPFilter") report({ ...finding, rule: ruleOfReason(reason) });
     }
   }
 
-  function tellMissing(told: Omit<Told, "rule">, { kind, key }: Subject): void {
+  function reportMissing(finding: Omit<TranslationFinding, "rule">, { kind, key }: Subject): void {
     // The object is in the files, but translation lacks it because it is invalid. It has its own finding for that.
     if (written.has(`${kind} ${key}`)) return;
     if (existing?.has(`${kind} ${key}`)) return;
     const severity = isComplete ? "error" : "warning";
-    tell({ ...told, rule: "not-among-files", severity, ...(!isComplete && { hint: missingHint }) });
+    report({ ...finding, rule: "not-among-files", severity, ...(!isComplete && { hint: missingHint }) });
   }
 
-  function tellUngranted(told: Omit<Told, "rule">, { kind, key }: Subject): void {
+  function reportMissingGrant(finding: Omit<TranslationFinding, "rule">, { kind, key }: Subject): void {
     const namespace = key.slice(0, key.indexOf("/"));
     const mayBeGranted = !isComplete && !namespaces.has(namespace);
     // The owner of that object also owns its ReferenceGrants.
     if (mayBeGranted && existing?.has(`${kind} ${key}`)) return;
     const hint = `the ReferenceGrant belongs in namespace ${namespace}, and the files contain no object of that namespace`;
-    tell({ ...told, rule: "RefNotPermitted", ...(mayBeGranted && { severity: "warning", hint }) });
+    report({ ...finding, rule: "RefNotPermitted", ...(mayBeGranted && { severity: "warning", hint }) });
   }
 
-  return { tell, tellProblem };
+  return { report, reportProblem };
 }

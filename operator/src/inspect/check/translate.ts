@@ -17,9 +17,9 @@ import { checkExtension, createXdsTables, type XdsTables } from "../../xds/index
 export type Translated = Inspected & { readonly store: Store; readonly settings?: Settings; readonly xds: XdsTables };
 
 /** A translation to which more objects can be added. */
-export type Extendable = Translated & { readonly add: (changes: readonly Change[]) => void };
+export type ExtendableTranslation = Translated & { readonly add: (changes: readonly Change[]) => void };
 
-export type TranslateOptions = {
+export type TranslateOnceOptions = {
   readonly controllerName: string;
   readonly rootNamespace: string;
   readonly defaults?: DefaultsName | undefined;
@@ -33,7 +33,7 @@ export type TranslateOptions = {
 };
 
 /** Translates objects once, assuming that all addresses are assigned and that Envoy accepts everything. */
-export function translateOnce(changes: readonly Change[], options: TranslateOptions): Extendable {
+export function translateOnce(changes: readonly Change[], options: TranslateOnceOptions): ExtendableTranslation {
   const { controllerName, rootNamespace, defaults, nowMs, absent, onError } = options;
   const graph = createGraph({ onError });
   const store = createStore(graph);
@@ -65,7 +65,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOpti
     graph.settle();
     for (const key of translation.gateways.keys()) {
       if (placements.get(key) !== undefined) continue;
-      placements.set(key, placementOf(store, key));
+      placements.set(key, assumedPlacement(store, key));
       proxyStates.set(key, { kind: "ready" });
     }
     graph.settle();
@@ -96,7 +96,7 @@ function withClusterIP(change: Change, index: number): Change {
 
 const anyAddress = "0.0.0.0";
 
-function placementOf({ objects }: Store, key: string): Placement {
+function assumedPlacement({ objects }: Store, key: string): Placement {
   const spec = objects.Gateway.get(key)?.spec ?? { gatewayClassName: "", listeners: [] };
   const placed = assumedAddresses(spec, anyAddress);
   const address = placed.addresses.find(({ type }) => type === "IPAddress")?.value ?? anyAddress;

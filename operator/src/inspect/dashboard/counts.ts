@@ -1,10 +1,10 @@
 // This file also runs in the browser, so it may import only types.
-import type { Counts } from "./items.ts";
+import type { RequestCounts } from "./items.ts";
 
-export const noCounts: Counts = { requests: 0, clientErrors: 0, serverErrors: 0, durations: [] };
+export const noCounts: RequestCounts = { requests: 0, clientErrors: 0, serverErrors: 0, durations: [] };
 
 /** Adds two sets of counts, or subtracts the second if `sign` is -1. */
-export function addCounts(left: Counts, right: Counts, sign: 1 | -1 = 1): Counts {
+export function addCounts(left: RequestCounts, right: RequestCounts, sign: 1 | -1 = 1): RequestCounts {
   const [own = [], more = []] = [left.durations, right.durations];
   return {
     requests: left.requests + sign * right.requests,
@@ -15,14 +15,17 @@ export function addCounts(left: Counts, right: Counts, sign: 1 | -1 = 1): Counts
 }
 
 /** The upper bounds of the buckets of Envoy's histograms, up to a minute. One more bucket has the rest. */
-export const boundsMs = [0.5, 1, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000] as const;
+export const bucketBoundsMs = [
+  0.5, 1, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000,
+] as const;
 
 /** Estimates the duration that a share of the requests stay below, as Prometheus does. Undefined without requests. */
 export function quantileMs(buckets: readonly number[], share: number): number | undefined {
   let left = share * buckets.reduce((sum, each) => sum + each, 0);
   for (const [index, requests] of buckets.entries()) {
-    const fromMs = boundsMs[index - 1] ?? 0;
-    if (requests > 0 && left <= requests) return fromMs + (((boundsMs[index] ?? fromMs) - fromMs) * left) / requests;
+    const fromMs = bucketBoundsMs[index - 1] ?? 0;
+    if (requests > 0 && left <= requests)
+      return fromMs + (((bucketBoundsMs[index] ?? fromMs) - fromMs) * left) / requests;
     left -= requests;
   }
   return undefined;

@@ -1,5 +1,5 @@
-import { type Ref, namespaceOf } from "../overview/index.ts";
-import { type Exposure, listServed, type Served, tabulate } from "../review/index.ts";
+import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
+import { buildExposureTable, type Exposure, type ExposureEntry, listExposureEntries } from "../review/index.ts";
 import type { ModelOptions } from "./model/model.ts";
 import { redactText } from "./redact.ts";
 import type { MayRead, Viewer } from "./viewer.ts";
@@ -7,44 +7,44 @@ import type { MayRead, Viewer } from "./viewer.ts";
 /** The maximum number of lines that a page gets. */
 const maxLines = 10_000;
 
-/** Returns a function that answers with the table of `gatewright exposure`. All viewers share one derivation. */
-export function createExposure({
+/** Returns a function that gives the table of `gatewright exposure`. All viewers share one computation. */
+export function createExposureHandler({
   reconciler,
 }: Pick<ModelOptions, "reconciler">): (viewer: Viewer) => Promise<Exposure> {
   const { translation, store, xds, ir, read } = reconciler;
   const inputs = [ir.virtualHosts, ir.listeners, ir.clusters, translation.rules].map((table) => table.watch());
-  let served: readonly Served[] | undefined;
+  let served: readonly ExposureEntry[] | undefined;
   let isOutdated = false;
-  let restsUntilMs = 0;
+  let nextRunMs = 0;
   reconciler.onRound(() => {
     if (inputs.filter((changes) => changes.take().size > 0).length > 0) isOutdated = true;
   });
 
   // Like a section of the model, this computation takes at most a tenth of the operator's time.
-  function current(): readonly Served[] {
+  function current(): readonly ExposureEntry[] {
     const startMs = performance.now();
-    if (served !== undefined && (!isOutdated || startMs < restsUntilMs)) return served;
-    served = listServed({ ...translation, store, xds });
+    if (served !== undefined && (!isOutdated || startMs < nextRunMs)) return served;
+    served = listExposureEntries({ ...translation, store, xds });
     isOutdated = false;
-    restsUntilMs = startMs + 10 * (performance.now() - startMs);
+    nextRunMs = startMs + 10 * (performance.now() - startMs);
     return served;
   }
 
   return async (viewer) => {
     const all = await read(current);
     const visible = await viewer.see((mayRead) => all.flatMap((each) => redactServed(each, mayRead) ?? []));
-    return { ...tabulate(visible, maxLines), gaps: [], notes: [] };
+    return { ...buildExposureTable(visible, maxLines), gaps: [], notes: [] };
   };
 }
 
 /** Undefined if the viewer may not see the line's rule. Otherwise hides the names of other namespaces' objects. */
-export function redactServed(served: Served, mayRead: MayRead): Served | undefined {
+export function redactServed(served: ExposureEntry, mayRead: MayRead): ExposureEntry | undefined {
   const { line, rule, named, backends } = served;
   // A line without a rule may concern routes of any namespace. So may the host of a fallback rule.
   const namespace = namespaceOf(rule?.key ?? "");
   if (!mayRead(rule?.kind ?? "HTTPRoute", namespace) || (served.isFallback && !mayRead("HTTPRoute", "")))
     return undefined;
-  const mayName = ({ kind, key }: Ref) => namespaceOf(key) === namespace || mayRead(kind, namespaceOf(key));
+  const mayName = ({ kind, key }: ObjectFieldRef) => namespaceOf(key) === namespace || mayRead(kind, namespaceOf(key));
   const hidden = [...named].flatMap(([name, ref]) => (ref === undefined || mayName(ref) ? [] : name));
   const hide = (text: string) => hidden.reduce((rest, name) => rest.replaceAll(name, "another namespace"), text);
   const hideIn = (cause: string) =>

@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Logger } from "../../core/lib/index.ts";
 
-export type Handler = (request: IncomingMessage, response: ServerResponse, url: URL) => Promise<void>;
+export type DashboardHandler = (request: IncomingMessage, response: ServerResponse, url: URL) => Promise<void>;
 
 /** Ends a request with a status, and a message for the user. */
 export class HttpError extends Error {
@@ -44,7 +44,11 @@ const securityHeaders = new Map(
  * Calls `handle` only for GET and HEAD requests that are addressed to one of `hostnames`, and that do not come from
  * another site's page.
  */
-export function checkedListener(hostnames: readonly string[], logger: Logger, handle: Handler): RequestListener {
+export function sameOriginListener(
+  hostnames: readonly string[],
+  logger: Logger,
+  handle: DashboardHandler,
+): RequestListener {
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { host = "", upgrade, origin, "sec-fetch-site": site = "none", "sec-fetch-dest": dest } = request.headers;
     // Other host names are refused to prevent DNS rebinding. The port is not checked, since a tunnel such as `ssh -L`

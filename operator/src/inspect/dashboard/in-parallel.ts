@@ -1,4 +1,4 @@
-const atOnce = 16;
+const maxConcurrency = 16;
 
 /** Calls `work` for each item, a few at a time. */
 export async function inParallel<T>(items: Iterable<T>, work: (item: T) => Promise<unknown>): Promise<void> {
@@ -6,5 +6,5 @@ export async function inParallel<T>(items: Iterable<T>, work: (item: T) => Promi
   const worker = async () => {
     for (const item of queue) await work(item);
   };
-  await Promise.all(Array.from({ length: atOnce }, worker));
+  await Promise.all(Array.from({ length: maxConcurrency }, worker));
 }

@@ -44,13 +44,13 @@ export type RouteItem = {
   readonly type: "route";
   readonly id: string;
   readonly object: ObjectName;
-  readonly attachments: readonly Attachment[];
-  readonly rules: readonly Rule[];
+  readonly attachments: readonly RouteAttachment[];
+  readonly rules: readonly RuleItem[];
   /** Why the route has no attachments. */
   readonly failure?: string;
 };
 
-export type Attachment = {
+export type RouteAttachment = {
   /** The id of the listener; empty if the viewer may not see it. */
   readonly listener: string;
   readonly protocol: string;
@@ -71,7 +71,7 @@ export type FilterUse = {
   readonly object?: ObjectName;
 };
 
-export type Rule = {
+export type RuleItem = {
   /** The rule's name, or else its index. */
   readonly name: string;
   /** In words, such as `GET /api`. */
@@ -135,10 +135,10 @@ export type EnvoyItem = {
   readonly state: "current" | "behind" | "rejected" | "disconnected";
   /** Since when the Envoy is behind, and why. Set while the condition `EnvoysBehind` reports the Envoy. */
   readonly lag?: string;
-  readonly rejected: readonly Rejection[];
+  readonly rejected: readonly EnvoyRejection[];
 };
 
-export type Rejection = {
+export type EnvoyRejection = {
   /** The object that is left out, or the type and name of an xDS resource. */
   readonly what: string;
   readonly object?: ObjectName;
@@ -164,23 +164,26 @@ export type CertificateItem = {
  * The numbers of requests and errors. A gRPC call that fails counts as an error of the client or the server, by its
  * status.
  */
-export type Counts = {
+export type RequestCounts = {
   readonly requests: number;
   readonly clientErrors: number;
   readonly serverErrors: number;
-  /** The number of requests in each latency bucket (`boundsMs` in counts.ts). Envoy updates them every five seconds. */
+  /**
+   * The number of requests in each latency bucket (`bucketBoundsMs` in counts.ts). Envoy updates them every five
+   * seconds.
+   */
   readonly durations?: readonly number[];
 };
 
 /** The counts since the Envoys started, with the current rate. */
-export type Traffic = Counts & {
+export type Traffic = RequestCounts & {
   /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
   /**
    * The counts of the last minute. They cover less time if a page was opened only recently, since we sample only while
    * a page is open.
    */
-  readonly recent?: Counts;
+  readonly recent?: RequestCounts;
 };
 
 export type TrafficItem = Traffic & {
@@ -233,7 +236,7 @@ export type RequestItem = {
  * Something that the dashboard shows. A viewer gets an item if they may list objects of the kind and namespace of its
  * `object`.
  */
-export type Item =
+export type DashboardItem =
   | GatewayItem
   | ListenerItem
   | RouteItem
@@ -245,12 +248,12 @@ export type Item =
   | RequestItem;
 
 /** A line of `/api/stream`. The first one has all items. */
-export type Update = {
+export type DashboardUpdate = {
   readonly asOfMs: number;
   /** Undefined in standalone mode. */
   readonly user?: string;
-  /** Messages that say which information is missing, such as that of a replica that did not answer. */
+  /** Messages that say which information is missing, such as that of a replica that did not respond. */
   readonly gaps: readonly string[];
-  readonly put: readonly Item[];
-  readonly remove: readonly Pick<Item, "type" | "id">[];
+  readonly put: readonly DashboardItem[];
+  readonly remove: readonly Pick<DashboardItem, "type" | "id">[];
 };

@@ -1,13 +1,19 @@
 import assert from "node:assert/strict";
-import type { Item } from "./items.ts";
+import type { DashboardItem } from "./items.ts";
 import { redact } from "./redact.ts";
 
 const own = { id: "1", object: { kind: "Gateway", namespace: "own", name: "x" } };
 const foreign = { kind: "HTTPFilter", namespace: "foreign", name: "hidden" };
 const login = { name: "hidden", role: "login", object: foreign } as const;
-const problem = (message: string): Item => ({ ...own, type: "problem", severity: "error", field: "", message });
+const problem = (message: string): DashboardItem => ({
+  ...own,
+  type: "problem",
+  severity: "error",
+  field: "",
+  message,
+});
 
-const items: Readonly<Record<string, Item>> = {
+const items: Readonly<Record<string, DashboardItem>> = {
   "the Gateway of a listener": {
     ...own,
     type: "listener",

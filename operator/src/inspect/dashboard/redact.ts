@@ -1,6 +1,6 @@
 import { storedKinds } from "../../core/store/index.ts";
-import type { EnvoyItem, FilterUse, Item, ListenerItem, ObjectName, RequestItem, RouteItem } from "./items.ts";
-import { nameOf, parseName } from "./model/names.ts";
+import type { DashboardItem, EnvoyItem, FilterUse, ListenerItem, ObjectName, RequestItem, RouteItem } from "./items.ts";
+import { parseObjectName, toObjectName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 import { parseBackendName } from "../../gatewayapi/index.ts";
 
@@ -8,7 +8,7 @@ import { parseBackendName } from "../../gatewayapi/index.ts";
  * Returns undefined if the viewer may not see the item. Otherwise returns it without the names of those objects of
  * other namespaces that the viewer may not read.
  */
-export function redact(item: Item, mayRead: MayRead): Item | undefined {
+export function redact(item: DashboardItem, mayRead: MayRead): DashboardItem | undefined {
   const { kind, namespace } = (item.type === "request" ? item.owner : undefined) ?? item.object;
   if (!mayRead(kind === "Nodes" ? "Gateway" : kind, namespace)) return undefined;
   const mayName = (other: ObjectName) => other.namespace === namespace || mayRead(other.kind, other.namespace);
@@ -18,7 +18,7 @@ export function redact(item: Item, mayRead: MayRead): Item | undefined {
     case "route":
       return redactRoute(item, mayName);
     case "certificate":
-      return mayName(nameOf("Secret", item.secret)) ? item : { ...item, secret: "" };
+      return mayName(toObjectName("Secret", item.secret)) ? item : { ...item, secret: "" };
     case "problem":
       return {
         ...item,
@@ -43,7 +43,7 @@ type MayName = (object: ObjectName) => boolean;
 
 function redactListener(listener: ListenerItem, mayName: MayName): ListenerItem {
   const { gateway, filters } = listener;
-  const isOpen = gateway === "" || mayName(nameOf("Gateway", gateway));
+  const isOpen = gateway === "" || mayName(toObjectName("Gateway", gateway));
   if (isOpen && (filters ?? []).every(mayName)) return listener;
   return { ...listener, gateway: isOpen ? gateway : "", ...(filters && { filters: filters.filter(mayName) }) };
 }
@@ -55,21 +55,21 @@ const redactFilters = (filters: readonly FilterUse[], mayName: MayName): readonl
 
 function mayNameBackend(id: string, mayName: MayName): boolean {
   const { kind, key } = parseBackendName(id);
-  return mayName(nameOf(kind, key));
+  return mayName(toObjectName(kind, key));
 }
 
 function redactRequest(request: RequestItem, mayName: MayName): RequestItem {
   const { object, backend, refusedBy } = request;
   return {
     ...request,
-    ...(!mayName(object) && { object: nameOf("Gateway", "") }),
+    ...(!mayName(object) && { object: toObjectName("Gateway", "") }),
     ...(backend !== undefined && !mayNameBackend(backend, mayName) && { backend: "", endpoint: "" }),
     ...(refusedBy && { refusedBy: redactFilters(refusedBy, mayName) }),
   };
 }
 
 function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
-  const isOpenParent = ({ listener }: { readonly listener: string }) => mayName(parseName(listener));
+  const isOpenParent = ({ listener }: { readonly listener: string }) => mayName(parseObjectName(listener));
   const isOpenBackend = ({ id }: { readonly id: string }) => mayNameBackend(id, mayName);
   const { attachments, rules } = route;
   const isOpen =

@@ -1,31 +1,35 @@
 import { setTimeout } from "node:timers/promises";
 import { deepEqual } from "../../core/lib/index.ts";
-import type { Item, Update } from "./items.ts";
-import type { Model } from "./model/model.ts";
+import type { DashboardItem, DashboardUpdate } from "./items.ts";
+import type { DashboardModel } from "./model/model.ts";
 import { redact } from "./redact.ts";
 import type { Viewer } from "./viewer.ts";
 
-/** How long the stream pauses after it has sent an update, and after it has found nothing to send. */
-const pauseMs = { sent: 250, idle: 100 };
+/** How long the stream waits after it has sent an update, and after it has found nothing to send. */
+const delayMs = { sent: 250, idle: 100 };
 /** How often an update is sent even without changes, to tell the page that it is up to date. */
 const heartbeatMs = 1_000;
 
-type Sent = { readonly section: readonly Item[]; readonly viewer: Viewer; readonly items: ReadonlyMap<string, Item> };
+type SentSection = {
+  readonly section: readonly DashboardItem[];
+  readonly viewer: Viewer;
+  readonly items: ReadonlyMap<string, DashboardItem>;
+};
 
 /**
  * Yields all that a viewer may see, and then what changes, until their token is no longer valid. Nothing queues up for
  * a slow reader: each update is the difference between what the reader already has and the current state.
  */
-export async function* updates(
-  model: Pick<Model, "snapshot">,
+export async function* streamUpdates(
+  model: Pick<DashboardModel, "snapshot">,
   identify: () => Promise<Viewer | undefined>,
-): AsyncGenerator<Update> {
-  const sent: Sent[] = [];
+): AsyncGenerator<DashboardUpdate> {
+  const sent: SentSection[] = [];
   let sentAtMs = Number.NEGATIVE_INFINITY;
   for (let viewer = await identify(); viewer !== undefined; viewer = await identify()) {
     const { sections, gaps } = await model.snapshot();
-    const put: Item[] = [];
-    const remove: Update["remove"][number][] = [];
+    const put: DashboardItem[] = [];
+    const remove: DashboardUpdate["remove"][number][] = [];
     for (const [index, section] of sections.entries()) {
       const before = sent[index];
       if (before?.section === section && before.viewer === viewer) continue;
@@ -40,6 +44,6 @@ export async function* updates(
       yield { asOfMs: Date.now(), ...(viewer.user !== undefined && { user: viewer.user }), gaps, put, remove };
       sentAtMs = performance.now();
     }
-    await setTimeout(isDue ? pauseMs.sent : pauseMs.idle, undefined, { ref: false });
+    await setTimeout(isDue ? delayMs.sent : delayMs.idle, undefined, { ref: false });
   }
 }

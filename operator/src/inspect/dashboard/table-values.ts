@@ -7,13 +7,13 @@
 // authentication, and offer no dump.
 import { Sensitive } from "../../core/lib/index.ts";
 
-const words = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
+const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
 /**
  * The fields whose text is shown: names, addresses and choices from a fixed set. All other text is hidden, so a new field
  * cannot leak. An entry is a field's name, or the end of its path. `*` stands for any name, and `$` for the value itself.
  */
-const shownFields = words(`
+const shownFields = wordSet(`
   apiVersion group kind name namespace uid resourceVersion creationTimestamp createdAt labels.* matchLabels.* selector.*
   type status reason field controllerName gatewayClassName className sectionName $.key filters.key
   gateway parent proxy listener routeTable use title target service services backend cluster clusters
@@ -24,7 +24,7 @@ const shownFields = words(`
 `);
 
 /** The fields in which users choose the names or the structure. Nothing in them is shown, not even a number. */
-export const opaqueFields = words(`
+export const opaqueFields = wordSet(`
   data stringData binaryData annotations podAnnotations userAnnotations env json attributes volumeAttributes options
   config typedConfig pluginConfig filterConfig filterContext byVersion patch patches settings filterSettings
 `);
@@ -34,7 +34,7 @@ const cut = "[cut]";
 const maxDepth = 32;
 const maxTextLength = 1_000;
 
-export const shortened = (text: string): string =>
+export const truncateText = (text: string): string =>
   text.length > maxTextLength ? `${text.slice(0, maxTextLength)}${cut}` : text;
 
 export type ValueLimits = {
@@ -45,7 +45,7 @@ export type ValueLimits = {
 };
 
 /** Turns a table's value into JSON without secrets. The work is bounded by `maxLength`, whatever the value's size. */
-export function showValue(whole: unknown, { maxLength, isKey }: ValueLimits): unknown {
+export function toRedactedJson(whole: unknown, { maxLength, isKey }: ValueLimits): unknown {
   let left = maxLength;
 
   function spend<T>(shown: T): T {
@@ -55,7 +55,7 @@ export function showValue(whole: unknown, { maxLength, isKey }: ValueLimits): un
 
   function show(value: unknown, path: readonly string[], depth: number): unknown {
     if (typeof value === "string")
-      return spend((path.length > 1 ? isShown(path) : isKey(value)) ? shortened(value) : hidden);
+      return spend((path.length > 1 ? isShown(path) : isKey(value)) ? truncateText(value) : hidden);
     if (typeof value === "number" || typeof value === "boolean") return spend(value);
     if (typeof value === "function") return spend("[function]");
     if (value instanceof Uint8Array) return spend("[bytes]");
@@ -84,7 +84,7 @@ export function showValue(whole: unknown, { maxLength, isKey }: ValueLimits): un
     const shown: [string, unknown][] = spend([]);
     for (const [name, value] of fields) {
       if (left <= 0) return Object.fromEntries([...shown, [cut, true]]);
-      if (value !== undefined) shown.push([spend(shortened(String(name))), showField(value, String(name))]);
+      if (value !== undefined) shown.push([spend(truncateText(String(name))), showField(value, String(name))]);
     }
     return Object.fromEntries(shown);
   }

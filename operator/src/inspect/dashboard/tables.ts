@@ -3,7 +3,7 @@ import { type EntryRef, type InspectedTable, nearestName } from "../../core/lib/
 import { storedKinds } from "../../core/store/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { HttpError } from "./http.ts";
-import { shortened, showValue } from "./table-values.ts";
+import { toRedactedJson, truncateText } from "./table-values.ts";
 import type { Viewer } from "./viewer.ts";
 
 const maxKeys = 1_000;
@@ -12,8 +12,8 @@ const maxRefs = 100;
 /** The lengths of JSON after which the entry's value, and the value of each input, is cut. */
 const maxLengths = { value: 256_000, input: 8_000 };
 
-/** Answers with all tables, with the keys of `table`, or with its entry at `key`. */
-export async function answerTables(
+/** Returns all tables, with the keys of `table`, or with its entry at `key`. */
+export async function queryTables(
   query: URLSearchParams,
   viewer: Viewer,
   { read, inspectTables }: Pick<Reconciler, "read" | "inspectTables">,
@@ -27,15 +27,15 @@ export async function answerTables(
     );
   const unknown = query.keys().find((name) => !["table", "key", "contains"].includes(name));
   if (unknown !== undefined)
-    throw new HttpError(400, `unknown parameter ${shortened(unknown)}: use table, key or contains`);
-  const [name, key, part] = [query.get("table"), query.get("key"), query.get("contains")];
-  if (key !== null && (name === null || part !== null))
+    throw new HttpError(400, `unknown parameter ${truncateText(unknown)}: use table, key or contains`);
+  const [name, key, substring] = [query.get("table"), query.get("key"), query.get("contains")];
+  if (key !== null && (name === null || substring !== null))
     throw new HttpError(400, "the parameter key needs the parameter table, and cannot be combined with contains");
   return read(() => {
     const tables = withUniqueNames(inspectTables());
-    if (name === null) return listTables(tables, part ?? "");
+    if (name === null) return listTables(tables, substring ?? "");
     const table = tables.find((each) => each.name === name) ?? refuseTable(name, tables);
-    return key === null ? listKeys(table, part ?? "") : showEntry(table, key, tables);
+    return key === null ? listKeys(table, substring ?? "") : showEntry(table, key, tables);
   });
 }
 
@@ -51,36 +51,36 @@ function withUniqueNames(tables: readonly InspectedTable[]): readonly InspectedT
 
 function refuseTable(name: string, tables: readonly InspectedTable[]): never {
   const near = nearestName(
-    shortened(name),
+    truncateText(name),
     tables.map((table) => table.name),
   );
   throw new HttpError(
     404,
-    `there is no table ${shortened(name)}${near === undefined ? "" : `; did you mean ${near}?`}`,
+    `there is no table ${truncateText(name)}${near === undefined ? "" : `; did you mean ${near}?`}`,
   );
 }
 
-const listTables = (tables: readonly InspectedTable[], part: string) => ({
-  tables: tables.flatMap(({ name, kind, size }) => (name.includes(part) ? { name, kind, size: size() } : [])),
+const listTables = (tables: readonly InspectedTable[], substring: string) => ({
+  tables: tables.flatMap(({ name, kind, size }) => (name.includes(substring) ? { name, kind, size: size() } : [])),
 });
 
-function listKeys({ name, keys }: InspectedTable, part: string) {
-  const found = [...keys()].filter((key) => key.includes(part));
-  return { table: name, keys: found.slice(0, maxKeys).map(shortened), total: found.length };
+function listKeys({ name, keys }: InspectedTable, substring: string) {
+  const found = [...keys()].filter((key) => key.includes(substring));
+  return { table: name, keys: found.slice(0, maxKeys).map(truncateText), total: found.length };
 }
 
-/** Also answers for a key without a value, since the inputs then say why it has none. */
+/** Also works for a key without a value, since the inputs then say why it has none. */
 function showEntry(table: InspectedTable, key: string, tables: readonly InspectedTable[]) {
   const isKey = (text: string) => tables.some(({ get }) => get(text) !== undefined);
-  const nameOf = (ref: EntryRef) => ({ table: tables[ref.rank]?.name, key: shortened(ref.key) });
+  const nameOf = (ref: EntryRef) => ({ table: tables[ref.rank]?.name, key: truncateText(ref.key) });
   const [inputs, readers] = [table.inputsOf(key), table.readersOf(key)];
   return {
     table: table.name,
-    key: shortened(key),
-    value: showValue(table.get(key), { maxLength: maxLengths.value, isKey }),
+    key: truncateText(key),
+    value: toRedactedJson(table.get(key), { maxLength: maxLengths.value, isKey }),
     inputs: inputs.slice(0, maxRefs).map((ref) => ({
       ...nameOf(ref),
-      value: showValue(tables[ref.rank]?.get(ref.key), { maxLength: maxLengths.input, isKey }),
+      value: toRedactedJson(tables[ref.rank]?.get(ref.key), { maxLength: maxLengths.input, isKey }),
     })),
     totalInputs: inputs.length,
     readers: readers.slice(0, maxRefs).map(nameOf),

@@ -5,13 +5,13 @@ export type MayRead = (kind: string, namespace: string) => boolean;
 export type Viewer = {
   readonly user?: string;
   /**
-   * Calls `look` with a function that tells the viewer's rights. If `look` asks for rights that are not cached yet,
-   * they are fetched and `look` is called again.
+   * Calls `render` with the viewer's rights. If `render` asks for rights that are not cached yet, they are fetched and
+   * `render` is called again.
    */
-  readonly see: <T>(look: (mayRead: MayRead) => T | Promise<T>) => Promise<T>;
+  readonly see: <T>(render: (mayRead: MayRead) => T | Promise<T>) => Promise<T>;
 };
 
 /** Resolves to undefined if the bearer token is not valid. */
 export type Authenticate = (token: string) => Promise<Viewer | undefined>;
 
-export const ownerOfFiles: Viewer = { see: async (look) => look(() => true) };
+export const unrestrictedViewer: Viewer = { see: async (render) => render(() => true) };

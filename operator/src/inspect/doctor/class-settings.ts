@@ -4,15 +4,18 @@ import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { type DefaultsName, defaultsAnnotation, isDefaultsName } from "@gatewright/crd-types/internal";
 import { mergeSettings } from "../../gatewayapi/index.ts";
 import type { ClusterFacts } from "./cluster-facts.ts";
-import { pathOf } from "./reader.ts";
+import { resourcePathOf } from "./reader.ts";
 
-/** The class's settings over the set of defaults `name`. Without that argument, the class's annotation names the set. */
-export async function settingsOf(
-  ofClass: GatewayClass | undefined,
+/**
+ * Reads a class's MeshConfig, and merges it over the defaults `name`. By default, the class's annotation names them.
+ */
+export async function readClassSettings(
+  gatewayClass: GatewayClass | undefined,
   { reader, namespace }: ClusterFacts,
-  name: DefaultsName | undefined = [ofClass?.metadata.annotations?.[defaultsAnnotation]].find(isDefaultsName),
+  name: DefaultsName | undefined = [gatewayClass?.metadata.annotations?.[defaultsAnnotation]].find(isDefaultsName),
 ): Promise<MeshConfigSpec> {
-  const reference = ofClass?.spec.parametersRef;
-  const stated = reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, namespace, reference.name)));
+  const reference = gatewayClass?.spec.parametersRef;
+  const stated =
+    reference && (await reader.get<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace, reference.name)));
   return mergeSettings({ defaults: name, ofClass: stated?.spec }).spec;
 }

@@ -3,8 +3,8 @@ import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { meshPodOf, meshPodSelector, type NodeState, nodeStates } from "../../cluster/discovery/index.ts";
-import { pathOf, type Reader } from "./reader.ts";
-import type { Result } from "./result.ts";
+import { type ClusterReader, resourcePathOf } from "./reader.ts";
+import type { DoctorResult } from "./result.ts";
 
 export type DoctorOptions = {
   /** Where the operator is, or will be. */
@@ -21,7 +21,7 @@ export type DoctorOptions = {
   readonly isProduction?: boolean;
 };
 
-export type Installation = {
+export type OperatorInstallation = {
   readonly deployment: Deployment;
   /** The values of one of the operator's flags. */
   readonly flag: (name: string) => readonly string[];
@@ -34,9 +34,13 @@ export type CrdMetadata = {
   readonly managedFields?: readonly { readonly manager?: string; readonly subresource?: string }[];
 };
 
-export type Mesh = { readonly namespace: string; readonly pods: readonly Pod[]; readonly nodes: readonly NodeState[] };
+export type InstalledMesh = {
+  readonly namespace: string;
+  readonly pods: readonly Pod[];
+  readonly nodes: readonly NodeState[];
+};
 
-export type Served = {
+export type ServedGateways = {
   readonly controller: string;
   readonly classes: readonly GatewayClass[];
   readonly gateways: readonly Gateway[];
@@ -44,18 +48,18 @@ export type Served = {
 
 /** What the checks know of the cluster. Facts that several of them need are read only once. */
 export type ClusterFacts = DoctorOptions & {
-  readonly reader: Reader;
+  readonly reader: ClusterReader;
   /** The operator's installation. Undefined if there is none yet. */
-  readonly installation: () => Promise<Installation | undefined>;
+  readonly installation: () => Promise<OperatorInstallation | undefined>;
   /** The classes of the operator, and their Gateways. Undefined before the installation. */
-  readonly served: () => Promise<Served | undefined>;
+  readonly served: () => Promise<ServedGateways | undefined>;
   readonly crds: () => Promise<readonly CrdMetadata[]>;
   /** The mesh's installation. Undefined if there is none. */
-  readonly installedMesh: () => Promise<Mesh | undefined>;
+  readonly installedMesh: () => Promise<InstalledMesh | undefined>;
 };
 
 /** One check of `doctor`. It returns no results if it does not apply. */
-export type Check = (cluster: ClusterFacts) => Promise<readonly Result[]>;
+export type DoctorCheck = (cluster: ClusterFacts) => Promise<readonly DoctorResult[]>;
 
 export const crdKind = { group: "apiextensions.k8s.io", version: "v1", plural: "customresourcedefinitions" };
 export const crdNameOf = ({ plural, group }: { readonly plural: string; readonly group: string }): string =>
@@ -67,11 +71,11 @@ function once<T>(read: () => Promise<T>): () => Promise<T> {
   return () => (result ??= read());
 }
 
-export async function readServed(reader: Reader, controller: string): Promise<Served> {
-  const all = await reader.list<GatewayClass>(pathOf(kinds.GatewayClass));
+export async function readServedGateways(reader: ClusterReader, controller: string): Promise<ServedGateways> {
+  const all = await reader.list<GatewayClass>(resourcePathOf(kinds.GatewayClass));
   const classes = all.filter(({ spec }) => spec.controllerName === controller);
   const names = new Set(classes.map(({ metadata }) => metadata.name));
-  const gateways = names.size === 0 ? [] : await reader.list<Gateway>(pathOf(kinds.Gateway));
+  const gateways = names.size === 0 ? [] : await reader.list<Gateway>(resourcePathOf(kinds.Gateway));
   // A Gateway that names a missing class keeps its previous class.
   const existing = new Set(all.map(({ metadata }) => metadata.name));
   const isServed = ({ spec: { gatewayClassName: name }, status }: Gateway) =>
@@ -80,9 +84,9 @@ export async function readServed(reader: Reader, controller: string): Promise<Se
   return { controller, classes, gateways: gateways.filter(isServed) };
 }
 
-export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFacts {
+export function createClusterFacts(reader: ClusterReader, options: DoctorOptions): ClusterFacts {
   const installation = once(async () => {
-    const deployment = await reader.get<Deployment>(pathOf(kinds.Deployment, options.namespace, "gatewright"));
+    const deployment = await reader.get<Deployment>(resourcePathOf(kinds.Deployment, options.namespace, "gatewright"));
     const args = deployment?.spec?.template.spec?.containers.find(({ name }) => name === "operator")?.args ?? [];
     const words = args.flatMap((each) => /^(--[\w-]+)=(.*)$/.exec(each)?.slice(1) ?? each);
     return deployment && { deployment, flag: (name: string) => words.filter((_, at) => words[at - 1] === name) };
@@ -91,7 +95,7 @@ export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFac
     const installed = await installation();
     if (installed === undefined) return undefined;
     const [controller = options.controllerName] = installed.flag("--controller-name");
-    return readServed(reader, controller);
+    return readServedGateways(reader, controller);
   });
   const crds = once(async () => {
     const accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
@@ -100,7 +104,9 @@ export function clusterFacts(reader: Reader, options: DoctorOptions): ClusterFac
   const installedMesh = once(async () => {
     const [namespace] = (await installation())?.flag("--mesh-namespace") ?? [];
     if (namespace === undefined) return undefined;
-    const pods = await reader.list<Pod>(pathOf(kinds.Pod, namespace), { query: { labelSelector: meshPodSelector } });
+    const pods = await reader.list<Pod>(resourcePathOf(kinds.Pod, namespace), {
+      query: { labelSelector: meshPodSelector },
+    });
     return { namespace, pods, nodes: nodeStates(pods.map(meshPodOf), options.nowMs) };
   });
   return { ...options, reader, installation, served, crds, installedMesh };

@@ -1,2 +1,2 @@
-export { type Diagnosis, examine } from "./examine.ts";
-export { formatDiagnosis, summarize } from "./format.ts";
+export { type DoctorReport, runDoctorChecks } from "./examine.ts";
+export { formatDoctorReport, formatDoctorSummary } from "./examine.ts";

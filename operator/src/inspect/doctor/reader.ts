@@ -16,13 +16,13 @@ export class UnreadableError extends Error {
 export type Right = Pick<ResourcePath, "group" | "plural" | "subresource" | "namespace" | "name"> & {
   readonly verb: string;
 };
-export type Subject = { readonly user: string; readonly groups: readonly string[] };
+export type RbacSubject = { readonly user: string; readonly groups: readonly string[] };
 
 /**
  * The only way in which checks reach a cluster. It changes nothing there. The objects that it reads are not validated
  * again, since the API server has done that.
  */
-export type Reader = {
+export type ClusterReader = {
   /** Undefined if the object or its kind does not exist. */
   readonly get: <T>(path: ResourcePath) => Promise<T | undefined>;
   /** Empty if the kind does not exist. */
@@ -30,25 +30,25 @@ export type Reader = {
   /** Resolves to why the API server would reject the request, if it would. */
   readonly dryRun: (method: "POST" | "PATCH", path: ResourcePath, body: object) => Promise<string | undefined>;
   /** Returns the rights that the subject lacks. The default subject is the user. */
-  readonly lacking: (rights: readonly Right[], subject?: Subject) => Promise<readonly Right[]>;
+  readonly lacking: (rights: readonly Right[], subject?: RbacSubject) => Promise<readonly Right[]>;
   /** The last line of a pod's log. Empty if it cannot be read. */
   readonly lastLogLine: (namespace: string, pod: string) => Promise<string>;
 };
 
-const reviewsAtOnce = 10;
+const maxConcurrentReviews = 10;
 
-export function createReader(api: ApiServer): Reader {
-  async function ask(request: ApiRequest): Promise<unknown> {
+export function createClusterReader(api: ApiServer): ClusterReader {
+  async function send(request: ApiRequest): Promise<unknown> {
     const response = await api.request(request);
     if (response.status === 404) return undefined;
     if (!isSuccess(response)) throw new UnreadableError(apiFailure(response));
     return response.body;
   }
 
-  async function isAllowed({ plural: resource, ...right }: Right, subject: Subject | undefined): Promise<boolean> {
+  async function isAllowed({ plural: resource, ...right }: Right, subject: RbacSubject | undefined): Promise<boolean> {
     const plural = subject === undefined ? "selfsubjectaccessreviews" : "subjectaccessreviews";
     const path = resourcePath({ group: "authorization.k8s.io", version: "v1", plural });
-    const review = await ask({
+    const review = await send({
       method: "POST",
       path,
       body: { spec: { ...subject, resourceAttributes: { ...right, resource } } },
@@ -58,13 +58,13 @@ export function createReader(api: ApiServer): Reader {
 
   return {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion
-    get: async <T>(path: ResourcePath) => (await ask({ method: "GET", path: resourcePath(path) })) as T | undefined,
+    get: async <T>(path: ResourcePath) => (await send({ method: "GET", path: resourcePath(path) })) as T | undefined,
     list: async <T>(path: ResourcePath, options: Pick<ApiRequest, "query" | "accept"> = {}) => {
       const items: unknown[] = [];
       let next: string | undefined;
       do {
         const query = { ...options.query, limit: 500, continue: next };
-        const page = await ask({ ...options, method: "GET", path: resourcePath(path), query });
+        const page = await send({ ...options, method: "GET", path: resourcePath(path), query });
         items.push(...listOf(fieldOf(page, "items")));
         next = textOf(fieldOf(fieldOf(page, "metadata"), "continue")) || undefined;
       } while (next !== undefined);
@@ -84,9 +84,9 @@ export function createReader(api: ApiServer): Reader {
     },
     lacking: async (rights, subject) => {
       const allowed: boolean[] = [];
-      for (let at = 0; at < rights.length; at += reviewsAtOnce)
+      for (let at = 0; at < rights.length; at += maxConcurrentReviews)
         allowed.push(
-          ...(await Promise.all(rights.slice(at, at + reviewsAtOnce).map((each) => isAllowed(each, subject)))),
+          ...(await Promise.all(rights.slice(at, at + maxConcurrentReviews).map((each) => isAllowed(each, subject)))),
         );
       return rights.filter((_, index) => !allowed[index]);
     },
@@ -102,7 +102,7 @@ export function createReader(api: ApiServer): Reader {
  * The API path of a kind's objects, or of one of them. Of an entry of `kinds`, it copies only group, version and
  * plural.
  */
-export const pathOf = (
+export const resourcePathOf = (
   { group, version, plural }: Pick<ResourcePath, "group" | "version" | "plural">,
   namespace?: string,
   name?: string,

@@ -1,4 +1,4 @@
-export type Result = {
+export type DoctorResult = {
   /** `unknown`: the check could not be made, mostly for lack of rights. */
   readonly verdict: "ok" | "warning" | "error" | "unknown";
   readonly message: string;
@@ -6,10 +6,10 @@ export type Result = {
   readonly advice?: string;
 };
 
-export const ok = (message: string): Result => ({ verdict: "ok", message });
-export const warning = (message: string, advice: string): Result => ({ verdict: "warning", message, advice });
-export const error = (message: string, advice: string): Result => ({ verdict: "error", message, advice });
+export const ok = (message: string): DoctorResult => ({ verdict: "ok", message });
+export const warning = (message: string, advice: string): DoctorResult => ({ verdict: "warning", message, advice });
+export const error = (message: string, advice: string): DoctorResult => ({ verdict: "error", message, advice });
 
 /** The problems, or else a result that says that there are none. */
-export const orOk = (problems: readonly Result[], message: string): readonly Result[] =>
+export const orOk = (problems: readonly DoctorResult[], message: string): readonly DoctorResult[] =>
   problems.length > 0 ? problems : [ok(message)];

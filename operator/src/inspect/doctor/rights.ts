@@ -1,13 +1,13 @@
 import { listed } from "../../gatewayapi/index.ts";
-import type { Installation } from "./cluster-facts.ts";
+import type { OperatorInstallation } from "./cluster-facts.ts";
 import type { Right } from "./reader.ts";
 
-type Resource = Omit<Right, "verb" | "namespace">;
+type RbacResource = Omit<Right, "verb" | "namespace">;
 
 /** The rights to use each verb on each resource, in one namespace or else in all. */
 export const rightsTo = (
   verbs: readonly string[],
-  resources: readonly Resource[],
+  resources: readonly RbacResource[],
   namespace?: string,
 ): readonly Right[] =>
   resources.flatMap(({ group, plural, subresource, name }) =>
@@ -32,10 +32,10 @@ export function describeRights(rights: readonly Right[]): string {
   return listed(each, "; ", 8);
 }
 
-export const accountOf = ({ deployment }: Installation): string =>
+export const serviceAccountOf = ({ deployment }: OperatorInstallation): string =>
   deployment.spec?.template.spec?.serviceAccountName ?? "default";
 
-export const operatorSubject = (namespace: string, installation: Installation) => ({
-  user: `system:serviceaccount:${namespace}:${accountOf(installation)}`,
+export const operatorSubject = (namespace: string, installation: OperatorInstallation) => ({
+  user: `system:serviceaccount:${namespace}:${serviceAccountOf(installation)}`,
   groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"],
 });

@@ -1,7 +1,7 @@
 import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
 
 /** A request in an access log. Fields that the log lacks are empty. */
-export type Logged = Readonly<Record<keyof typeof jsonNames, string>>;
+export type LoggedRequest = Readonly<Record<keyof typeof jsonNames, string>>;
 
 /** The usual names of the members in a JSON log. */
 const jsonNames = {
@@ -28,19 +28,19 @@ const textLine =
 const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
 /** Parses a line of an access log. Returns undefined if it is not that of an HTTP request. */
-export function parseLogLine(saved: string): Logged | undefined {
+export function parseAccessLogLine(saved: string): LoggedRequest | undefined {
   // The line of an attempt repeats its request, with a status that the client may not have got.
   if (/[{,]"attempted_pod":/.test(saved)) return undefined;
-  const logged = readLogLine(saved);
+  const logged = readAccessLogFields(saved);
   return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
 }
 
 /** Reads the fields that a line has. The line of a malformed request has a status, but no method or path. */
-export function readLogLine(saved: string): Logged {
+export function readAccessLogFields(saved: string): LoggedRequest {
   const line = saved.replace(prefix, "");
   const groups = textLine.exec(line)?.groups;
   const json = line.startsWith("{") ? fieldsOf(parseJson(line)) : {};
-  const read = (field: keyof Logged): string => {
+  const read = (field: keyof LoggedRequest): string => {
     const value =
       groups?.[field] ?? jsonNames[field].map((name) => json[name]).find((each) => each === 0 || Boolean(each));
     return typeof value === "number" ? String(value) : textOf(value).replace(/^-$/, "");

@@ -1,11 +1,11 @@
 import { type AddressList, type AddressRange, admitsNobody, withMappedRanges } from "../../core/ir/index.ts";
 import { isInRanges, type Maybe, not, some } from "../../core/replay/index.ts";
 import { refusingSuffix } from "../../xds/index.ts";
-import { type Context, nameOf, refOf, sourceOf } from "./context.ts";
-import { addBranch, type Draft } from "./draft.ts";
-import type { Entry } from "./entry.ts";
+import { displayName, type ExplainContext, originToRef, stepSourceOf } from "./context.ts";
+import { addBranch, type ExplanationDraft } from "./draft.ts";
+import type { EntryPoint } from "./entry-point.ts";
 import { failedConditions, problemStep } from "./problems.ts";
-import type { Accepted } from "./replay/index.ts";
+import type { AcceptedConnection } from "./replay/index.ts";
 
 function admits(list: AddressList, client: string | undefined): Maybe {
   if (admitsNobody(list)) return false;
@@ -24,19 +24,19 @@ function admits(list: AddressList, client: string | undefined): Maybe {
  * Adds each address list's verdict on the client. The replay has already decided; this names the HTTPFilters behind the
  * decision.
  */
-export function tellAddressLists(
-  context: Context,
-  draft: Draft,
-  { listener, peer }: Entry,
-  { chain, isRefused }: Accepted,
+export function explainAddressLists(
+  context: ExplainContext,
+  draft: ExplanationDraft,
+  { listener, peer }: EntryPoint,
+  { chain, isRefused }: AcceptedConnection,
 ): void {
   const proxy =
     listener?.udp ?? listener?.filterChains.find(({ name }) => name === chain.replace(refusingSuffix, ""))?.tcp;
   const ending = listener?.udp ? "Dropped" : "Connection closed";
   if (isRefused) draft.summary = `${ending}: the address lists admit no client.`;
   for (const list of proxy?.addressLists ?? []) {
-    const ref = refOf(list.origin);
-    const [name, source, verdict] = [nameOf(context, ref), sourceOf(context, ref), admits(list, peer)];
+    const ref = originToRef(list.origin);
+    const [name, source, verdict] = [displayName(context, ref), stepSourceOf(context, ref), admits(list, peer)];
     if (verdict === undefined) {
       draft.steps.push({ label: "filter", text: `${name} decides by the client's address`, ...source });
       if (!isRefused)

@@ -11,12 +11,21 @@ import {
 } from "../../gatewayapi/index.ts";
 import { skipsCredential } from "../../xds/index.ts";
 import { describeBuffers } from "./connections.ts";
-import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
-import { addBranch, type Draft } from "./draft.ts";
-import type { Backend } from "./explanation.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isSameRef,
+  isUnread,
+  isVisible,
+  type ObjectFieldRef,
+  originToRef,
+  stepSourceOf,
+} from "./context.ts";
+import { addBranch, type ExplanationDraft } from "./draft.ts";
+import type { ExplainedBackend } from "./explanation.ts";
 import { failedConditions, routeKeyOf } from "./problems.ts";
-import { referencesOf } from "../overview/index.ts";
-import { CannotSay, readEndpoints, type Sent } from "./replay/index.ts";
+import { findReferences } from "../overview/index.ts";
+import { CannotSay, readEndpoints, type SentResources } from "./replay/index.ts";
 import { type Cluster, formatHashSources, negotiatesHttp2, type RequestFilter } from "../../core/ir/index.ts";
 import { matchesPredicate, type Request } from "../../core/replay/index.ts";
 import { failoverBufferBytes, headersOf } from "../../filters/index.ts";
@@ -25,36 +34,37 @@ export const shareLabel = (weight: number, total: number): string =>
   weight === total ? "backend" : `${weight} of ${total}`;
 
 /** Names a cluster for people, such as `Service demo/app:80`. */
-export function clusterTitle(context: Context, name: string): string {
+export function clusterTitle(context: ExplainContext, name: string): string {
   const { origin, endpoints } = context.ir.clusters.get(name) ?? {};
   if (origin === undefined) return "an unresolved backend";
-  const ref = refOf(origin);
+  const ref = originToRef(origin);
   if (ref.kind === "HTTPFilter" && endpoints?.kind === "dns" && isVisible(context, ref)) return endpoints.hostname;
   const backend = backendOfCluster(name);
   if (backend !== undefined)
-    return nameOf(context, ref) + (backend.port > 0 && isVisible(context, ref) ? `:${backend.port}` : "");
+    return displayName(context, ref) + (backend.port > 0 && isVisible(context, ref) ? `:${backend.port}` : "");
   // A rule with session persistence, or of a UDPRoute, has one cluster for all its backends. Name each of them.
   const merged = context.rules
     .get(routeKeyOf(ref))
     ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));
-  if (merged === undefined) return nameOf(context, ref);
+  if (merged === undefined) return displayName(context, ref);
   const parts = merged.shares.map(
-    ({ cluster, weight }) => `${nameOf(context, backendOfCluster(cluster) ?? ref)} (weight ${weight})`,
+    ({ cluster, weight }) => `${displayName(context, backendOfCluster(cluster) ?? ref)} (weight ${weight})`,
   );
   return [...parts, ...(merged.failingWeight > 0 ? [`nowhere (weight ${merged.failingWeight})`] : [])].join(" or ");
 }
 
-export type Destination = {
+export type ClusterDescription = {
   readonly text: string;
   readonly isEmpty: boolean;
-  readonly data: Omit<Backend, "share">;
+  readonly data: Omit<ExplainedBackend, "share">;
 };
 
 const maxListed = 4;
 
-const selectsPods = ({ kind }: Ref): boolean => isBackendKind(kind) && definitionOf(kind).sliceLabel === undefined;
+const selectsPods = ({ kind }: ObjectFieldRef): boolean =>
+  isBackendKind(kind) && definitionOf(kind).sliceLabel === undefined;
 
-export function describeCluster(context: Context, sent: Sent, name: string): Destination {
+export function describeCluster(context: ExplainContext, sent: SentResources, name: string): ClusterDescription {
   const { endpoints, priorities } = context.ir.clusters.get(name) ?? {};
   if (priorities) return describeFailover(priorities.map((each) => describeEndpoints(context, sent, each)));
   if (endpoints?.kind === "failover")
@@ -70,23 +80,25 @@ export function describeCluster(context: Context, sent: Sent, name: string): Des
 }
 
 /** Describes where requests go when a backend has standbys. `members` are the primary and its standbys. */
-function describeFailover(members: readonly Destination[]): Destination {
+function describeFailover(members: readonly ClusterDescription[]): ClusterDescription {
   const text = members.map((each, index) => (index === 0 ? each.text : `its standby ${each.text}`)).join("; or else ");
-  const taker = members.find(({ isEmpty }) => !isEmpty) ?? members[0];
-  return { isEmpty: true, data: {}, ...taker, text };
+  const active = members.find(({ isEmpty }) => !isEmpty) ?? members[0];
+  return { isEmpty: true, data: {}, ...active, text };
 }
 
-function describeEndpoints(context: Context, sent: Sent, name: string): Destination {
+function describeEndpoints(context: ExplainContext, sent: SentResources, name: string): ClusterDescription {
   const title = clusterTitle(context, name);
   const cluster = context.ir.clusters.get(name);
   const endpoints = readEndpoints(sent, name) ?? [];
   if (cluster === undefined) return { text: title, isEmpty: true, data: {} };
-  const ref = refOf(cluster.origin);
+  const ref = originToRef(cluster.origin);
   const slices = { ...ref, kind: selectsPods(ref) ? "Pod" : "EndpointSlice" };
   const isShown = isVisible(context, ref) && !title.includes("another namespace");
   // The cluster's name ends with that of the Gateway's client certificate, which a user with limited rights must not
   // see.
-  const data = isShown ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...sourceOf(context, ref) } : {};
+  const data = isShown
+    ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...stepSourceOf(context, ref) }
+    : {};
   if (cluster.endpoints.kind === "eds" && (isUnread(context, slices) || isUnread(context, ref)))
     return { text: `${title}, assumed to have ready endpoints`, isEmpty: false, data };
   if (endpoints.length === 0) {
@@ -118,14 +130,14 @@ function describeTls({ tls, name }: Cluster): string | undefined {
  * The headers that get a credential in a request for this cluster, and those that are only removed because an exception
  * skips their credential. With standbys, these are the headers of the backend that takes the request.
  */
-export function credentialHeadersAt(context: Context, sent: Sent, name: string, request: Request) {
+export function credentialHeadersAt(context: ExplainContext, sent: SentResources, name: string, request: Request) {
   const cluster = context.ir.clusters.get(name);
-  const taker =
+  const active =
     cluster?.endpoints.kind === "failover"
       ? cluster.endpoints.members.find((member) => !describeEndpoints(context, sent, member.cluster).isEmpty)
       : cluster;
   const headers = (isSkipped: boolean) =>
-    (taker?.credentials ?? [])
+    (active?.credentials ?? [])
       .filter((credential) => skips(request, credential) === isSkipped)
       .flatMap((credential) => headersOf(credential)?.writes ?? []);
   return { added: headers(false), skipped: headers(true) };
@@ -136,43 +148,57 @@ const skips = (request: Request, credential: RequestFilter): boolean =>
 
 const failoverLimit = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
 
-/** Adds what policies do to the requests for a cluster. `sentOn` has the request as each backend of its rule gets it. */
-export function tellPolicy(context: Context, draft: Draft, name: string, sentOn: readonly Request[] = []): void {
+/**
+ * Adds what policies do to the requests for a cluster. `upstreamRequests` has the request as each backend of its rule
+ * gets it.
+ */
+export function explainBackendPolicies(
+  context: ExplainContext,
+  draft: ExplanationDraft,
+  name: string,
+  upstreamRequests: readonly Request[] = [],
+): void {
   const { endpoints, protocol, priorities, credentials, traffic } = context.ir.clusters.get(name) ?? {};
   const members =
     endpoints?.kind === "failover" ? endpoints.members : [{ cluster: name, credentials, shedding: traffic?.shedding }];
   for (const { cluster, credentials: added = [], shedding } of members) {
     const title = clusterTitle(context, cluster);
     for (const credential of added)
-      if (!sentOn.some((request) => skips(request, credential))) tellCredential(context, draft, credential, title);
+      if (!upstreamRequests.some((request) => skips(request, credential)))
+        explainCredential(context, draft, credential, title);
     if (shedding) addBranch(draft, { on: "server", status: 503, text: `503, if the load of ${title} is shed` });
   }
   if (protocol !== "tcp" && (endpoints?.kind === "failover" || priorities))
     draft.steps.push({ label: "policy", text: failoverLimit });
-  if (endpoints?.kind !== "failover") tellTraffic(context, draft, name);
+  if (endpoints?.kind !== "failover") explainTrafficPolicy(context, draft, name);
 }
 
-function tellCredential(context: Context, draft: Draft, credential: RequestFilter, title: string): void {
+function explainCredential(
+  context: ExplainContext,
+  draft: ExplanationDraft,
+  credential: RequestFilter,
+  title: string,
+): void {
   if (credential.origin === undefined) return;
   const [header] = headersOf(credential)?.writes ?? [];
-  const ref = refOf(credential.origin);
-  const what = isVisible(context, ref) ? `in the header ${header}, from ${nameOf(context, ref)}` : "of its own";
+  const ref = originToRef(credential.origin);
+  const what = isVisible(context, ref) ? `in the header ${header}, from ${displayName(context, ref)}` : "of its own";
   draft.steps.push({ label: "policy", text: `${title} gets a credential ${what}` });
   if (credential.servers)
     addBranch(draft, { on: "server", status: 503, text: `503, while Envoy has no token for ${title}` });
 }
 
-function tellTraffic(context: Context, draft: Draft, name: string): void {
+function explainTrafficPolicy(context: ExplainContext, draft: ExplanationDraft, name: string): void {
   const { traffic, origin } = context.ir.clusters.get(name) ?? {};
   if (traffic === undefined || origin === undefined) return;
   const { retryBudget: budget, buffers, ...ofPolicy } = traffic;
   const { algorithm = "least-request", hashBy, healthCheck, outliers, limits } = ofPolicy;
   const title = clusterTitle(context, name);
-  if (budget && isVisible(context, { ...refOf(origin), kind: "XBackendTrafficPolicy" })) {
+  if (budget && isVisible(context, { ...originToRef(origin), kind: "XBackendTrafficPolicy" })) {
     const most = `${budget.percent}% of its requests, or ${budget.minRetries} at once`;
     draft.steps.push({ label: "policy", text: `${title} has a retry budget of ${most}` });
   }
-  const isPolicyShown = isVisible(context, { ...refOf(origin), kind: "ServicePolicy" });
+  const isPolicyShown = isVisible(context, { ...originToRef(origin), kind: "ServicePolicy" });
   if (buffers && isPolicyShown) draft.steps.push({ label: "policy", text: `${title} has ${describeBuffers(buffers)}` });
   if (Object.keys(ofPolicy).length === 0) return;
   const keys = hashBy ? ` of ${formatHashSources(hashBy)}` : "";
@@ -187,7 +213,7 @@ function tellTraffic(context: Context, draft: Draft, name: string): void {
     addBranch(draft, { on: "server", status: 503, text: `503, if ${title} ${causes.join(" or ")}` });
 }
 
-function whyBlocked(context: Context, { kind, key: own }: Ref): string {
+function whyBlocked(context: ExplainContext, { kind, key: own }: ObjectFieldRef): string {
   const name = isBackendKind(kind) ? formatBackendName({ kind, key: own }) : own;
   const key = [...context.tlsPolicies.keys()].find((each) => {
     const view = context.tlsPolicies.get(each);
@@ -195,18 +221,18 @@ function whyBlocked(context: Context, { kind, key: own }: Ref): string {
   });
   if (key === undefined) return "must not be connected to";
   const policy = { kind: "BackendTLSPolicy", key };
-  if (referencesOf(policy, context.store.objects.BackendTLSPolicy.get(key)).some(({ to }) => isUnread(context, to)))
+  if (findReferences(policy, context.store.objects.BackendTLSPolicy.get(key)).some(({ to }) => isUnread(context, to)))
     throw new CannotSay(`the certificates of BackendTLSPolicy ${key}, which you may not read`);
   const message = isVisible(context, policy) ? failedConditions(context, policy).at(-1)?.message : undefined;
-  return `is blocked by the invalid ${nameOf(context, policy)}${message === undefined ? "" : `: ${message}`}`;
+  return `is blocked by the invalid ${displayName(context, policy)}${message === undefined ? "" : `: ${message}`}`;
 }
 
-function whyEmpty({ store }: Context, service: Ref): string {
+function whyEmpty({ store }: ExplainContext, service: ObjectFieldRef): string {
   if (selectsPods(service)) return ": its selector matches no ready pod";
   if (!isBackendKind(service.kind)) return "";
   const table = store.objects.EndpointSlice;
   const keys = [...table.keys()].filter((key) =>
-    referencesOf({ kind: "EndpointSlice", key }, table.get(key)).some(({ to }) => isSame(to, service)),
+    findReferences({ kind: "EndpointSlice", key }, table.get(key)).some(({ to }) => isSameRef(to, service)),
   );
   const endpoints = keys.flatMap((key) => table.get(key)?.endpoints ?? []);
   if (keys.length === 0) return ": it has no EndpointSlice";

@@ -2,13 +2,13 @@
 // access log.
 import { isFields, listOf } from "../../core/lib/index.ts";
 import { readYaml } from "../../core/text/index.ts";
-import { type Logged, parseLogLine } from "./access-log.ts";
+import { type LoggedRequest, parseAccessLogLine } from "./access-log.ts";
 import { expectationProblem } from "./outcome.ts";
 import { parseQuestion, type QuestionOptions, type RequestQuestion } from "./question.ts";
 import { withoutPort } from "./replay/index.ts";
-import { type Invalid, invalid } from "./target.ts";
+import { invalid, type InvalidInput } from "./target.ts";
 
-export type Case = {
+export type ExplainCase = {
   readonly kind: "case";
   /** In the form `file:line`. */
   readonly place?: string;
@@ -28,23 +28,23 @@ export type CaseOptions = {
 };
 
 /** `skipped` counts lines of a log that are not valid HTTP requests. */
-export type Cases = { readonly kind: "cases"; readonly cases: readonly Case[]; readonly skipped: number };
+export type ParsedCases = { readonly kind: "cases"; readonly cases: readonly ExplainCase[]; readonly skipped: number };
 
-export function parseCases(text: string, options: CaseOptions): Cases | Invalid {
+export function parseCases(text: string, options: CaseOptions): ParsedCases | InvalidInput {
   const lines = text
     .split("\n")
     .map((line, index) => ({ line: line.trim(), place: `${options.file}:${index + 1}` }))
     .filter(({ line }) => line !== "" && !line.startsWith("#"));
   const isList = /^(-|\[\s*($|[{"\]]))/.test(lines[0]?.line ?? "");
-  if (!isList && lines.some(({ line }) => parseLogLine(line) !== undefined)) {
-    const cases = lines.flatMap(({ line, place }) => caseOfLog(parseLogLine(line), place, options) ?? []);
+  if (!isList && lines.some(({ line }) => parseAccessLogLine(line) !== undefined)) {
+    const cases = lines.flatMap(({ line, place }) => caseOfLog(parseAccessLogLine(line), place, options) ?? []);
     return cases.length === 0
       ? invalid(`${options.file} has no valid requests`)
       : { kind: "cases", cases, skipped: lines.length - cases.length };
   }
   const results = isList
     ? casesOfList(text, options)
-    : lines.map(({ line, place }) => caseOf(line, place, options.defaults));
+    : lines.map(({ line, place }) => parseCase(line, place, options.defaults));
   if (results.length === 0) return invalid(`${options.file} has no requests`);
   return (
     results.find((result) => result.kind === "invalid") ?? {
@@ -55,18 +55,18 @@ export function parseCases(text: string, options: CaseOptions): Cases | Invalid 
   );
 }
 
-function casesOfList(text: string, { file, defaults }: CaseOptions): readonly (Case | Invalid)[] {
+function casesOfList(text: string, { file, defaults }: CaseOptions): readonly (ExplainCase | InvalidInput)[] {
   let [line, counted] = [1, 0];
-  const placeAt = (offset = 0) => {
+  const locationAt = (offset = 0) => {
     for (; counted < offset; counted++) if (text[counted] === "\n") line++;
     return `${file}:${line}`;
   };
   const document = readYaml(text, { isTraced: true });
-  if (document.kind === "problem") return [invalid(`${placeAt(document.offset)}: ${document.message}`)];
+  if (document.kind === "problem") return [invalid(`${locationAt(document.offset)}: ${document.message}`)];
   const [remark] = document.remarks;
-  if (remark !== undefined) return [invalid(`${placeAt(remark.offset)}: ${remark.message}`)];
+  if (remark !== undefined) return [invalid(`${locationAt(remark.offset)}: ${remark.message}`)];
   return listOf(document.value).map((item, index) =>
-    caseOf(item, placeAt(document.spot?.items?.[index]?.offset), defaults),
+    parseCase(item, locationAt(document.spot?.items?.[index]?.offset), defaults),
   );
 }
 
@@ -75,7 +75,7 @@ const textFields = ["request", "method", "grpc", "sni", "from", "fromNamespace",
 const isScalar = (value: unknown): value is string | number | boolean =>
   ["string", "number", "boolean"].includes(typeof value);
 
-function caseOf(item: unknown, place: string, defaults: QuestionOptions): Case | Invalid {
+function parseCase(item: unknown, place: string, defaults: QuestionOptions): ExplainCase | InvalidInput {
   const wrong = (message: string) => invalid(`${place}: ${message}`);
   const { headers = [], expect = [], ...others } = isFields(item) ? item : { request: item };
   const texts: Record<string, string> = {};
@@ -101,10 +101,10 @@ function caseOf(item: unknown, place: string, defaults: QuestionOptions): Case |
 }
 
 export function caseOfLog(
-  logged: Logged | undefined,
+  logged: LoggedRequest | undefined,
   place: string,
   { defaults, ports }: Omit<CaseOptions, "file">,
-): Case | undefined {
+): ExplainCase | undefined {
   if (logged === undefined) return undefined;
   const { method, path, authority, userAgent, route } = logged;
   const host = withoutPort(authority);

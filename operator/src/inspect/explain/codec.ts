@@ -4,27 +4,27 @@ import type { RequestQuestion } from "./question.ts";
 import { CannotSay, type Request } from "./replay/index.ts";
 
 /** A request that Envoy cannot parse. If there is no `response`, Envoy resets the stream. */
-export type Malformed = { readonly cause: string; readonly response?: LocalResponse };
+export type CodecError = { readonly cause: string; readonly response?: LocalResponse };
 
 const badRequest = { status: 400, details: "http1.codec_error" };
 
-export function findMalformed(request: Request, { httpVersion }: RequestQuestion): Malformed | undefined {
-  const [first, second] = [inHttp1(request), inHttp2(request)];
+export function findCodecError(request: Request, { httpVersion }: RequestQuestion): CodecError | undefined {
+  const [first, second] = [http1CodecError(request), http2CodecError(request)];
   if (httpVersion === "2") return second;
   if (httpVersion === "1.1" || request.scheme === "http" || first === undefined) return first;
   throw new CannotSay(`this request without its version of HTTP: ${first.cause}`);
 }
 
-function inHttp2({ headers }: Request): Malformed | undefined {
+function http2CodecError({ headers }: Request): CodecError | undefined {
   const [length = "0", ...others] = headers.get("content-length") ?? [];
   return others.length > 0 || !/^\d{1,19}$/.test(length) ? { cause: "Content-Length must be one number" } : undefined;
 }
 
-function inHttp1(request: Request): Malformed | undefined {
+function http1CodecError(request: Request): CodecError | undefined {
   const { path, headers } = request;
   if (/\P{ASCII}/u.test(path))
     return { cause: "the query has characters that are not percent-encoded", response: badRequest };
-  const malformed = inHttp2(request);
+  const malformed = http2CodecError(request);
   if (malformed !== undefined) return { ...malformed, response: badRequest };
   const encoding = headers.get("transfer-encoding")?.join();
   if (encoding === undefined) return undefined;

@@ -3,9 +3,9 @@ import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Buffers, Listener } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { translateBuffers } from "../../gatewayapi/index.ts";
-import type { Draft } from "./draft.ts";
-import type { Accepted } from "./replay/index.ts";
-import { formatMs } from "./tries.ts";
+import type { ExplanationDraft } from "./draft.ts";
+import type { AcceptedConnection } from "./replay/index.ts";
+import { formatMs } from "./retries.ts";
 
 function formatBytes(bytes: number): string {
   if (bytes % 1024 !== 0) return `${bytes} bytes`;
@@ -26,7 +26,11 @@ const areDefault = (buffers: Buffers): boolean =>
   deepEqual({ buffers }, translateBuffers(namedDefaults[latestDefaults].clients));
 
 /** Adds the age and the buffers of a client's connection, unless they have their defaults. */
-export function tellConnection(draft: Draft, listener: Listener | undefined, accepted: Accepted | undefined): void {
+export function explainConnectionSettings(
+  draft: ExplanationDraft,
+  listener: Listener | undefined,
+  accepted: AcceptedConnection | undefined,
+): void {
   if (listener?.clients === undefined || listener.udp || accepted === undefined) return;
   const { maxAgeMs, tcpMaxAgeMs, maxStreamAgeMs, buffers } = listener.clients;
   const isHttp = accepted.handler.kind === "http";

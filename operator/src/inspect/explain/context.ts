@@ -2,11 +2,11 @@ import type { Inspected } from "../../gatewayapi/index.ts";
 import { type Origin, useKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import { namespaceOf, type Ref } from "../overview/index.ts";
-import type { Source } from "./explanation.ts";
-import type { Sent } from "./replay/index.ts";
+import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
+import type { StepSource } from "./explanation.ts";
+import type { SentResources } from "./replay/index.ts";
 
-export type Tables = Inspected & { readonly store: Store; readonly xds: XdsTables };
+export type TranslationTables = Inspected & { readonly store: Store; readonly xds: XdsTables };
 
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */
@@ -22,36 +22,41 @@ export type ExplainOptions = {
   readonly maxLost?: number;
 };
 
-export type Context = Tables & ExplainOptions;
+export type ExplainContext = TranslationTables & ExplainOptions;
 
-export { namespaceOf, type Ref };
+export { namespaceOf, type ObjectFieldRef };
 
-export const refOf = ({ kind, namespace, name, field }: Origin): Ref => ({ kind, key: `${namespace}/${name}`, field });
+export const originToRef = ({ kind, namespace, name, field }: Origin): ObjectFieldRef => ({
+  kind,
+  key: `${namespace}/${name}`,
+  field,
+});
 
 /** Parses a text such as `Gateway demo/web`. */
-export function parseRef(text: string): Ref {
+export function parseRef(text: string): ObjectFieldRef {
   const [kind = "", key = ""] = text.split(" ");
   return { kind, key };
 }
 
-export const isSame = (left: Ref, right: Ref): boolean => left.kind === right.kind && left.key === right.key;
+export const isSameRef = (left: ObjectFieldRef, right: ObjectFieldRef): boolean =>
+  left.kind === right.kind && left.key === right.key;
 
-export const isVisible = ({ mayRead }: Context, { kind, key }: Ref): boolean =>
+export const isVisible = ({ mayRead }: ExplainContext, { kind, key }: ObjectFieldRef): boolean =>
   mayRead?.(kind, namespaceOf(key)) ?? true;
 
-export const isUnread = (context: Context, { kind, key }: Ref): boolean =>
+export const isUnread = (context: ExplainContext, { kind, key }: ObjectFieldRef): boolean =>
   context.isUnread?.(kind, namespaceOf(key)) ?? false;
 
-export const nameOf = (context: Context, ref: Ref): string =>
+export const displayName = (context: ExplainContext, ref: ObjectFieldRef): string =>
   isVisible(context, ref) ? `${ref.kind} ${ref.key}` : `${ref.kind} of another namespace`;
 
-export function sourceOf(context: Context, ref: Ref | undefined): Source {
+export function stepSourceOf(context: ExplainContext, ref: ObjectFieldRef | undefined): StepSource {
   if (ref === undefined || !isVisible(context, ref)) return {};
   const place = context.place?.(ref.kind, ref.key, ref.field);
   return { object: `${ref.kind} ${ref.key}`, ...(place !== undefined && { place }) };
 }
 
-export const sentTo =
-  ({ xds }: Context, proxy: string): Sent =>
+export const resourcesSentTo =
+  ({ xds }: ExplainContext, proxy: string): SentResources =>
   (type, name) =>
     xds[type].get(useKey(proxy, name))?.body;

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { type Invalid, invalid, withoutDotSegments } from "./target.ts";
+import { invalid, type InvalidInput, withoutDotSegments } from "./target.ts";
 
 /** What curl would send. Headers have the form `name: value`. */
 export type CurlRequest = {
@@ -11,7 +11,7 @@ export type CurlRequest = {
 };
 
 /** The curl options that we accept: those that we evaluate, and those that cannot change routing. */
-const withValue = `request,X header,H data,d data-raw data-binary data-ascii data-urlencode json form,F upload-file,T user,u
+const optionsWithValue = `request,X header,H data,d data-raw data-binary data-ascii data-urlencode json form,F upload-file,T user,u
   user-agent,A referer,e cookie,b url oauth2-bearer output,o write-out,w max-time,m connect-timeout resolve connect-to cacert cert,E key
   cookie-jar,c dump-header,D retry noproxy max-redirs`;
 const switches = `head,I get,G silent,s show-error,S verbose,v include,i insecure,k location,L fail,f fail-with-body compressed globoff,g
@@ -22,19 +22,20 @@ const optionsOf = (list: string, type: "string" | "boolean") =>
     const [name = "", short] = entry.split(",");
     return [name, { type, ...(short !== undefined && { short }) }] as const;
   });
-const options = Object.fromEntries([...optionsOf(withValue, "string"), ...optionsOf(switches, "boolean")]);
+const options = Object.fromEntries([...optionsOf(optionsWithValue, "string"), ...optionsOf(switches, "boolean")]);
 
-type Values = (...names: readonly string[]) => readonly string[];
+type OptionValues = (...names: readonly string[]) => readonly string[];
 
 /** Parses a command line of curl. Runs nothing and reads no files. */
-export function parseCurl(line: string): CurlRequest | Invalid {
+export function parseCurl(line: string): CurlRequest | InvalidInput {
   const words = splitWords(line);
   if (words === undefined) return invalid("the curl command has an unclosed quote");
   const { tokens, positionals } = parseArgs({ args: words.slice(1), options, strict: false, tokens: true });
   const given = tokens.filter((token) => token.kind === "option");
   const unknown = given.find(({ name }) => !Object.hasOwn(options, name));
   if (unknown !== undefined) return invalid(`curl's option ${unknown.rawName} is not supported`);
-  const values: Values = (...names) => given.filter(({ name }) => names.includes(name)).map(({ value = "" }) => value);
+  const values: OptionValues = (...names) =>
+    given.filter(({ name }) => names.includes(name)).map(({ value = "" }) => value);
   const [stated, ...others] = [...positionals, ...values("url")];
   if (stated === undefined || others.length > 0) return invalid("the curl command must have exactly one URL");
 
@@ -70,7 +71,7 @@ export function parseCurl(line: string): CurlRequest | Invalid {
  * The URL that curl requests. curl resolves dot segments, and appends an uploaded file's name to a path that ends in
  * `/`.
  */
-function urlOf(stated: string, values: Values): string {
+function urlOf(stated: string, values: OptionValues): string {
   const whole = stated.includes("://") ? stated : `http://${stated}`;
   const [, origin = "", path = "", rest = ""] = /^(.*?:\/\/[^/?#]*)([^?#]*)(.*)$/s.exec(whole) ?? [];
   const file =
@@ -89,7 +90,7 @@ function urlOf(stated: string, values: Values): string {
  * The version of HTTP that curl would use. Over TLS that is HTTP/2 by default, since Envoy offers it in every
  * handshake.
  */
-function versionOf(values: Values, url: string): CurlRequest["httpVersion"] {
+function versionOf(values: OptionValues, url: string): CurlRequest["httpVersion"] {
   if (values("http1.1").length > 0) return "1.1";
   return /^https:/i.test(url) || values("http2-prior-knowledge").length > 0 ? "2" : "1.1";
 }
@@ -97,7 +98,7 @@ function versionOf(values: Values, url: string): CurlRequest["httpVersion"] {
 /**
  * The `Content-Length` that curl would send. Undefined without a body, and if the body is chunked or comes from a file.
  */
-function lengthOf(values: Values, data: readonly string[]): string | undefined {
+function lengthOf(values: OptionValues, data: readonly string[]): string | undefined {
   const parts = [...data, ...values("json")];
   const isChunked = values("header").some((header) => /^transfer-encoding:\s*chunked/i.test(header));
   if (parts.length === 0 || isChunked || parts.some((part) => part.startsWith("@"))) return undefined;
@@ -109,19 +110,19 @@ function formEncoded(pair: string): string {
   return pair.slice(0, start) + encodeURIComponent(pair.slice(start).toWellFormed()).replaceAll("%20", "+");
 }
 
-function bodyTypeOf(values: Values, hasData: boolean): string | undefined {
+function bodyTypeOf(values: OptionValues, hasData: boolean): string | undefined {
   if (values("json").length > 0) return "application/json";
   if (values("form").length > 0) return "multipart/form-data; boundary=-";
   return hasData ? "application/x-www-form-urlencoded" : undefined;
 }
 
-function methodOf(values: Values, hasBody: boolean): string {
+function methodOf(values: OptionValues, hasBody: boolean): string {
   if (values("head").length > 0) return "HEAD";
   if (values("upload-file").length > 0) return "PUT";
   return hasBody ? "POST" : "GET";
 }
 
-function headersOf(values: Values, bodyType: string | undefined, length: string | undefined): readonly string[] {
+function headersOf(values: OptionValues, bodyType: string | undefined, length: string | undefined): readonly string[] {
   const implied = {
     "user-agent": values("user-agent").at(-1) ?? "curl/8.0.0",
     accept: values("json").length > 0 ? "application/json" : "*/*",
@@ -146,7 +147,7 @@ function headersOf(values: Values, bodyType: string | undefined, length: string 
   ];
 }
 
-const piece = /(\s+)|\$'((?:[^'\\]|\\.)*)'|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^'"\\])/gsy;
+const shellToken = /(\s+)|\$'((?:[^'\\]|\\.)*)'|'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^'"\\])/gsy;
 
 /** Joins the continued lines of sh and PowerShell, or resolves the carets of "Copy as cURL (cmd)". */
 const joinLines = (line: string): string =>
@@ -158,7 +159,7 @@ function splitWords(line: string): string[] | undefined {
   const words: string[] = [];
   let word: string | undefined;
   let length = 0;
-  for (const [whole, space, ansi, single, double, escaped, plain] of text.matchAll(piece)) {
+  for (const [whole, space, ansi, single, double, escaped, plain] of text.matchAll(shellToken)) {
     length += whole.length;
     // A backslash and a space at the start of a word count as a line continuation, since pasting a command into a text
     // field turns its line breaks into spaces.

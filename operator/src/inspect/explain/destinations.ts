@@ -1,17 +1,22 @@
 // The objects that an explained request passes, in a form for programs.
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
-import { objectAt } from "../overview/index.ts";
-import { namespaceOf, parseRef, type Ref, type Tables } from "./context.ts";
+import { getStoredObject } from "../overview/index.ts";
+import { namespaceOf, type ObjectFieldRef, parseRef, type TranslationTables } from "./context.ts";
 import type { RequestExplanation } from "./explanation.ts";
 import { isSkipped } from "./filter-sources.ts";
 import { routeKeyOf } from "./problems.ts";
 
 /** A backend, with the share of the requests that it gets. `port` is absent if the reference names none. */
-export type Share = { readonly kind: string; readonly key: string; readonly port?: number; readonly share: number };
+export type BackendShare = {
+  readonly kind: string;
+  readonly key: string;
+  readonly port?: number;
+  readonly share: number;
+};
 
-/** The backends that get a request. Shares that Envoy answers itself are left out. */
-export function sharesOf({ rules }: Tables, { backends }: RequestExplanation): readonly Share[] {
+/** The backends that get a request. Shares that get a local reply are left out. */
+export function backendShares({ rules }: TranslationTables, { backends }: RequestExplanation): readonly BackendShare[] {
   return backends.flatMap(({ object, cluster = "", share, status }) => {
     if (object === undefined || status !== undefined) return [];
     // A rule with session persistence, or of a UDPRoute, has one cluster for all its backends.
@@ -28,12 +33,15 @@ export function sharesOf({ rules }: Tables, { backends }: RequestExplanation): r
 }
 
 /** The HTTPFilters and TrafficExtensions that act on a request, in their order. */
-export function filtersOf({ store }: Tables, explanation: RequestExplanation): readonly Ref[] {
+export function appliedFilters(
+  { store }: TranslationTables,
+  explanation: RequestExplanation,
+): readonly ObjectFieldRef[] {
   const { object = "", route = "", steps, response } = explanation;
   const inChain = steps.filter((step) => !isSkipped(step)).map((step) => parseRef(step.object ?? ""));
   // Some filters have no step, because they become settings of the route. They come last.
   const owner = parseRef(object);
-  const rule = listOf(fieldOf(fieldOf(objectAt(store, owner), "spec"), "rules")).find(
+  const rule = listOf(fieldOf(fieldOf(getStoredObject(store, owner), "spec"), "rules")).find(
     (each, index) => (textOf(fieldOf(each, "name")) || String(index)) === route.split("/")[2],
   );
   const ofRule = listOf(response ? [] : fieldOf(rule, "filters"))

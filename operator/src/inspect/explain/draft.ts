@@ -1,16 +1,22 @@
 import type { Route } from "../../core/ir/index.ts";
 import type { GatewayListener } from "../../gatewayapi/index.ts";
-import type { Entry } from "./entry.ts";
-import type { Backend, Branch, RequestExplanation, Source, Step } from "./explanation.ts";
+import type { EntryPoint } from "./entry-point.ts";
+import type {
+  AlternativeOutcome,
+  ExplainedBackend,
+  ExplanationStep,
+  RequestExplanation,
+  StepSource,
+} from "./explanation.ts";
 import type { Event, Request } from "./replay/index.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** An explanation that is being built. If the replay cannot continue, the findings so far are kept. */
-export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "branches" | "notes">> & {
-  readonly steps: Step[];
-  readonly backends: Backend[];
-  readonly branches: Branch[];
+export type ExplanationDraft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "branches" | "notes">> & {
+  readonly steps: ExplanationStep[];
+  readonly backends: ExplainedBackend[];
+  readonly branches: AlternativeOutcome[];
   readonly notes: string[];
 };
 
@@ -18,8 +24,8 @@ export type Draft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "bra
  * What the replay has found out about a request so far, including what the user may not see. It is used to say why
  * other routes do not get the request.
  */
-export type Position = {
-  readonly entry: Entry | undefined;
+export type RequestPosition = {
+  readonly entry: EntryPoint | undefined;
   /** The host, from the Host header, or the SNI of a connection. */
   host: string;
   listener?: GatewayListener | undefined;
@@ -33,7 +39,7 @@ export type Position = {
   isRouted?: boolean;
 };
 
-export const createDraft = (request: string): Draft => ({
+export const createDraft = (request: string): ExplanationDraft => ({
   v: 1,
   kind: "request",
   request,
@@ -48,13 +54,13 @@ export const createDraft = (request: string): Draft => ({
   notes: [],
 });
 
-export function addBranch(draft: Draft, branch: Branch): void {
+export function addBranch(draft: ExplanationDraft, branch: AlternativeOutcome): void {
   const { on: _, status: __, route: ___, ...step } = branch;
   draft.branches.push(branch);
   draft.steps.push({ label: "or", ...step });
 }
 
-export function addEvent(draft: Draft, { label, text, on, status }: Event, source: Source = {}): void {
+export function addEvent(draft: ExplanationDraft, { label, text, on, status }: Event, source: StepSource = {}): void {
   if (on === undefined) draft.steps.push({ label, text, ...source });
   else addBranch(draft, { on, text, ...(status !== undefined && { status }), ...source });
 }

@@ -1,12 +1,16 @@
-import type { ExplainOptions, Tables } from "./context.ts";
+import type { ExplainOptions, TranslationTables } from "./context.ts";
 import type { Explanation } from "./explanation.ts";
 import { explainObject } from "./object.ts";
 import type { Question } from "./question.ts";
 import { explainRequest } from "./request.ts";
-import type { Invalid } from "./target.ts";
+import type { InvalidInput } from "./target.ts";
 
 /** Answers a question from the tables of a finished translation. Sends nothing and changes nothing. */
-export function explain(tables: Tables, question: Question, options: ExplainOptions = {}): Explanation | Invalid {
+export function explain(
+  tables: TranslationTables,
+  question: Question,
+  options: ExplainOptions = {},
+): Explanation | InvalidInput {
   const context = { ...tables, ...options };
   return question.kind === "request" ? explainRequest(context, question) : explainObject(context, question);
 }

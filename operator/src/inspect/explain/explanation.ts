@@ -1,4 +1,4 @@
-// The answers of `explain`, as `-o json` prints them. docs/explain.schema.json is their JSON schema. The dashboard's
+// The results of `explain`, as `-o json` prints them. docs/explain.schema.json is their JSON schema. The dashboard's
 // page is compiled against this file too.
 // oxlint-disable-next-line no-restricted-imports -- the folder's index needs Node's types, which the page lacks.
 import type { Dependency, LocalResponse } from "../../core/replay/outcome.ts";
@@ -8,7 +8,7 @@ export type { Dependency, LocalResponse };
 export type Explanation = RequestExplanation | ObjectExplanation;
 
 /** An object that a statement is about. Both fields are absent if the user may not read it. */
-export type Source = {
+export type StepSource = {
   /** In the form `HTTPRoute demo/shop`. */
   readonly object?: string;
   /** In the form `file:line`. */
@@ -16,27 +16,27 @@ export type Source = {
 };
 
 /** One line of an explanation. */
-export type Step = Source & {
+export type ExplanationStep = StepSource & {
   /** A word or two: `gateway`, `filter`, `9 of 10`. */
   readonly label: string;
   readonly text: string;
   readonly isProblem?: true;
 };
 
-type Common = Source & {
+type ExplanationBase = StepSource & {
   readonly v: 1;
   /** `depends`: see `on`. `unknown`: the configuration has something that `explain` cannot evaluate. */
   readonly certainty: "certain" | "depends" | "unknown";
   readonly on: readonly Dependency[];
-  /** The answer in one line. */
+  /** The result in one line. */
   readonly summary: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly ExplanationStep[];
   /** Where the configuration came from, and what was assumed. */
   readonly notes: readonly string[];
 };
 
 /** `steps` say in sentences what `response`, `backends` and `branches` hold as data. */
-export type RequestExplanation = Common & {
+export type RequestExplanation = ExplanationBase & {
   readonly kind: "request";
   /** In the form `GET http://shop.io/cart`. */
   readonly request: string;
@@ -52,20 +52,20 @@ export type RequestExplanation = Common & {
   readonly route?: string;
   /** The path and query that backends receive. */
   readonly path?: string;
-  /** Set if Envoy answers without a backend. */
+  /** Set if Envoy sends a local reply. */
   readonly response?: LocalResponse;
   /** The backends that get the request. If there are none and no `response`, the connection is refused or closed. */
-  readonly backends: readonly Backend[];
+  readonly backends: readonly ExplainedBackend[];
   /** What can happen instead. */
-  readonly branches: readonly Branch[];
+  readonly branches: readonly AlternativeOutcome[];
   /** Routes that do not get the request, the closest first. */
-  readonly lost: readonly Lost[];
+  readonly lost: readonly LosingRoute[];
   /** How many more losing routes there are than `lost` lists. */
   readonly moreLost: number;
 };
 
-/** A share of the requests, and where it goes. If `status` is set, Envoy answers these requests itself. */
-export type Backend = Source &
+/** A share of the requests, and where it goes. If `status` is set, these requests get a local reply. */
+export type ExplainedBackend = StepSource &
   Partial<LocalResponse> & {
     /** The backend's share of the requests, from 0 to 1. */
     readonly share: number;
@@ -83,14 +83,14 @@ export type Backend = Source &
     readonly removedHeaders?: readonly string[];
   };
 
-export type Branch = Source & {
+export type AlternativeOutcome = StepSource & {
   readonly on: Dependency;
   readonly text: string;
   readonly status?: number;
   readonly route?: string;
 };
 
-export type Lost = Source & {
+export type LosingRoute = StepSource & {
   /**
    * The losing route, named as in `RequestExplanation`, or just `namespace/name` if all its rules lose for the same
    * reason.
@@ -122,15 +122,15 @@ export type Criterion =
   | "name"
   | "place";
 
-export type ObjectExplanation = Common & {
+export type ObjectExplanation = ExplanationBase & {
   readonly kind: "object";
   /** Whether the object affects any traffic. */
   readonly inEffect: boolean;
   /** For Gateways, ListenerSets and routes: what they serve, in the order in which Envoy tries it. */
-  readonly served: readonly Served[];
+  readonly served: readonly ServedRoute[];
 };
 
-export type Served = Source & {
+export type ServedRoute = StepSource & {
   readonly gateway?: string;
   readonly port: number;
   readonly chain: string;

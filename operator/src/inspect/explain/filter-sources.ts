@@ -10,10 +10,17 @@ import {
 } from "../../filters/index.ts";
 import { buildRequestFilter } from "../../xds/index.ts";
 import { clusterTitle } from "./backends.ts";
-import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
-import { addEvent, type Draft } from "./draft.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isVisible,
+  type ObjectFieldRef,
+  originToRef,
+  stepSourceOf,
+} from "./context.ts";
+import { addEvent, type ExplanationDraft } from "./draft.ts";
 import { failedConditions, problemStep } from "./problems.ts";
-import { objectAt, referencesOf } from "../overview/index.ts";
+import { findReferences, getStoredObject } from "../overview/index.ts";
 import { type Event, filterNameOf } from "./replay/index.ts";
 
 const excepted = "is skipped: the request matches one of its exceptions";
@@ -27,7 +34,7 @@ export type FilterSources = {
   /** Why one of these events refuses all requests in place of invalid filters. */
   readonly causesIn: (events: readonly Event[]) => readonly Cause[];
   /** Adds the event with the object that causes it. */
-  readonly tell: (draft: Draft, event: Event) => void;
+  readonly explainEvent: (draft: ExplanationDraft, event: Event) => void;
 };
 
 /** Whether Gatewright has added a filter only in support of others. */
@@ -38,13 +45,17 @@ const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =
  * Finds the HTTPFilter behind a final script: a Lua script that some of our filters run last in the chain. All
  * HTTPFilters of one type share the script, so only its filter context tells which HTTPFilter it runs for.
  */
-function ownerOfScript(config: Any, name = ""): Ref | undefined {
+function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
   const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;
 }
 
 /** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
-export function traceFilters(context: Context, filters: readonly RequestFilter[], holder: Ref): FilterSources {
+export function traceFilters(
+  context: ExplainContext,
+  filters: readonly RequestFilter[],
+  holder: ObjectFieldRef,
+): FilterSources {
   const built = filters.flatMap((filter) =>
     buildRequestFilter(filter).map(({ typedConfig }) => ({ filter, config: typedConfig })),
   );
@@ -52,11 +63,12 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
     built
       .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value ?? []).equals(value))
       .map(({ filter }) => filter);
-  const objectOf = (filter: RequestFilter | undefined): Ref => (filter?.origin ? refOf(filter.origin) : holder);
-  const hasSecrets = (ref: Ref) =>
+  const objectOf = (filter: RequestFilter | undefined): ObjectFieldRef =>
+    filter?.origin ? originToRef(filter.origin) : holder;
+  const hasSecrets = (ref: ObjectFieldRef) =>
     !isVisible(context, ref) ||
     (ref !== holder &&
-      referencesOf(ref, objectAt(context.store, ref)).some(
+      findReferences(ref, getStoredObject(context.store, ref)).some(
         ({ to }) => to.kind === "Secret" || (to.kind === "ConfigMap" && !isVisible(context, to)),
       ));
   return {
@@ -65,15 +77,15 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
       events
         .flatMap(({ filter }) => (filter ? find(filter) : []))
         .flatMap((filter) => (isVisible(context, objectOf(filter)) && filter.causes) || []),
-    tell: (draft, event) => {
+    explainEvent: (draft, event) => {
       if (event.filter === undefined) return addEvent(draft, event);
       const skipped = filters.find((each) => each.except && markOf(each) === event.name);
       if (skipped !== undefined) {
-        // The filter's main gate tells the same.
+        // The filter's main gate reports the same.
         if (skipped.config === hostWideAnswer) return;
         const ref = objectOf(skipped);
-        const text = `${nameOf(context, ref)} ${excepted}`;
-        return addEvent(draft, { ...event, text }, sourceOf(context, ref));
+        const text = `${displayName(context, ref)} ${excepted}`;
+        return addEvent(draft, { ...event, text }, stepSourceOf(context, ref));
       }
       const [filter] = find(event.filter);
       if (isAuxiliary(filterNameOf(event.filter), filter) || event.name === pickerHeaderFilter) return;
@@ -87,16 +99,16 @@ export function traceFilters(context: Context, filters: readonly RequestFilter[]
           ...event,
           text: event.on
             ? `${event.status ?? "another response"}, if that filter rejects the request`
-            : nameOf(context, ref),
+            : displayName(context, ref),
         });
       if (event.on !== undefined) return addEvent(draft, event);
       const text = filter?.filter === respond.name ? "an invalid filter blocks all requests" : event.text;
       const parts = [
-        ref !== holder && nameOf(context, ref),
+        ref !== holder && displayName(context, ref),
         ...(filter?.servers ?? []).map(({ cluster }) => `asks ${clusterTitle(context, cluster)}`),
         text,
       ];
-      addEvent(draft, { ...event, text: parts.filter(Boolean).join(", ") }, sourceOf(context, ref));
+      addEvent(draft, { ...event, text: parts.filter(Boolean).join(", ") }, stepSourceOf(context, ref));
       if (extension !== undefined)
         draft.steps.push(
           ...failedConditions(context, ref)

@@ -1,78 +1,90 @@
 // Puts the replay of an HTTP request into words, with the objects behind each step.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { Problem } from "../../gatewayapi/index.ts";
+import { routesServedOn } from "../../access/index.ts";
 import {
   type Cause,
   causeKey,
   causesOf,
+  configurationTraits,
   partKeyOf,
   partKeys,
   type Route,
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, sumOf } from "../../core/lib/index.ts";
+import { backendOfCluster, type Problem, targetedServices } from "../../gatewayapi/index.ts";
 import { filtersOfRoute } from "../../xds/index.ts";
-import { clusterTitle, credentialHeadersAt, describeCluster, shareLabel, tellPolicy } from "./backends.ts";
-import { type Context, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
-import { addBranch, type Draft, type Position } from "./draft.ts";
-import type { Backend, LocalResponse } from "./explanation.ts";
-import { traceFilters } from "./filter-sources.ts";
-import { labelOf, mismatchOf } from "./lost.ts";
-import { problemsOfRule, problemStep, requireRead, rulesAtGateway } from "./problems.ts";
-import { routesServedOn } from "../../access/index.ts";
-import { refusalAt, tellExceptions, tellReading, tellRemovals } from "./protections.ts";
-import { enrolledPortOf, receive, type Received } from "./receiver.ts";
-import { objectAt } from "../overview/index.ts";
+import { getStoredObject } from "../overview/index.ts";
+import { clusterTitle, credentialHeadersAt, describeCluster, explainBackendPolicies, shareLabel } from "./backends.ts";
 import {
-  type Arrival,
+  displayName,
+  type ExplainContext,
+  isVisible,
+  type ObjectFieldRef,
+  originToRef,
+  stepSourceOf,
+} from "./context.ts";
+import { addBranch, type ExplanationDraft, type RequestPosition } from "./draft.ts";
+import type { ExplainedBackend, ExplanationStep, LocalResponse } from "./explanation.ts";
+import { traceFilters } from "./filter-sources.ts";
+import { routeLabel, routeMismatch } from "./losing-routes.ts";
+import { problemsOfRule, problemStep, requireRead, rulesAtGateway } from "./problems.ts";
+import {
+  explainIgnoredExceptions,
+  explainPathInterpretation,
+  explainRemovedHeaders,
+  refusalAt,
+} from "./protections.ts";
+import { enrolledPortOf, type Received, replayReceiver } from "./receiver.ts";
+import {
   CannotSay,
+  type ClusterOutcome,
   compareHeaders,
   followRoute,
   formatPercent,
   fractionOf,
+  type HostSelection,
   isGrpc,
   isUnsettled,
-  type Outcome,
   type Request,
-  type Routing,
+  type RouteSelection,
   selectRoute,
-  type Sent,
+  type SentResources,
 } from "./replay/index.ts";
-import { skippedExtensions } from "./skipped-extensions.ts";
-import { describeTries } from "./tries.ts";
+import { describeTimeoutsAndRetries } from "./retries.ts";
 
-export type HttpScene = {
-  readonly context: Context;
-  readonly sent: Sent;
+export type HttpContext = {
+  readonly context: ExplainContext;
+  readonly sent: SentResources;
   readonly proxy: string;
-  readonly draft: Draft;
-  readonly position: Position;
+  readonly draft: ExplanationDraft;
+  readonly position: RequestPosition;
   /** The listener, or the Service in a mesh. */
-  readonly holder: Ref;
+  readonly holder: ObjectFieldRef;
   /** The namespace of the client, if it is a pod. */
   readonly namespace: string | undefined;
   /** The request as the client sends it. */
   readonly original: Request;
 };
 
-export function explainHttp(scene: HttpScene, arrival: Arrival): void {
-  const { context, draft, position, holder } = scene;
-  const host = hostOf(scene);
-  tellPart(scene);
+export function explainHttp(http: HttpContext, arrival: HostSelection): void {
+  const { context, draft, position, holder } = http;
+  const host = hostOf(http);
+  explainTablePart(http);
   const filters = traceFilters(context, host.filters, holder);
   const routing = selectRoute(arrival, filters.isSecret);
-  for (const event of routing.events) filters.tell(draft, event);
+  for (const event of routing.events) filters.explainEvent(draft, event);
   const { route, request, response } = routing;
-  tellExceptions(context, draft, host.filters, request);
+  explainIgnoredExceptions(context, draft, host.filters, request);
   if (response !== undefined && response.details !== "route_not_found")
-    return respond(scene, response, filters.causesIn(routing.events));
+    return explainLocalReply(http, response, filters.causesIn(routing.events));
   if (refusalAt(route)?.status !== 400) position.request = request;
 
   // An HTTPRoute and a GRPCRoute can have the same name.
   const byName = Map.groupBy(host.routes, ({ name }) => name);
   const ruleOf = ({ name }: SentRoute) =>
-    byName.get(name)?.find((rule) => mismatchOf(rule, request) === undefined) ?? byName.get(name)?.at(-1);
-  tellOpenRoutes(scene, routing, ruleOf);
+    byName.get(name)?.find((rule) => routeMismatch(rule, request) === undefined) ?? byName.get(name)?.at(-1);
+  explainPossibleRoutes(http, routing, ruleOf);
   const rule = route && ruleOf(route);
   position.winner = rule;
   const unowned =
@@ -80,11 +92,11 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
       ? followRoute(routing, route, filters.isSecret)[0]
       : undefined;
   const ownEvents = unowned?.events ?? [];
-  for (const event of ownEvents) filters.tell(draft, event);
+  for (const event of ownEvents) filters.explainEvent(draft, event);
   if (route === undefined || rule === undefined || unowned !== undefined)
-    return respond(scene, unowned?.response ?? response, filters.causesIn(ownEvents), route);
+    return explainLocalReply(http, unowned?.response ?? response, filters.causesIn(ownEvents), route);
   position.isRouted = true;
-  if (isVisible(context, refOf(rule.origin))) explainRule(scene, routing, route, rule);
+  if (isVisible(context, originToRef(rule.origin))) explainRule(http, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
 }
 
@@ -92,21 +104,21 @@ export function explainHttp(scene: HttpScene, arrival: Arrival): void {
  * The replay reads the whole route table, which Envoy is offered too. A part of a split table has the same routes for
  * its hosts.
  */
-function tellPart({ context, draft, position, original }: HttpScene): void {
+function explainTablePart({ context, draft, position, original }: HttpContext): void {
   const table = context.ir.routeTables.get(position.routeTable ?? "");
   if (table?.keyModuleFolder === undefined || table.staysWhole) return;
   const text = `split into ${partKeys.length} parts; the host selects part ${partKeyOf(original.authority)}`;
   draft.steps.push({ label: "table", text });
 }
 
-function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpScene) {
+function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpContext) {
   const host = context.ir.virtualHosts.get(virtualHostKey(routeTable, domain));
   return { filters: host?.filters ?? [], routes: host ? routesServedOn(host) : [] };
 }
 
-function tellOpenRoutes(
-  { context, draft }: HttpScene,
-  routing: Routing,
+function explainPossibleRoutes(
+  { context, draft }: HttpContext,
+  routing: RouteSelection,
   ruleOf: (route: SentRoute) => Route | undefined,
 ): void {
   for (const { route: other, mismatch } of new Map(routing.open.map((open) => [open.route.name, open])).values()) {
@@ -116,18 +128,18 @@ function tellOpenRoutes(
       addBranch(draft, { on: "header", text, status: refusal.status, route: other.name });
       continue;
     }
-    const isShown = origin !== undefined && isVisible(context, refOf(origin));
-    const text = `${labelOf(other.name)}, depending on a value that is set at request time: ${mismatch.text}`;
+    const isShown = origin !== undefined && isVisible(context, originToRef(origin));
+    const text = `${routeLabel(other.name)}, depending on a value that is set at request time: ${mismatch.text}`;
     addBranch(
       draft,
       isShown
-        ? { on: "header", text, route: other.name, ...sourceOf(context, refOf(origin)) }
+        ? { on: "header", text, route: other.name, ...stepSourceOf(context, originToRef(origin)) }
         : { on: "header", text: "a route of another namespace" },
     );
   }
 }
 
-function causeOf({ status, details }: LocalResponse, { host, domain }: Position): string {
+function causeOf({ status, details }: LocalResponse, { host, domain }: RequestPosition): string {
   if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
   if (details === "direct_response" || details === "route_not_found" || details === "cluster_not_found")
     return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
@@ -151,45 +163,48 @@ const grpcStatuses: Readonly<Record<number, string>> = {
   504: "UNAVAILABLE",
 };
 
-const statusText = ({ original }: HttpScene, { status, location }: LocalResponse): string =>
+const statusText = ({ original }: HttpContext, { status, location }: LocalResponse): string =>
   `${status}${isGrpc(original) ? ` (gRPC ${grpcStatuses[status] ?? "UNKNOWN"})` : ""}${location === undefined ? "" : ` to ${location}`}`;
 
 const describeCauses = (causes: readonly Cause[]): string =>
   [...new Set(causes.map(({ message, reason }) => `${message} [${reason}]`))].join("; ");
 
-function respond(
-  scene: HttpScene,
+function explainLocalReply(
+  http: HttpContext,
   response: LocalResponse | undefined,
   causes: readonly Cause[],
   route?: SentRoute,
 ): void {
   if (response === undefined) throw new CannotSay("a route that belongs to no rule");
   const refusal = response.details === "direct_response" && refusalAt(route)?.cause;
-  scene.draft.response = { ...response, ...(causes[0] && { reason: causes[0].reason }) };
-  scene.draft.summary = `${statusText(scene, response)}: ${describeCauses(causes) || refusal || causeOf(response, scene.position)}`;
+  http.draft.response = { ...response, ...(causes[0] && { reason: causes[0].reason }) };
+  http.draft.summary = `${statusText(http, response)}: ${describeCauses(causes) || refusal || causeOf(response, http.position)}`;
 }
 
 /** The recorded causes of a response that a rule does not ask for. */
 function causesOfFailure(
-  { context, proxy }: HttpScene,
+  { context, proxy }: HttpContext,
   response: LocalResponse,
   rule: Route,
   problems: readonly Problem[],
 ): readonly Cause[] {
   const { action, origin } = rule;
   if (response.details === "cluster_not_found")
-    return [...causesOf(action), ...rulesAtGateway(context, refOf(origin), proxy).flatMap(({ denials }) => denials)];
+    return [
+      ...causesOf(action),
+      ...rulesAtGateway(context, originToRef(origin), proxy).flatMap(({ denials }) => denials),
+    ];
   if (response.details !== "direct_response" || response.status < 500) return [];
   // `xds` closes a route that Envoy would reject.
   return action.kind === "respond" ? causesOf(action) : problems;
 }
 
-function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule: Route): void {
-  const { context, draft, proxy } = scene;
-  const ref = refOf(rule.origin);
-  tellWinner(scene, route.name, ref);
-  tellReading(draft, rule, routing.request);
-  const problems = problemsOfRule(context, ref, proxy, scene.position.routeTable);
+function explainRule(http: HttpContext, routing: RouteSelection, route: SentRoute, rule: Route): void {
+  const { context, draft, proxy } = http;
+  const ref = originToRef(rule.origin);
+  explainMatchedRule(http, route.name, ref);
+  explainPathInterpretation(draft, rule, routing.request);
+  const problems = problemsOfRule(context, ref, proxy, http.position.routeTable);
   requireRead(context, [...causesOf(rule.action), ...problems]);
   const filters = traceFilters(context, filtersOfRoute(rule), ref);
   const all = followRoute(routing, route, filters.isSecret);
@@ -200,17 +215,18 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     ({ cluster, events }) => cluster === undefined || deepEqual(events, outcomes[0]?.events),
   );
 
-  const causesIn = ({ response, events }: Outcome) =>
-    response ? [...filters.causesIn(events), ...causesOfFailure(scene, response, rule, problems)] : [];
+  const causesIn = ({ response, events }: ClusterOutcome) =>
+    response ? [...filters.causesIn(events), ...causesOfFailure(http, response, rule, problems)] : [];
 
   for (const [index, outcome] of outcomes.entries()) {
     if (!isUniform) draft.steps.push({ label: "share", text: `for ${clusterTitle(context, outcome.cluster ?? "")}:` });
-    if (!isUniform || index === 0) for (const event of outcome.events) filters.tell(draft, event);
+    if (!isUniform || index === 0) for (const event of outcome.events) filters.explainEvent(draft, event);
     draft.steps.push(...skippedExtensions(context, proxy, outcome, draft.steps));
     const { text, ...backend } =
       outcome.response === undefined
-        ? toBackend(scene, outcome)
-        : (toAnswer(scene, outcome.response, rule) ?? toResponse(scene, outcome.response, ref, causesIn(outcome)));
+        ? describeBackend(http, outcome)
+        : (describeDirectResponse(http, outcome.response, rule) ??
+          describeLocalReply(http, outcome.response, ref, causesIn(outcome)));
     const { status = 0, object, place, reason } = backend;
     draft.steps.push({
       label: isOneResponse ? "answer" : shareLabel(outcome.weight, total),
@@ -222,30 +238,38 @@ function explainRule(scene: HttpScene, routing: Routing, route: SentRoute, rule:
     if (isOneResponse && outcome.response) draft.response = { ...outcome.response, ...(reason && { reason }) };
     else draft.backends.push({ share: outcome.weight / total, ...backend });
   }
-  tellExceptions(context, draft, filtersOfRoute(rule), routing.request);
-  const told = new Set(outcomes.flatMap(causesIn).map(causeKey));
-  draft.steps.push(...problems.flatMap((each) => (told.has(causeKey(each)) ? [] : problemStep(context, ref, each))));
+  explainIgnoredExceptions(context, draft, filtersOfRoute(rule), routing.request);
+  const described = new Set(outcomes.flatMap(causesIn).map(causeKey));
+  draft.steps.push(
+    ...problems.flatMap((each) => (described.has(causeKey(each)) ? [] : problemStep(context, ref, each))),
+  );
   if (draft.response === undefined)
-    tellForwarding(
-      scene,
+    explainForwarding(
+      http,
       route,
       rule,
       outcomes.map(({ request }) => request),
     );
-  else tellLoop(scene, draft.response, ref);
+  else explainRedirectLoop(http, draft.response, ref);
 }
 
-function tellWinner({ context, draft, holder }: HttpScene, route: string, rule: Ref): void {
+function explainMatchedRule({ context, draft, holder }: HttpContext, route: string, rule: ObjectFieldRef): void {
   // The mesh adds a route for a Service that has only filters.
-  const isImplicit = objectAt(context.store, rule) === undefined || rule.kind === "Service";
-  const summary = isImplicit ? `The default route of ${nameOf(context, holder)}` : `${rule.kind} ${labelOf(route)}`;
-  Object.assign(draft, { route, summary }, sourceOf(context, isImplicit ? holder : rule));
+  const isImplicit = getStoredObject(context.store, rule) === undefined || rule.kind === "Service";
+  const summary = isImplicit
+    ? `The default route of ${displayName(context, holder)}`
+    : `${rule.kind} ${routeLabel(route)}`;
+  Object.assign(draft, { route, summary }, stepSourceOf(context, isImplicit ? holder : rule));
 }
 
-type Told = Omit<Backend, "share"> & { readonly text: string };
+type DescribedBackend = Omit<ExplainedBackend, "share"> & { readonly text: string };
 
 /** Explains a fixed response that an HTTPFilter of the rule configures. Undefined for any other response. */
-function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseHeaders }: Route): Told | undefined {
+function describeDirectResponse(
+  http: HttpContext,
+  response: LocalResponse,
+  { action, responseHeaders }: Route,
+): DescribedBackend | undefined {
   const isStated = action.kind === "respond" && action.status === response.status;
   if (!isStated || action.answer === undefined || response.details !== "direct_response") return undefined;
   const { filter, origin, body, encoding } = action.answer;
@@ -253,31 +277,36 @@ function toAnswer(scene: HttpScene, response: LocalResponse, { action, responseH
   const content = body === "" ? "no body" : `${Buffer.byteLength(body, encoding)} bytes of ${type}`;
   return {
     ...response,
-    text: `${statusText(scene, response)} with ${content}, by ${filter}; no backend is asked`,
-    ...sourceOf(scene.context, refOf(origin)),
+    text: `${statusText(http, response)} with ${content}, by ${filter}; no backend is asked`,
+    ...stepSourceOf(http.context, originToRef(origin)),
   };
 }
 
-function toResponse(scene: HttpScene, response: LocalResponse, rule: Ref, causes: readonly Cause[]): Told {
-  const [status, [first]] = [statusText(scene, response), causes];
+function describeLocalReply(
+  http: HttpContext,
+  response: LocalResponse,
+  rule: ObjectFieldRef,
+  causes: readonly Cause[],
+): DescribedBackend {
+  const [status, [first]] = [statusText(http, response), causes];
   if (first === undefined) return { ...response, text: `${status}, by Envoy; no backend is asked` };
   return {
     ...response,
     reason: first.reason,
     text: `${status}: ${describeCauses(causes)}`,
-    ...sourceOf(scene.context, { ...rule, field: first.field ?? rule.field }),
+    ...stepSourceOf(http.context, { ...rule, field: first.field ?? rule.field }),
   };
 }
 
-function toBackend(scene: HttpScene, { cluster = "", request: sentOn }: Outcome): Told {
-  const { context, sent, draft, original } = scene;
+function describeBackend(http: HttpContext, { cluster = "", request: upstream }: ClusterOutcome): DescribedBackend {
+  const { context, sent, draft, original } = http;
   const { text, isEmpty, data } = describeCluster(context, sent, cluster);
   const enrolled = isEmpty ? undefined : enrolledPortOf(context, cluster);
-  const { request, response }: Received = enrolled ? receive(scene, enrolled, sentOn) : { request: sentOn };
+  const { request, response }: Received = enrolled ? replayReceiver(http, enrolled, upstream) : { request: upstream };
   if (response !== undefined)
     return {
       ...response,
-      text: `${statusText(scene, response)}, because of the node of a pod of ${clusterTitle(context, cluster)}`,
+      text: `${statusText(http, response)}, because of the node of a pod of ${clusterTitle(context, cluster)}`,
     };
   draft.path ??= request.path;
   const { added: credentials, skipped } = credentialHeadersAt(context, sent, cluster, request);
@@ -300,15 +329,15 @@ function toBackend(scene: HttpScene, { cluster = "", request: sentOn }: Outcome)
   };
   const unavailable = { status: 503, details: "no_healthy_upstream" };
   return isEmpty
-    ? { ...backend, ...unavailable, text: `${statusText(scene, unavailable)}: ${text}` }
+    ? { ...backend, ...unavailable, text: `${statusText(http, unavailable)}: ${text}` }
     : { ...backend, text };
 }
 
-function tellForwarding(
-  { context, draft, original }: HttpScene,
+function explainForwarding(
+  { context, draft, original }: HttpContext,
   route: SentRoute,
   rule: Route,
-  sentOn: readonly Request[],
+  upstream: readonly Request[],
 ): void {
   if (route.action.case !== "route") return;
   const action = route.action.value;
@@ -317,15 +346,15 @@ function tellForwarding(
     draft.steps.push({ label: "mirror", text: `${formatPercent(fraction)} to ${clusterTitle(context, cluster)}` });
   }
   for (const { cluster } of rule.action.kind === "forward" ? rule.action.backends : [])
-    tellPolicy(context, draft, cluster, sentOn);
-  tellRemovals(draft, route, rule, original);
-  draft.steps.push({ label: "time", text: describeTries(route, action, rule, original.method) });
+    explainBackendPolicies(context, draft, cluster, upstream);
+  explainRemovedHeaders(draft, route, rule, original);
+  draft.steps.push({ label: "time", text: describeTimeoutsAndRetries(route, action, rule, original.method) });
 }
 
-function tellLoop(
-  { context, draft, original, position, holder }: HttpScene,
+function explainRedirectLoop(
+  { context, draft, original, position, holder }: HttpContext,
   { location = "", status }: LocalResponse,
-  rule: Ref,
+  rule: ObjectFieldRef,
 ): void {
   const { scheme, authority, path, method } = original;
   const isSameUrl =
@@ -333,12 +362,38 @@ function tellLoop(
   // Except after 307 and 308, a client follows with GET. If the rule matches by method, another rule may take that.
   if (!isSameUrl || (method !== "GET" && status < 307 && position.winner?.match.method !== undefined)) return;
   const where =
-    position.listener && isVisible(context, holder) ? `listener ${position.listener.name}` : nameOf(context, holder);
+    position.listener && isVisible(context, holder)
+      ? `listener ${position.listener.name}`
+      : displayName(context, holder);
   const text = `redirects to itself in a loop, because the route is attached to ${where}; sectionName in parentRefs can limit it to another listener`;
   draft.steps.push({
     label: "problem",
     text,
     isProblem: true,
-    ...sourceOf(context, { ...rule, field: "spec.parentRefs" }),
+    ...stepSourceOf(context, { ...rule, field: "spec.parentRefs" }),
+  });
+}
+
+/** Names the TrafficExtensions that target the Service to which a Gateway forwards a request, and have not run for it. */
+function skippedExtensions(
+  context: ExplainContext,
+  proxy: string,
+  { cluster = "", response }: ClusterOutcome,
+  ran: readonly ExplanationStep[],
+): readonly ExplanationStep[] {
+  const backend = response ? undefined : backendOfCluster(cluster);
+  if (backend?.kind !== "Service" || configurationTraits(proxy).parentKind !== "Gateway") return [];
+  const { TrafficExtension: extensions } = context.store.objects;
+  return [...extensions.keys()].toSorted().flatMap((key) => {
+    const [object, ref] = [extensions.get(key), { kind: "TrafficExtension", key }];
+    if (!object || !targetedServices(object).includes(backend.key) || !isVisible(context, ref)) return [];
+    const name = displayName(context, ref);
+    if (ran.some((step) => step.object === name)) return [];
+    const hint = object.spec.atGateways ? "" : "; see its spec.atGateways";
+    return {
+      label: "skipped",
+      text: `${name} targets the Service, but does not run here${hint}`,
+      ...stepSourceOf(context, ref),
+    };
   });
 }

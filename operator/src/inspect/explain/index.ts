@@ -7,32 +7,32 @@ export {
   readQuestion,
   type RequestQuestion,
 } from "./question.ts";
-export type { Invalid } from "./target.ts";
-export type { ExplainOptions, Tables } from "./context.ts";
-export { filtersOf, sharesOf } from "./destinations.ts";
+export type { InvalidInput } from "./target.ts";
+export type { ExplainOptions, TranslationTables } from "./context.ts";
+export { appliedFilters, backendShares } from "./destinations.ts";
 export { explain } from "./explain.ts";
 export { formatExplanation, formatLine } from "./text.ts";
-export { type Case, caseOfLog, type CaseOptions, parseCases } from "./cases.ts";
+export { caseOfLog, type CaseOptions, type ExplainCase, parseCases } from "./cases.ts";
 export { agreesWithLog, expectationProblem, isSameOutcome } from "./outcome.ts";
 export { hostsNeededBy } from "./request.ts";
-export { type Logged, readLogLine } from "./access-log.ts";
+export { type LoggedRequest, readAccessLogFields } from "./access-log.ts";
 export { explainLogged } from "./logged.ts";
 export { findReason } from "./reasons/index.ts";
 export { sendRequest } from "./send.ts";
-export { type Ask, type CaseResult, formatResult, runCase } from "./suite.ts";
+export { type CaseResult, type ExplainRequest, formatCaseResult, runCase } from "./suite.ts";
 // The engine of `explain`, exported for the folders that analyze whole classes of requests.
 export { clusterTitle } from "./backends.ts";
-export { refOf, sentTo } from "./context.ts";
-export { refOfListener } from "./entry.ts";
-export { connectionWinner, labelOf } from "./lost.ts";
+export { originToRef, resourcesSentTo } from "./context.ts";
+export { refOfListener } from "./entry-point.ts";
+export { connectionWinner, routeLabel } from "./losing-routes.ts";
 export { problemsOfRule, routeKeyOf, rulesAtGateway } from "./problems.ts";
 export {
-  arrive,
   findMismatch,
   followRoute,
-  handlerOf,
   readListener,
   readRouteTable,
   readVirtualHost,
   selectRoute,
+  selectVirtualHost,
+  terminalFilterOf,
 } from "./replay/index.ts";

@@ -1,29 +1,31 @@
-import type { Logged } from "./access-log.ts";
-import type { RequestExplanation, Step } from "./explanation.ts";
+import type { LoggedRequest } from "./access-log.ts";
+import type { ExplanationStep, RequestExplanation } from "./explanation.ts";
 import { findReason } from "./reasons/index.ts";
 
 /**
  * Explains a line of the access log: why the request has ended. `now` is what the current configuration does with such
  * a request; it is appended if it is known.
  */
-export function explainLogged(logged: Logged, now?: RequestExplanation): RequestExplanation {
+export function explainLogged(logged: LoggedRequest, now?: RequestExplanation): RequestExplanation {
   const { method, authority, path, status, details, route } = logged;
   const reason = findReason({
     ...logged,
     status: Number(status),
     attempts: Number(logged.attempts),
-    ...statedIn(now, logged),
+    ...isConfiguredResponse(now, logged),
   });
   const request = `${method} ${authority}${path}`.trim() || "The request";
   const isKnown = reason !== undefined || details === "via_upstream" || status === "101";
   const cause = reason?.text ?? (isKnown ? "the backend has answered" : unknownCause(details));
   const outcome = status === "0" ? "no response" : reason?.isCut ? `${status}, but its response was cut off` : status;
-  const lines = { logged: factsOf(logged), field: reason?.field, cure: reason?.cure, now: now?.summary };
-  const steps = Object.entries(lines).flatMap(([label, text]): Step[] => (text ? [{ label, text: plain(text) }] : []));
+  const lines = { logged: formatLogFields(logged), field: reason?.field, cure: reason?.cure, now: now?.summary };
+  const steps = Object.entries(lines).flatMap(([label, text]): ExplanationStep[] =>
+    text ? [{ label, text: stripBackticks(text) }] : [],
+  );
   return {
     ...(now ?? { ...withoutConfiguration, request, ...(route && { route }) }),
     ...(!isKnown && { certainty: "unknown" }),
-    summary: `${request} got ${outcome}: ${plain(cause)}`,
+    summary: `${request} got ${outcome}: ${stripBackticks(cause)}`,
     steps: [...steps, ...(now?.steps ?? [])],
   };
 }
@@ -40,7 +42,7 @@ const withoutConfiguration = {
   notes: [],
 } as const;
 
-const plain = (markdown: string): string => markdown.replaceAll("`", "");
+const stripBackticks = (markdown: string): string => markdown.replaceAll("`", "");
 
 const unknownCause = (details: string): string =>
   details === ""
@@ -51,12 +53,12 @@ const unknownCause = (details: string): string =>
  * Whether the rule itself configures the logged response. We can tell only if the current configuration still returns
  * that response.
  */
-const statedIn = (now: RequestExplanation | undefined, { route, status, details }: Logged) =>
+const isConfiguredResponse = (now: RequestExplanation | undefined, { route, status, details }: LoggedRequest) =>
   details === "direct_response" && now?.route === route && now.response?.status === Number(status)
     ? { isStated: now.steps.some(({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter ")) }
     : {};
 
-const factsOf = ({ flags, details, attempts, route, endpoint }: Logged): string =>
+const formatLogFields = ({ flags, details, attempts, route, endpoint }: LoggedRequest): string =>
   [
     `${flags} ${details}`.trim(),
     Number(attempts) > 1 && `${attempts} attempts`,

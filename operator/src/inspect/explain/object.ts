@@ -1,23 +1,32 @@
 import { counted } from "../../core/lib/index.ts";
 import { hostsOwnedByOthers, listenersOfGateway, problemsIn } from "../../gatewayapi/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
-import { type Context, isSame, isVisible, nameOf, namespaceOf, parseRef, type Ref, sourceOf } from "./context.ts";
-import { refOfListener } from "./entry.ts";
-import type { ObjectExplanation, Step } from "./explanation.ts";
-import { hostnamesOf, whyNoParent } from "./lost.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isSameRef,
+  isVisible,
+  namespaceOf,
+  type ObjectFieldRef,
+  parseRef,
+  stepSourceOf,
+} from "./context.ts";
+import { refOfListener } from "./entry-point.ts";
+import type { ExplanationStep, ObjectExplanation } from "./explanation.ts";
+import { routeHostnames, whyNoParent } from "./losing-routes.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
 import type { ObjectQuestion } from "./question.ts";
 import { CannotSay } from "./replay/index.ts";
-import { servedBy } from "./served.ts";
-import { type Invalid, invalid } from "./target.ts";
+import { listServedRoutes } from "./served.ts";
+import { invalid, type InvalidInput } from "./target.ts";
 import { explainUsage } from "./usage.ts";
 
-type Explained = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
+type ObjectSummary = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
 
 export function explainObject(
-  context: Context,
+  context: ExplainContext,
   { objectKind: kind, name, namespace }: ObjectQuestion,
-): ObjectExplanation | Invalid {
+): ObjectExplanation | InvalidInput {
   const keys = [...context.store.objects[kind].keys()]
     .filter(
       (key) =>
@@ -33,7 +42,14 @@ export function explainObject(
       `several objects have this name; choose one of ${keys.map((each) => `${kind.toLowerCase()}/${each}`).join(", ")}`,
     );
   const ref = { kind, key };
-  const common = { v: 1, kind: "object", certainty: "certain", on: [], notes: [], ...sourceOf(context, ref) } as const;
+  const common = {
+    v: 1,
+    kind: "object",
+    certainty: "certain",
+    on: [],
+    notes: [],
+    ...stepSourceOf(context, ref),
+  } as const;
   try {
     const { steps, ...findings } = explainByKind(context, ref);
     return {
@@ -54,22 +70,22 @@ export function explainObject(
   }
 }
 
-function explainByKind(context: Context, ref: Ref): Explained {
+function explainByKind(context: ExplainContext, ref: ObjectFieldRef): ObjectSummary {
   if (routeKeyOf(ref) !== "") return explainRoute(context, ref);
   return ref.kind === "Gateway" || ref.kind === "ListenerSet"
     ? explainListeners(context, ref)
     : { ...explainUsage(context, ref), served: [] };
 }
 
-function explainRoute(context: Context, ref: Ref): Explained {
+function explainRoute(context: ExplainContext, ref: ObjectFieldRef): ObjectSummary {
   const attachment = context.attachments.get(routeKeyOf(ref)) ?? { parents: [] };
-  const problem = (text: string, field: string): Step => ({
+  const problem = (text: string, field: string): ExplanationStep => ({
     label: "problem",
     text,
     isProblem: true,
-    ...sourceOf(context, { ...ref, field }),
+    ...stepSourceOf(context, { ...ref, field }),
   });
-  const parents = attachment.parents.flatMap(({ parent, listeners, accepted }): readonly Step[] => {
+  const parents = attachment.parents.flatMap(({ parent, listeners, accepted }): readonly ExplanationStep[] => {
     if (listeners.length === 0)
       return [problem(`not attached to ${parent}: ${accepted.message} [${accepted.reason}]`, "spec.parentRefs")];
     return listeners.map(({ listener, port }) => {
@@ -80,7 +96,7 @@ function explainRoute(context: Context, ref: Ref): Explained {
         return {
           label: "attached",
           text: where,
-          ...sourceOf(context, view && refOfListener(context, { ...view, parent })),
+          ...stepSourceOf(context, view && refOfListener(context, { ...view, parent })),
         };
       const [cause] = isShown ? [...problemsIn(view.conditions), ...failedConditions(context, parseRef(parent))] : [];
       return problem(`${where} is not served${cause ? `: ${cause.message}` : ""}`, "spec.parentRefs");
@@ -88,7 +104,7 @@ function explainRoute(context: Context, ref: Ref): Explained {
   });
   const problems = attachment.parents.flatMap(({ gateway }) => problemsOfRule(context, ref, gateway));
   requireRead(context, problems);
-  const owned = hostsOwnedByOthers(context.listenerGroups, attachment, hostnamesOf(context, ref));
+  const owned = hostsOwnedByOthers(context.listenerGroups, attachment, routeHostnames(context, ref));
   const mayName = (names: readonly string[]) => names.every((name) => isVisible(context, parseRef(name)));
   const steps = [
     ...(parents.length === 0 ? [problem(whyNoParent(context, ref), "spec.parentRefs")] : parents),
@@ -97,7 +113,7 @@ function explainRoute(context: Context, ref: Ref): Explained {
     ),
     ...problems.map((each) => problemStep(context, ref, each)),
   ];
-  const rows = servedBy(context, ref);
+  const rows = listServedRoutes(context, ref);
   const isForRequests = ref.kind === "HTTPRoute" || ref.kind === "GRPCRoute";
   if (rows.length === 0 && !steps.some(({ isProblem }) => isProblem))
     steps.push(
@@ -112,33 +128,33 @@ function explainRoute(context: Context, ref: Ref): Explained {
     rows.filter(({ isShadowed }) => !isShadowed).map(({ served }) => (served.host === "*" ? "any host" : served.host)),
   );
   const traffic = isForRequests ? "requests" : "traffic";
-  const summary = `${nameOf(context, ref)} gets ${hosts.size === 0 ? `no ${traffic}` : `${traffic} for ${[...hosts].join(", ")}`}.`;
+  const summary = `${displayName(context, ref)} gets ${hosts.size === 0 ? `no ${traffic}` : `${traffic} for ${[...hosts].join(", ")}`}.`;
   return { summary, inEffect: hosts.size > 0, steps, served: rows.map(({ served }) => served) };
 }
 
-function explainListeners(context: Context, ref: Ref): Explained {
+function explainListeners(context: ExplainContext, ref: ObjectFieldRef): ObjectSummary {
   const group = context.listenerGroups.get(`${ref.kind} ${ref.key}`);
   const steps = failedConditions(context, ref).map((problem) => problemStep(context, ref, problem));
   if (group === undefined) {
     const cause = `its ${ref.kind === "Gateway" ? "GatewayClass" : "Gateway"} does not exist or belongs to another controller`;
-    return { summary: `${nameOf(context, ref)} is not served: ${cause}.`, inEffect: false, steps, served: [] };
+    return { summary: `${displayName(context, ref)} is not served: ${cause}.`, inEffect: false, steps, served: [] };
   }
   const listeners = listenersOfGateway(context.listenerGroups, group.gateway).filter(
     ({ parent, isCopy }) =>
-      !isCopy && (isSame(parseRef(parent), ref) || (ref.kind === "Gateway" && isVisible(context, parseRef(parent)))),
+      !isCopy && (isSameRef(parseRef(parent), ref) || (ref.kind === "Gateway" && isVisible(context, parseRef(parent)))),
   );
   for (const listener of listeners) {
     const { name, protocol, port, hostname = "any host", programmable, conditions } = listener;
     const at = refOfListener(context, listener);
-    const text = `${name}${isSame(at, ref) ? "" : ` of ${listener.parent}`}: ${protocol} ${port} for ${hostname}${programmable ? "" : ", not served"}`;
+    const text = `${name}${isSameRef(at, ref) ? "" : ` of ${listener.parent}`}: ${protocol} ${port} for ${hostname}${programmable ? "" : ", not served"}`;
     steps.push(
-      { label: "listener", text, ...sourceOf(context, at) },
+      { label: "listener", text, ...stepSourceOf(context, at) },
       ...problemsIn(conditions).map((problem) => problemStep(context, at, { ...problem, field: at.field ?? "" })),
     );
   }
-  const rows = servedBy(context, ref);
+  const rows = listServedRoutes(context, ref);
   const routes = new Set(rows.filter(({ isShadowed }) => !isShadowed).map(({ served }) => served.object));
   const open = listeners.filter(({ programmable }) => programmable).length;
-  const summary = `${nameOf(context, ref)} serves ${counted(routes.size, "route")}${context.mayRead ? " that you may read" : ""} on ${counted(open, "listener")}.`;
+  const summary = `${displayName(context, ref)} serves ${counted(routes.size, "route")}${context.mayRead ? " that you may read" : ""} on ${counted(open, "listener")}.`;
   return { summary, inEffect: open > 0, steps, served: rows.map(({ served }) => served) };
 }

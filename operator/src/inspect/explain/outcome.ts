@@ -1,7 +1,7 @@
 // Compares explanations with expectations, with each other, and with what Envoy logged.
 import { deepEqual } from "../../core/lib/index.ts";
 import { isSameDestination } from "../../gatewayapi/index.ts";
-import type { Logged } from "./access-log.ts";
+import type { LoggedRequest } from "./access-log.ts";
 import type { RequestExplanation } from "./explanation.ts";
 
 export const expectationProblem = (expected: string): string | undefined =>
@@ -12,7 +12,7 @@ export const expectationProblem = (expected: string): string | undefined =>
 /**
  * Whether an explanation meets an expectation. An expected status or Service must hold for all shares of the requests.
  */
-export function meets({ route, response, backends }: RequestExplanation, expected: string): boolean {
+export function meetsExpectation({ route, response, backends }: RequestExplanation, expected: string): boolean {
   if (expected === "none") return route === undefined && backends.length === 0;
   if (expected.startsWith("Service/"))
     return backends.length > 0 && backends.every(({ object }) => object === expected.replace("/", " "));
@@ -21,10 +21,10 @@ export function meets({ route, response, backends }: RequestExplanation, expecte
   return ends.length > 0 && ends.every(({ status }) => String(status) === expected);
 }
 
-const treatments = new Set(["filter", "or", "response", "mirror", "time", "policy"]);
+const comparedStepLabels = new Set(["filter", "or", "response", "mirror", "time", "policy"]);
 
 /** The explanation without the parts that change when rules merely move, or when pods come and go. */
-const essenceOf = ({ certainty, route, path, response, backends, steps }: RequestExplanation) => ({
+const comparableOutcome = ({ certainty, route, path, response, backends, steps }: RequestExplanation) => ({
   isKnown: certainty !== "unknown",
   rule: route?.split("/").filter((part, index) => index < 2 || !/^\d+$/.test(part)),
   path,
@@ -34,11 +34,11 @@ const essenceOf = ({ certainty, route, path, response, backends, steps }: Reques
       JSON.stringify([share, cluster, status, own, setHeaders, opaqueHeaders, removedHeaders]),
     )
     .toSorted(),
-  treatment: steps.filter(({ label }) => treatments.has(label)).map(({ text }) => text),
+  treatment: steps.filter(({ label }) => comparedStepLabels.has(label)).map(({ text }) => text),
 });
 
 export const isSameOutcome = (left: RequestExplanation, right: RequestExplanation): boolean =>
-  deepEqual(essenceOf(left), essenceOf(right));
+  deepEqual(comparableOutcome(left), comparableOutcome(right));
 
 /**
  * Whether what Envoy has logged is one of the explained outcomes. For a gRPC call (`isGrpc`), Envoy logs its own
@@ -46,7 +46,7 @@ export const isSameOutcome = (left: RequestExplanation, right: RequestExplanatio
  */
 export function agreesWithLog(
   { route, response, backends, branches }: RequestExplanation,
-  logged: Logged,
+  logged: LoggedRequest,
   isGrpc: boolean,
 ): boolean {
   const hasStatus = (status: number | undefined) =>

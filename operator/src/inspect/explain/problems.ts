@@ -1,34 +1,52 @@
 import { type Problem, problemsOf, routeKey, type RouteKindName, type RulesAtParent } from "../../gatewayapi/index.ts";
 import { distinctCauses } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import { type Context, isSame, isUnread, isVisible, nameOf, type Ref, refOf, sourceOf } from "./context.ts";
-import type { Step } from "./explanation.ts";
-import { objectAt, referencesOf } from "../overview/index.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isSameRef,
+  isUnread,
+  isVisible,
+  type ObjectFieldRef,
+  originToRef,
+  stepSourceOf,
+} from "./context.ts";
+import type { ExplanationStep } from "./explanation.ts";
+import { findReferences, getStoredObject } from "../overview/index.ts";
 import { CannotSay } from "./replay/index.ts";
 
 export const routeKinds: readonly RouteKindName[] = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
 
 /** The `routeKey` of an object; empty if it is not a route. */
-export function routeKeyOf({ kind, key }: Ref): string {
+export function routeKeyOf({ kind, key }: ObjectFieldRef): string {
   const known = routeKinds.find((each) => each === kind);
   return known === undefined ? "" : routeKey(known, key);
 }
 
 /** A route's rules at each of its parents that belong to this Gateway. */
-export function rulesAtGateway(context: Context, route: Ref, gateway: string): readonly RulesAtParent[] {
+export function rulesAtGateway(
+  context: ExplainContext,
+  route: ObjectFieldRef,
+  gateway: string,
+): readonly RulesAtParent[] {
   const key = routeKeyOf(route);
   const parents = context.attachments.get(key)?.parents.filter((parent) => parent.gateway === gateway) ?? [];
   return parents.flatMap((parent) => context.rulesAt?.(key, parent) ?? []);
 }
 
 /** The errors of a rule, or of a whole route. Without a `routeTable`, any listener counts. */
-export function problemsOfRule(context: Context, rule: Ref, gateway: string, routeTable?: string): readonly Problem[] {
+export function problemsOfRule(
+  context: ExplainContext,
+  rule: ObjectFieldRef,
+  gateway: string,
+  routeTable?: string,
+): readonly Problem[] {
   const stated = context.rules.get(routeKeyOf(rule));
   if (stated === undefined) return [];
   const views = rulesAtGateway(context, rule, gateway);
   const unsendable = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
     const { origin, violations = [] } = context.xds.problems.get(key) ?? {};
-    if (origin === undefined || !isSame(refOf(origin), rule)) return [];
+    if (origin === undefined || !isSameRef(originToRef(origin), rule)) return [];
     return violations.map(({ message }) => ({ reason: "Invalid", field: origin.field ?? "", message }));
   });
   const all = [
@@ -44,29 +62,33 @@ export function problemsOfRule(context: Context, rule: Ref, gateway: string, rou
 }
 
 /** Throws `CannotSay` if a problem may exist only because something could not be read. */
-export function requireRead(context: Context, problems: readonly Problem[]): void {
+export function requireRead(context: ExplainContext, problems: readonly Problem[]): void {
   for (const { subject } of problems) {
     if (subject === undefined) continue;
     const needed =
       subject.trouble === "invalid"
-        ? referencesOf(subject, objectAt(context.store, subject)).map(({ to }) => to)
+        ? findReferences(subject, getStoredObject(context.store, subject)).map(({ to }) => to)
         : [subject];
-    const unread = needed.find((ref) => isUnread(context, ref) && objectAt(context.store, ref) === undefined);
-    if (unread !== undefined) throw new CannotSay(`${nameOf(context, unread)}, which you may not read`);
+    const unread = needed.find((ref) => isUnread(context, ref) && getStoredObject(context.store, ref) === undefined);
+    if (unread !== undefined) throw new CannotSay(`${displayName(context, unread)}, which you may not read`);
   }
 }
 
-export const problemStep = (context: Context, ref: Ref, { message, reason, field, isWarning }: Problem): Step => ({
+export const problemStep = (
+  context: ExplainContext,
+  ref: ObjectFieldRef,
+  { message, reason, field, isWarning }: Problem,
+): ExplanationStep => ({
   label: isWarning ? "warning" : "problem",
-  text: isVisible(context, ref) ? `${message} [${reason}]` : `a ${nameOf(context, ref)} has a problem`,
+  text: isVisible(context, ref) ? `${message} [${reason}]` : `a ${displayName(context, ref)} has a problem`,
   isProblem: true,
-  ...sourceOf(context, { ...ref, field: field ?? ref.field }),
+  ...stepSourceOf(context, { ...ref, field: field ?? ref.field }),
 });
 
 /** The conditions in an object's status that should be true and are not. */
 export function failedConditions(
-  context: Context,
-  { kind, key }: Ref,
+  context: ExplainContext,
+  { kind, key }: ObjectFieldRef,
 ): readonly (Problem & { readonly type: string })[] {
   const status = context.statuses.get(`${kind} ${key}`)?.status ?? {};
   return [status, ...listOf(status["ancestors"])]

@@ -4,29 +4,34 @@ import { extraTestsOf, reasonOfRemoval, refusals, takesPath } from "../../access
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
 import { headerOf, matchesRegex } from "../../core/replay/index.ts";
 import { anyParameters, credentialName, disguisesOf, isUnambiguousPath } from "../../filters/index.ts";
-import { type Context, isVisible, nameOf, refOf, sourceOf } from "./context.ts";
-import type { Draft } from "./draft.ts";
+import { displayName, type ExplainContext, isVisible, originToRef, stepSourceOf } from "./context.ts";
+import type { ExplanationDraft } from "./draft.ts";
 import { isSkipped } from "./filter-sources.ts";
-import { labelOf, mismatchOf } from "./lost.ts";
+import { routeLabel, routeMismatch } from "./losing-routes.ts";
 import type { Request } from "./replay/index.ts";
 
 export const refusalAt = (route: SentRoute | undefined) =>
   Object.entries(refusals).find(([name]) => name === route?.name)?.[1];
 
 /** Says why a rule gets a request that its match does not accept as written. */
-export function tellReading({ steps }: Draft, rule: Route, request: Request): void {
-  const by = mismatchOf(rule, request)?.by;
+export function explainPathInterpretation({ steps }: ExplanationDraft, rule: Route, request: Request): void {
+  const by = routeMismatch(rule, request)?.by;
   const spelling = matchesRegex(anyParameters, request.path)
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
     : "matches case-insensitively, as the backend may read the path";
   if (by === "path") steps.push({ label: "path", text: spelling });
   const [, lender] = rule.name.split(" like ");
   if (lender)
-    steps.push({ label: "path", text: `is rewritten to a path of ${labelOf(lender)}, so that rule's filters run` });
+    steps.push({ label: "path", text: `is rewritten to a path of ${routeLabel(lender)}, so that rule's filters run` });
   if (by === "method") steps.push({ label: "method", text: "matches with the method that an override header names" });
 }
 
-export function tellRemovals({ steps }: Draft, route: SentRoute, rule: Route, { headers }: Request): void {
+export function explainRemovedHeaders(
+  { steps }: ExplanationDraft,
+  route: SentRoute,
+  rule: Route,
+  { headers }: Request,
+): void {
   for (const name of route.requestHeadersToRemove.filter((each) => headers.has(each))) {
     const reason = rule.requestHeaders?.remove.includes(name) ? undefined : reasonOfRemoval(name);
     if (reason) steps.push({ label: "header", text: `${name} is removed, because ${reason}` });
@@ -34,14 +39,21 @@ export function tellRemovals({ steps }: Draft, route: SentRoute, rule: Route, { 
 }
 
 /** Says why a filter runs for a request that matches its exception as written. */
-export function tellExceptions(context: Context, draft: Draft, filters: readonly RequestFilter[], request: Request) {
+export function explainIgnoredExceptions(
+  context: ExplainContext,
+  draft: ExplanationDraft,
+  filters: readonly RequestFilter[],
+  request: Request,
+) {
   for (const own of filters) {
     const { filter, origin, except } = own;
-    if (origin === undefined || except === undefined || !isVisible(context, refOf(origin))) continue;
-    const [name, source] = [nameOf(context, refOf(origin)), sourceOf(context, refOf(origin))];
+    if (origin === undefined || except === undefined || !isVisible(context, originToRef(origin))) continue;
+    const [name, source] = [displayName(context, originToRef(origin)), stepSourceOf(context, originToRef(origin))];
     if (draft.steps.some((step) => step.object === source.object && isSkipped(step))) continue;
     const [reason] =
-      filter === credentialName ? withheld(except, request) : except.flatMap((each) => ignored(each, own, request));
+      filter === credentialName
+        ? withheld(except, request)
+        : except.flatMap((each) => whyExceptionIgnored(each, own, request));
     if (reason) draft.steps.push({ label: "except", text: `${name} ${reason}`, ...source });
   }
 }
@@ -51,7 +63,7 @@ const withheld = (except: readonly FilterException[], { path }: Request): readon
     ? ["adds no credential, because the backend may read the path as an excepted one"]
     : [];
 
-function ignored(entry: FilterException, filter: RequestFilter, request: Request): readonly string[] {
+function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, request: Request): readonly string[] {
   const { path, methods, clients, hostnames, routes } = entry;
   const takes = (match: PathMatch) => takesPath(match, request.path.replace(/\?.*/, ""));
   if ((clients ?? hostnames) || (path && !takes(path)) || methods?.includes(request.method) === false) return [];

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { type Fields, fieldsOf, isHeaderValue, isToken, listOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { parseCurl } from "./curl.ts";
-import { type Invalid, invalid, isEncrypted, isHttp, parseTarget, type Target } from "./target.ts";
+import { invalid, type InvalidInput, isEncrypted, isHttp, type ParsedUrl, parseRequestUrl } from "./target.ts";
 
 export type Question = RequestQuestion | ObjectQuestion;
 
@@ -43,7 +43,7 @@ const maxRequestLength = 60_000;
 const maxHeaders = 500;
 
 /** Parses a URL, `METHOD URL`, a curl command, or `kind/[namespace/]name`. */
-export function parseQuestion(line: string, options: QuestionOptions = {}): Question | Invalid {
+export function parseQuestion(line: string, options: QuestionOptions = {}): Question | InvalidInput {
   const text = line.trim().replace(/^\$ +/, "");
   if (text.length > maxRequestLength) return tooLarge;
   if (/^curl(?:\.exe)?\s/.test(text)) {
@@ -76,7 +76,7 @@ const withoutGroup = (text: string): string =>
 
 const tooLarge = invalid(`a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`);
 
-function requestTo(url: string, { grpc, method, headers = [], ...options }: QuestionOptions): Question | Invalid {
+function requestTo(url: string, { grpc, method, headers = [], ...options }: QuestionOptions): Question | InvalidInput {
   if (grpc === undefined) return readRequest({ ...options, url, method, headers });
   if (!/^\/?[\w.]+\/\w+$/.test(grpc)) return invalid("a gRPC method must have the form package.Service/Method");
   if (!/^https?:\/\/[^/?#]+\/?$/i.test(url)) return invalid("a gRPC call needs an http or https URL without a path");
@@ -112,7 +112,7 @@ function kindNamed(word: string): string | undefined {
 }
 
 /** Validates a question from an untrusted source. */
-export function readQuestion(value: unknown): Question | Invalid {
+export function readQuestion(value: unknown): Question | InvalidInput {
   const fields = fieldsOf(value);
   if (fields["kind"] === "request") return readRequest(fields);
   if (fields["kind"] !== "object") return invalid("the kind of a question must be request or object");
@@ -134,12 +134,12 @@ const optionalFields = {
   gateway: { accepts: (text: string) => /^[a-z\d-]+\/[a-z\d.-]+$/.test(text), form: "of the form namespace/name" },
 };
 
-function readRequest(fields: Fields): RequestQuestion | Invalid {
+function readRequest(fields: Fields): RequestQuestion | InvalidInput {
   const url = textOf(fields["url"]);
   const method = textOf(fields["method"] ?? "GET");
   const headers = listOf(fields["headers"]).map(textOf);
   if (headers.length > maxHeaders || url.length + headers.join("").length > maxRequestLength) return tooLarge;
-  const target = parseTarget(url);
+  const target = parseRequestUrl(url);
   if ("kind" in target) return target;
   if (!/^[A-Z-]+$/.test(method)) return invalid("the method must be in upper case, such as POST");
   const bad = headers.map(splitHeader).findIndex(([name, value]) => !isToken(name) || !isHeaderValue(value));
@@ -163,8 +163,8 @@ export function splitHeader(line: string): readonly [name: string, value: string
   return [line.slice(0, Math.max(colon, 0)).toLowerCase(), line.slice(colon + 1).trim()];
 }
 
-export const targetOf = ({ url, httpVersion }: RequestQuestion): Target | Invalid =>
-  parseTarget(url, httpVersion !== undefined);
+export const parseQuestionUrl = ({ url, httpVersion }: RequestQuestion): ParsedUrl | InvalidInput =>
+  parseRequestUrl(url, httpVersion !== undefined);
 
-export const sniOf = ({ sni }: RequestQuestion, target: Target): string =>
+export const serverNameOfQuestion = ({ sni }: RequestQuestion, target: ParsedUrl): string =>
   isEncrypted(target) ? (sni?.toLowerCase() ?? (isIP(target.host) ? "" : target.host.replace(/\.$/, ""))) : "";

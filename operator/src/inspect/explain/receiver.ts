@@ -13,15 +13,23 @@ import {
 } from "../../core/ir/index.ts";
 import { anyHost, backendOfCluster, type EnrolledPort, formatBackendName } from "../../gatewayapi/index.ts";
 import { callersFilter, filtersOfRoute } from "../../xds/index.ts";
-import { type Context, isVisible, nameOf, sentTo, sourceOf } from "./context.ts";
-import { addBranch, type Draft } from "./draft.ts";
+import { displayName, type ExplainContext, isVisible, resourcesSentTo, stepSourceOf } from "./context.ts";
+import { addBranch, type ExplanationDraft } from "./draft.ts";
 import type { LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
-import { arrive, CannotSay, followRoute, handlerOf, readListener, type Request, selectRoute } from "./replay/index.ts";
+import {
+  CannotSay,
+  followRoute,
+  readListener,
+  type Request,
+  selectRoute,
+  selectVirtualHost,
+  terminalFilterOf,
+} from "./replay/index.ts";
 
 export type Caller = {
-  readonly context: Context;
-  readonly draft: Draft;
+  readonly context: ExplainContext;
+  readonly draft: ExplanationDraft;
   /** The configuration of the Envoy that calls. */
   readonly proxy: string;
   /** The namespace of the caller, if it is a pod. The pod's ServiceAccount is not known. */
@@ -29,13 +37,13 @@ export type Caller = {
 };
 
 /** The enrolled port that a cluster calls with mTLS; for a backend with standbys, that of the primary. */
-export function enrolledPortOf({ ir, enrolments }: Context, cluster: string): EnrolledPort | undefined {
+export function enrolledPortOf({ ir, enrolments }: ExplainContext, cluster: string): EnrolledPort | undefined {
   const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
   return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
 
 /** Adds a step that names the caller's mTLS identity. Returns false if the receiver is sure to refuse that caller. */
-function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
+function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
   const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
   const id = isGateway ? gatewayId(domain, gatewayOf(proxy)) : accountId(domain, namespace, "");
@@ -45,7 +53,7 @@ function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: Enr
     draft.steps.push({
       label: "mtls",
       text: `${calls}${verdict}`,
-      ...sourceOf(context, policy),
+      ...stepSourceOf(context, policy),
       ...(isProblem && { isProblem }),
     });
   const refusal = port.carries === "requests" ? { text: "403", status: 403 } : { text: "no connection" };
@@ -60,7 +68,7 @@ function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: Enr
     );
     return true;
   }
-  const title = nameOf(context, policy);
+  const title = displayName(context, policy);
   const accounts = isGateway
     ? []
     : port.callers.flatMap(({ value }) => (value.startsWith(id) ? value.slice(id.length) : []));
@@ -73,33 +81,33 @@ function tellCaller({ context, draft, proxy, namespace = "" }: Caller, port: Enr
   return port.callers.some(admits) || accounts.length > 0;
 }
 
-/** Like `tellCaller`, for a connection to any cluster. True if the cluster uses no mTLS. */
+/** Like `explainCaller`, for a connection to any cluster. True if the cluster uses no mTLS. */
 export function mayConnect(caller: Caller, cluster: string): boolean {
   const port = enrolledPortOf(caller.context, cluster);
-  return port === undefined || tellCaller(caller, port);
+  return port === undefined || explainCaller(caller, port);
 }
 
 export type Received = { readonly request: Request; readonly response?: LocalResponse };
 
 /** Runs what the receiver does with a request: it checks the caller, and then runs the filters of the Service. */
-export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Received {
+export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: Request): Received {
   const { context, draft } = caller;
   const hasRequests = port.carries === "requests";
-  if (!tellCaller(caller, port)) {
+  if (!explainCaller(caller, port)) {
     const response = hasRequests
       ? { status: 403, details: "rbac_access_denied_matched_policy" }
       : { status: 503, details: "upstream_reset_before_response_started" };
-    return { request: sentOn, response };
+    return { request: upstream, response };
   }
-  if (!hasRequests || port.isImported) return { request: sentOn };
-  const sent = sentTo(context, nodesConfiguration);
+  if (!hasRequests || port.isImported) return { request: upstream };
+  const sent = resourcesSentTo(context, nodesConfiguration);
   // A named `targetPort` can have a different number in each pod, and each number has a filter chain. These differ only
   // in their cluster, so we ignore the number and take the first.
   const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
   const chain = readListener(sent, receiverName)?.filterChains.find(
     ({ name }) => name.replace(/\|\d+:/, "|") === suffix,
   );
-  const handler = chain && handlerOf(chain);
+  const handler = chain && terminalFilterOf(chain);
   if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");
   const { routes = [] } = context.ir.virtualHosts.get(virtualHostKey(chain.name, anyHost)) ?? {};
   const filters = traceFilters(context, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
@@ -110,9 +118,12 @@ export function receive(caller: Caller, port: EnrolledPort, sentOn: Request): Re
     httpFilters: handler.manager.httpFilters.filter(({ name }) => name !== callersFilter),
     originalIpDetectionExtensions: [],
   };
-  const routing = selectRoute(arrive(sent, manager, { ...sentOn, peer: sentOn.client }), filters.isSecret);
+  const routing = selectRoute(
+    selectVirtualHost(sent, manager, { ...upstream, peer: upstream.client }),
+    filters.isSecret,
+  );
   const [outcome = routing] = routing.route ? followRoute(routing, routing.route, filters.isSecret) : [];
   for (const event of outcome.events)
-    if (event.filter !== undefined || event.on !== undefined) filters.tell(draft, event);
+    if (event.filter !== undefined || event.on !== undefined) filters.explainEvent(draft, event);
   return { request: outcome.request, ...(outcome.response && { response: outcome.response }) };
 }

@@ -1,49 +1,62 @@
 import { compareSpecificity, covers, meshSettingsOf, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
-import { tellAddressLists } from "./address-lists.ts";
+import { explainAddressLists } from "./address-lists.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
-import { findMalformed } from "./codec.ts";
-import { tellConnection } from "./connections.ts";
-import { type Context, isVisible, nameOf, type Ref, sentTo, sourceOf } from "./context.ts";
-import { addBranch, createDraft, type Draft, type Position } from "./draft.ts";
-import { capturedTableOf, type Entry, gatewayEntries, refOfListener, serviceEntry } from "./entry.ts";
+import { findCodecError } from "./codec.ts";
+import { explainConnectionSettings } from "./connections.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isVisible,
+  type ObjectFieldRef,
+  resourcesSentTo,
+  stepSourceOf,
+} from "./context.ts";
+import { addBranch, createDraft, type ExplanationDraft, type RequestPosition } from "./draft.ts";
+import {
+  capturedTableOf,
+  type EntryPoint,
+  gatewayEntryPoints,
+  refOfListener,
+  serviceEntryPoint,
+} from "./entry-point.ts";
 import type { Dependency, RequestExplanation } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { explainHttp } from "./http.ts";
-import { connectionWinner, findLost } from "./lost.ts";
+import { connectionWinner, findLosingRoutes } from "./losing-routes.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead } from "./problems.ts";
-import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
+import { parseQuestionUrl, type RequestQuestion, serverNameOfQuestion, splitHeader } from "./question.ts";
 import { enrolledPortOf, mayConnect } from "./receiver.ts";
 import {
-  type Accepted,
   acceptConnection,
+  type AcceptedConnection,
   addHeader,
-  arrive,
   CannotSay,
   type Headers,
   readListener,
   type Request,
-  type Weighted,
+  selectVirtualHost,
+  type WeightedClusterName,
   withoutPort,
 } from "./replay/index.ts";
-import { type Invalid, invalid, isEncrypted, isHttp, type Target } from "./target.ts";
+import { invalid, type InvalidInput, isEncrypted, isHttp, type ParsedUrl } from "./target.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
-type Attempt = {
-  readonly context: Context;
+type RequestContext = {
+  readonly context: ExplainContext;
   readonly question: RequestQuestion;
-  readonly target: Target;
-  readonly draft: Draft;
-  readonly position: Position;
+  readonly target: ParsedUrl;
+  readonly draft: ExplanationDraft;
+  readonly position: RequestPosition;
 };
 
-export function explainRequest(context: Context, question: RequestQuestion): RequestExplanation | Invalid {
-  const target = targetOf(question);
+export function explainRequest(context: ExplainContext, question: RequestQuestion): RequestExplanation | InvalidInput {
+  const target = parseQuestionUrl(question);
   if ("kind" in target) return target;
-  const entries = entriesOf(context, question, target);
+  const entries = findEntryPoints(context, question, target);
   if ("kind" in entries) return entries;
-  const [best = attempt(context, question, target, undefined), ...others] = entries
-    .map((entry) => attempt(context, question, target, entry))
+  const [best = replayAt(context, question, target, undefined), ...others] = entries
+    .map((entry) => replayAt(context, question, target, entry))
     .toSorted(
       ({ position: left }, { position: right }) =>
         Number(right.domain !== undefined) - Number(left.domain !== undefined) ||
@@ -58,7 +71,7 @@ export function explainRequest(context: Context, question: RequestQuestion): Req
     if (entry !== undefined && (isRouted || other.certainty === "unknown"))
       addBranch(draft, {
         on: "gateway",
-        text: `if the address is that of ${nameOf(context, entry.owner)}: ${other.summary}`,
+        text: `if the address is that of ${displayName(context, entry.owner)}: ${other.summary}`,
         ...(other.route && { route: other.route }),
       });
   if (others.length > 0)
@@ -68,33 +81,47 @@ export function explainRequest(context: Context, question: RequestQuestion): Req
   if (draft.certainty === "unknown") return draft;
   const on = new Set<Dependency>(draft.branches.map((branch) => branch.on));
   if (draft.backends.length > 1) on.add("share");
-  return { ...draft, certainty: on.size > 0 ? "depends" : "certain", on: [...on], ...findLost(context, position) };
+  return {
+    ...draft,
+    certainty: on.size > 0 ? "depends" : "certain",
+    on: [...on],
+    ...findLosingRoutes(context, position),
+  };
 }
 
-function entriesOf(context: Context, question: RequestQuestion, target: Target): readonly Entry[] | Invalid {
+function findEntryPoints(
+  context: ExplainContext,
+  question: RequestQuestion,
+  target: ParsedUrl,
+): readonly EntryPoint[] | InvalidInput {
   const { gateway, fromNamespace, from } = question;
   if (fromNamespace === undefined)
     return gateway !== undefined &&
       context.gateways.get(gateway) === undefined &&
       isVisible(context, { kind: "Gateway", key: gateway })
       ? invalid(`Gateway ${gateway} does not exist or is not of a class of Gatewright`)
-      : gatewayEntries(context, question, target);
-  const entry = serviceEntry(context, fromNamespace, target, from);
+      : gatewayEntryPoints(context, question, target);
+  const entry = serviceEntryPoint(context, fromNamespace, target, from);
   return entry === undefined
     ? invalid(`${target.host} is not a Service for a pod in namespace ${fromNamespace}`)
     : [entry];
 }
 
-function attempt(context: Context, question: RequestQuestion, target: Target, entry: Entry | undefined): Attempt {
+function replayAt(
+  context: ExplainContext,
+  question: RequestQuestion,
+  target: ParsedUrl,
+  entry: EntryPoint | undefined,
+): RequestContext {
   const draft = createDraft(isHttp(target) ? `${question.method} ${question.url}` : question.url);
-  const position: Position = {
+  const position: RequestPosition = {
     entry,
-    host: isHttp(target) ? hostOf(requestOf(question, target)) : sniOf(question, target),
+    host: isHttp(target) ? hostOf(requestOf(question, target)) : serverNameOfQuestion(question, target),
   };
   const result = { context, question, target, draft, position };
   try {
-    if (entry === undefined) tellNoListener(result);
-    else if (entry.listener === undefined && entry.owner.kind === "Service") tellUncaptured(result, entry);
+    if (entry === undefined) explainNoListener(result);
+    else if (entry.listener === undefined && entry.owner.kind === "Service") explainUncapturedPort(result, entry);
     else connect(result, entry);
   } catch (error) {
     if (!(error instanceof CannotSay)) throw error;
@@ -109,14 +136,14 @@ const hostOf = ({ authority }: Request): string => withoutPort(authority).toLowe
 
 /** Returns a test for the virtual hosts that the request can reach. Others need not be built to explain it. */
 export function hostsNeededBy(question: RequestQuestion): (domain: string) => boolean {
-  const target = targetOf(question);
+  const target = parseQuestionUrl(question);
   const host = "kind" in target ? "" : hostOf(requestOf(question, target));
   return (domain) => covers(domain, host);
 }
 
 function requestOf(
   { method, headers: lines, from }: RequestQuestion,
-  { scheme, port, authority, path }: Target,
+  { scheme, port, authority, path }: ParsedUrl,
 ): Request {
   const headers: Headers = new Map();
   for (const [name, value] of lines.map(splitHeader)) addHeader(headers, name, value);
@@ -136,7 +163,7 @@ function requestOf(
   };
 }
 
-function tellNoListener({ context, question, target, draft }: Attempt): void {
+function explainNoListener({ context, question, target, draft }: RequestContext): void {
   const isUdp = target.scheme === "udp";
   draft.summary = `${isUdp ? "Dropped" : "Connection refused"}: no listener has ${isUdp ? "UDP" : "TCP"} port ${target.port}.`;
   for (const key of context.store.objects.Gateway.keys()) {
@@ -144,33 +171,33 @@ function tellNoListener({ context, question, target, draft }: Attempt): void {
     if (!isVisible(context, ref) || (question.gateway ?? key) !== key) continue;
     const ports = new Set(context.gateways.get(key)?.listeners.map(({ protocol, port }) => `${protocol} ${port}`));
     const text = ports.size === 0 ? `${key} is not of a class of Gatewright` : `${key} has ${[...ports].join(", ")}`;
-    draft.steps.push({ label: "gateway", text, ...sourceOf(context, ref) });
+    draft.steps.push({ label: "gateway", text, ...stepSourceOf(context, ref) });
   }
 }
 
-function tellUncaptured({ context, draft }: Attempt, { owner, port }: Entry): void {
+function explainUncapturedPort({ context, draft }: RequestContext, { owner, port }: EntryPoint): void {
   const ports = context.store.objects.Service.get(owner.key)?.spec?.ports;
   if (ports !== undefined && !ports.some((each) => each.port === port)) {
-    draft.summary = `No connection: ${nameOf(context, owner)} has no port ${port}.`;
+    draft.summary = `No connection: ${displayName(context, owner)} has no port ${port}.`;
     return;
   }
   const cause = meshSettingsOf(context.mesh)
     ? "no route applies to this port and client"
     : "no MeshConfig enables the mesh";
-  draft.summary = `Directly to ${nameOf(context, owner)}, without Envoy: ${cause}.`;
-  draft.backends.push({ share: 1, ...sourceOf(context, owner) });
+  draft.summary = `Directly to ${displayName(context, owner)}, without Envoy: ${cause}.`;
+  draft.backends.push({ share: 1, ...stepSourceOf(context, owner) });
 }
 
-function connect(at: Attempt, entry: Entry): void {
+function connect(at: RequestContext, entry: EntryPoint): void {
   const { context, question, target, draft } = at;
-  const sent = sentTo(context, entry.listener?.proxy ?? "");
+  const sent = resourcesSentTo(context, entry.listener?.proxy ?? "");
   const listener = entry.listener && readListener(sent, entry.listener.name);
-  const sni = sniOf(question, target);
+  const sni = serverNameOfQuestion(question, target);
   const accepted =
     listener &&
     acceptConnection(sent, listener, { isTls: isEncrypted(target), sni, peer: entry.peer, chain: entry.chain });
   if (accepted === undefined) {
-    tellEntry(at, entry, undefined);
+    explainEntryPoint(at, entry, undefined);
     const offered = isEncrypted(target)
       ? `TLS ${sni === "" ? "without SNI" : `for ${sni}`}`
       : "connections without TLS";
@@ -186,43 +213,43 @@ function connect(at: Attempt, entry: Entry): void {
     return;
   }
   if (accepted.isDenied) {
-    tellEntry(at, entry, accepted);
+    explainEntryPoint(at, entry, accepted);
     draft.summary = "Connection closed: a TrafficExtension cannot run, and fails closed.";
   } else handle(at, entry, accepted);
 }
 
-function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
+function handle(at: RequestContext, entry: EntryPoint, accepted: AcceptedConnection): void {
   const { context, question, target, draft, position } = at;
   const proxy = entry.listener?.proxy ?? "";
-  const sent = sentTo(context, proxy);
-  const sni = sniOf(question, target);
+  const sent = resourcesSentTo(context, proxy);
+  const sni = serverNameOfQuestion(question, target);
   const { handler, certificates } = accepted;
   if (handler.kind === "proxy") position.host = sni;
   position.listener = ownerOfHost(entry.listeners, certificates.length > 0 ? sni : position.host);
   position.routeTable =
     position.listener?.routeTable ?? (entry.listener && capturedTableOf(entry.listener, accepted.chain));
   if (handler.kind === "proxy") {
-    tellEntry(at, entry, accepted);
-    tellAddressLists(context, draft, entry, accepted);
-    return accepted.isRefused ? undefined : tellProxy(at, proxy, handler.clusters);
+    explainEntryPoint(at, entry, accepted);
+    explainAddressLists(context, draft, entry, accepted);
+    return accepted.isRefused ? undefined : explainTcpProxy(at, proxy, handler.clusters);
   }
   const failsHandshake = isEncrypted(target) && certificates.length === 0;
   if (failsHandshake || !isHttp(target)) {
-    tellEntry(at, entry, accepted);
+    explainEntryPoint(at, entry, accepted);
     draft.summary = failsHandshake
       ? `The TLS handshake fails: port ${entry.port} speaks plain HTTP.`
       : `Port ${entry.port} speaks HTTP: ask with an http or https URL to see the route.`;
     return;
   }
   const original = requestOf(question, target);
-  const malformed = findMalformed(original, question);
+  const malformed = findCodecError(original, question);
   if (malformed !== undefined) {
     const { cause, response } = malformed;
-    tellEntry(at, entry, accepted);
+    explainEntryPoint(at, entry, accepted);
     Object.assign(draft, { summary: `${response?.status ?? "Stream reset"}: ${cause}.` }, response && { response });
     return;
   }
-  const arrival = arrive(sent, handler.manager, original);
+  const arrival = selectVirtualHost(sent, handler.manager, original);
   position.routeTable = routeTableKeyOf(arrival.table.name);
   position.domain = arrival.host?.domains[0];
   explainHttp(
@@ -234,14 +261,18 @@ function handle(at: Attempt, entry: Entry, accepted: Accepted): void {
       draft,
       position,
       original,
-      holder: tellEntry(at, entry, accepted),
+      holder: explainEntryPoint(at, entry, accepted),
     },
     arrival,
   );
 }
 
 /** Adds to the explanation where the request enters. Returns the listener, or else the Gateway or Service. */
-function tellEntry(at: Attempt, entry: Entry, accepted: Accepted | undefined): Ref {
+function explainEntryPoint(
+  at: RequestContext,
+  entry: EntryPoint,
+  accepted: AcceptedConnection | undefined,
+): ObjectFieldRef {
   const {
     context,
     draft,
@@ -251,8 +282,8 @@ function tellEntry(at: Attempt, entry: Entry, accepted: Accepted | undefined): R
   const holder = listener === undefined ? owner : refOfListener(context, listener);
   if (owner.kind === "Gateway" && isVisible(context, owner)) draft.gateway = owner.key;
   const parts = [
-    draft.gateway ?? nameOf(context, owner),
-    ...(holder.kind === "ListenerSet" ? [nameOf(context, holder)] : []),
+    draft.gateway ?? displayName(context, owner),
+    ...(holder.kind === "ListenerSet" ? [displayName(context, holder)] : []),
   ];
   const isShown = isVisible(context, holder);
   const names = isShown
@@ -260,20 +291,20 @@ function tellEntry(at: Attempt, entry: Entry, accepted: Accepted | undefined): R
     : [];
   Object.assign(draft, Object.fromEntries(names));
   const text = [...parts, ...names.map((name) => name.join(" "))].join(", ");
-  draft.steps.push({ label: owner.kind === "Gateway" ? "gateway" : "mesh", text, ...sourceOf(context, holder) });
+  draft.steps.push({ label: owner.kind === "Gateway" ? "gateway" : "mesh", text, ...stepSourceOf(context, holder) });
   if (accepted?.certificates.length)
     draft.steps.push({
       label: "tls",
       text: `terminated${isShown ? ` with Secret ${accepted.certificates.map(secretOfCertificate).join(" or ")}` : ""}`,
     });
   if (listener?.passthrough) draft.steps.push({ label: "tls", text: "passed through" });
-  if (isShown) tellConnection(draft, entry.listener, accepted);
-  for (const event of accepted?.events ?? []) traceFilters(context, [], holder).tell(draft, event);
-  tellBrokenListeners(at, entry);
+  if (isShown) explainConnectionSettings(draft, entry.listener, accepted);
+  for (const event of accepted?.events ?? []) traceFilters(context, [], holder).explainEvent(draft, event);
+  explainBrokenListeners(at, entry);
   return holder;
 }
 
-function tellBrokenListeners({ context, draft, position }: Attempt, { listeners }: Entry): void {
+function explainBrokenListeners({ context, draft, position }: RequestContext, { listeners }: EntryPoint): void {
   for (const listener of listeners) {
     const { programmable, blocked, hostname = "*", name, conditions } = listener;
     if (programmable ? !blocked || listener !== position.listener : !covers(hostname, position.host)) continue;
@@ -286,10 +317,10 @@ function tellBrokenListeners({ context, draft, position }: Attempt, { listeners 
   }
 }
 
-function tellProxy(
-  { context, question, draft, position, target }: Attempt,
+function explainTcpProxy(
+  { context, question, draft, position, target }: RequestContext,
   proxy: string,
-  clusters: readonly Weighted[],
+  clusters: readonly WeightedClusterName[],
 ): void {
   const ending = target.scheme === "udp" ? "Dropped" : "Connection closed";
   const winner = connectionWinner(context, position);
@@ -304,13 +335,13 @@ function tellProxy(
       : `${ending}: ${whyClosed(position)}.`;
     return;
   }
-  const summary = `${isImplicit ? "The default route of " : ""}${nameOf(context, ref)}`;
-  Object.assign(draft, { route: ref.key, summary }, sourceOf(context, ref));
+  const summary = `${isImplicit ? "The default route of " : ""}${displayName(context, ref)}`;
+  Object.assign(draft, { route: ref.key, summary }, stepSourceOf(context, ref));
   const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy, position.routeTable);
   requireRead(context, problems);
   const total = sumOf(clusters, ({ weight }) => weight);
   for (const { name, weight } of clusters) {
-    const { text, data, ...cluster } = describeCluster(context, sentTo(context, proxy), name);
+    const { text, data, ...cluster } = describeCluster(context, resourcesSentTo(context, proxy), name);
     const isEmpty = cluster.isEmpty || !mayConnect({ context, draft, proxy, namespace: question.fromNamespace }, name);
     draft.backends.push({ share: weight / total, ...data, ...(isEmpty && { endpoints: [] }) });
     draft.steps.push({
@@ -323,7 +354,7 @@ function tellProxy(
   draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
 }
 
-function whyClosed({ listener }: Position): string {
+function whyClosed({ listener }: RequestPosition): string {
   if (!listener?.closesHost) return "no route is attached for it";
   return listener.isCopy && listener.allowedNamespaces.kind === "none"
     ? "hostOwners gives the host to no listener of this port"

@@ -6,9 +6,9 @@ import { request as httpsRequest } from "node:https";
 import { isIPv4 } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import { messageOf } from "../../core/lib/index.ts";
-import { type Logged, parseLogLine } from "./access-log.ts";
-import { type RequestQuestion, sniOf, splitHeader, targetOf } from "./question.ts";
-import { type Invalid, invalid, isHttp, parseTarget, type Target } from "./target.ts";
+import { type LoggedRequest, parseAccessLogLine } from "./access-log.ts";
+import { parseQuestionUrl, type RequestQuestion, serverNameOfQuestion, splitHeader } from "./question.ts";
+import { invalid, type InvalidInput, isHttp, type ParsedUrl, parseRequestUrl } from "./target.ts";
 
 const responseTimeoutMs = 30_000;
 /** How long we wait for a request's line in the log, which Envoy flushes five times a second in standalone mode. */
@@ -16,21 +16,18 @@ const logTimeoutMs = 5_000;
 
 const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) && host.startsWith("127."));
 
-/**
- * Sends a request without a body to an Envoy on loopback, and returns its line of the access log. We find that line by
- * the client's port: Envoy would replace a request id, and another header of ours could change the routing.
- */
+/** Sends a request without a body to an Envoy on loopback, and returns its line of the access log. */
 export async function sendRequest(
   question: RequestQuestion,
   accessLog: string,
   to: string | undefined,
-): Promise<Logged | Invalid> {
-  const target = targetOf(question);
+): Promise<LoggedRequest | InvalidInput> {
+  const target = parseQuestionUrl(question);
   if ("kind" in target || !isHttp(target)) return invalid("--send needs an http or https URL");
   const envoy =
     to === undefined
       ? { ...target, host: isLoopback(target.host) ? target.host : "127.0.0.1" }
-      : parseTarget(`tcp://${to}`);
+      : parseRequestUrl(`tcp://${to}`);
   if ("kind" in envoy || !isLoopback(envoy.host))
     return invalid("--send-to must be a loopback address with a port, such as 127.0.0.1:8080");
   try {
@@ -46,7 +43,7 @@ export async function sendRequest(
         const logged = buffer
           .toString()
           .split("\n")
-          .map(parseLogLine)
+          .map(parseAccessLogLine)
           .find((line) => line?.client.endsWith(`:${port}`));
         if (logged !== undefined) return logged;
       }
@@ -64,7 +61,11 @@ export async function sendRequest(
 }
 
 /** Sends the request, and resolves with the client's port. */
-function exchange(question: RequestQuestion, target: Target, { host, port }: Target): Promise<number | undefined> {
+function exchange(
+  question: RequestQuestion,
+  target: ParsedUrl,
+  { host, port }: ParsedUrl,
+): Promise<number | undefined> {
   const stated = question.headers.map(splitHeader).filter(([name]) => name !== "content-length");
   const headers = [...(stated.some(([name]) => name === "host") ? [] : ["host", target.authority]), ...stated.flat()];
   const options = {
@@ -81,7 +82,7 @@ function exchange(question: RequestQuestion, target: Target, { host, port }: Tar
     // The peer is on this machine, and its certificate is not what is being tested.
     const request =
       target.scheme === "https"
-        ? httpsRequest({ ...options, servername: sniOf(question, target), rejectUnauthorized: false })
+        ? httpsRequest({ ...options, servername: serverNameOfQuestion(question, target), rejectUnauthorized: false })
         : httpRequest(options);
     const finish = () => {
       resolve(request.socket?.localPort);

@@ -12,17 +12,26 @@ import {
 import { markPrefix } from "../../filters/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { clusterTitle } from "./backends.ts";
-import { type Context, isSame, isVisible, parseRef, type Ref, refOf, sentTo, sourceOf } from "./context.ts";
-import { capturedTableOf } from "./entry.ts";
-import type { Served } from "./explanation.ts";
-import { connectionWinner, labelOf } from "./lost.ts";
+import {
+  type ExplainContext,
+  isSameRef,
+  isVisible,
+  type ObjectFieldRef,
+  originToRef,
+  parseRef,
+  resourcesSentTo,
+  stepSourceOf,
+} from "./context.ts";
+import { capturedTableOf } from "./entry-point.ts";
+import type { ServedRoute } from "./explanation.ts";
+import { connectionWinner, routeLabel } from "./losing-routes.ts";
 import { routeKeyOf } from "./problems.ts";
-import { handlerOf, readListener, readRouteTable, readVirtualHost } from "./replay/index.ts";
+import { readListener, readRouteTable, readVirtualHost, terminalFilterOf } from "./replay/index.ts";
 
-export type Row = { readonly served: Served; readonly isShadowed: boolean };
+export type ServedRow = { readonly served: ServedRoute; readonly isShadowed: boolean };
 
-type Item = {
-  readonly ref: Ref;
+type ServedItem = {
+  readonly ref: ObjectFieldRef;
   readonly host: string;
   readonly route: string;
   readonly text: string;
@@ -30,10 +39,10 @@ type Item = {
 };
 
 /** What a Gateway, ListenerSet or route serves, in the order of the resources that Envoy is sent. */
-export function servedBy(context: Context, subject: Ref): readonly Row[] {
+export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRef): readonly ServedRow[] {
   const group = context.listenerGroups.get(`${subject.kind} ${subject.key}`);
   const attached = context.attachments.get(routeKeyOf(subject))?.parents.flatMap(({ listeners }) => listeners) ?? [];
-  const isWanted = (ref: Ref) => group !== undefined || isSame(ref, subject);
+  const isWanted = (ref: ObjectFieldRef) => group !== undefined || isSameRef(ref, subject);
   const hasHost = ({ routeTable, host }: VirtualHost) =>
     group !== undefined || attached.some((each) => each.routeTable === routeTable && each.hosts.includes(host));
   return [...context.ir.listeners.keys()]
@@ -56,33 +65,39 @@ export function servedBy(context: Context, subject: Ref): readonly Row[] {
         : listener.filterChains.toSorted((left, right) =>
             compareSpecificity(left.serverNames[0] ?? "*", right.serverNames[0] ?? "*"),
           );
-      const sent = readListener(sentTo(context, proxy), listener.name);
+      const sent = readListener(resourcesSentTo(context, proxy), listener.name);
       return chains.flatMap((chain: FilterChain) => {
         const sentChain = sent?.filterChains.find(({ name }) => name === chain.name);
-        const handler = sentChain && handlerOf(sentChain);
+        const handler = sentChain && terminalFilterOf(sentChain);
         if (handler === undefined && udp === undefined) return [];
         const items =
           handler?.kind === "http"
-            ? httpItems(context, listener, chain, readRouteTable(sentTo(context, proxy), handler.manager), hasHost)
+            ? httpItems(
+                context,
+                listener,
+                chain,
+                readRouteTable(resourcesSentTo(context, proxy), handler.manager),
+                hasHost,
+              )
             : connectionItems(context, listener, chain, stated);
-        return items.flatMap(({ ref, isShadowed, ...item }): readonly Row[] => {
+        return items.flatMap(({ ref, isShadowed, ...item }): readonly ServedRow[] => {
           if (!isWanted(ref) || !isVisible(context, ref)) return [];
           const parent = ownerOfHost(stated, item.host)?.parent;
           if (subject.kind === "ListenerSet" && parent !== `ListenerSet ${subject.key}`) return [];
           const name = parent === undefined || isVisible(context, parseRef(parent)) ? chain.name : "";
-          return [{ isShadowed, served: { ...gateway, port, chain: name, ...item, ...sourceOf(context, ref) } }];
+          return [{ isShadowed, served: { ...gateway, port, chain: name, ...item, ...stepSourceOf(context, ref) } }];
         });
       });
     });
 }
 
 function httpItems(
-  context: Context,
+  context: ExplainContext,
   { proxy }: Listener,
   chain: FilterChain,
   table: ReturnType<typeof readRouteTable>,
   hasHost: (host: VirtualHost) => boolean,
-): readonly Item[] {
+): readonly ServedItem[] {
   const exactness = (host: string) => (host.startsWith("*") ? host : "");
   return [...(context.ir.virtualHostsOf.get(chain.http?.routeTable ?? "") ?? [])]
     .flatMap((key) => context.ir.virtualHosts.get(key) ?? [])
@@ -97,7 +112,7 @@ function httpItems(
         ({ name }) => name,
       );
       const sent =
-        readVirtualHost(sentTo(context, proxy), table, host)?.routes.filter(
+        readVirtualHost(resourcesSentTo(context, proxy), table, host)?.routes.filter(
           ({ match }) => !match?.filterState.length,
         ) ?? [];
       const firstByMatch = new Map<string, Route>();
@@ -113,19 +128,21 @@ function httpItems(
           if (earlier === undefined) firstByMatch.set(match, route);
           const winner =
             earlier &&
-            (isVisible(context, refOf(earlier.origin)) ? labelOf(earlier.name) : "a route of another namespace");
+            (isVisible(context, originToRef(earlier.origin))
+              ? routeLabel(earlier.name)
+              : "a route of another namespace");
           const text = `${match}: ${winner ? `never reached, because ${winner} precedes it` : describeAction(context, route, filters.length > 0)}`;
-          return { ref: refOf(route.origin), host, route: route.name, text, isShadowed: earlier !== undefined };
+          return { ref: originToRef(route.origin), host, route: route.name, text, isShadowed: earlier !== undefined };
         });
     });
 }
 
 function connectionItems(
-  context: Context,
+  context: ExplainContext,
   sent: Listener,
   { name: chain, serverNames: [host = "*"], tcp }: FilterChain,
   stated: readonly GatewayListener[],
-): readonly Item[] {
+): readonly ServedItem[] {
   const listener = ownerOfHost(stated, host);
   const ref = connectionWinner(context, {
     entry: undefined,
@@ -153,7 +170,7 @@ function describeMatch({ path, method, headers, queryParams, marks = [] }: Route
     .join(", ");
 }
 
-function describeAction(context: Context, route: Route, hasHostFilters: boolean): string {
+function describeAction(context: ExplainContext, route: Route, hasHostFilters: boolean): string {
   const { action } = route;
   const unless = hasHostFilters || filtersOfRule(route).length > 0 ? ", unless a filter answers first" : "";
   if (action.kind !== "forward")

@@ -1,6 +1,6 @@
-import type { Case } from "./cases.ts";
+import type { ExplainCase } from "./cases.ts";
 import type { RequestExplanation } from "./explanation.ts";
-import { isSameOutcome, meets } from "./outcome.ts";
+import { isSameOutcome, meetsExpectation } from "./outcome.ts";
 import type { RequestQuestion } from "./question.ts";
 import { formatExplanation, formatLine } from "./text.ts";
 
@@ -10,22 +10,22 @@ export type CaseResult = {
   /** The expectations that do not hold. */
   readonly unmet: readonly string[];
   readonly explanation: RequestExplanation;
-  /** Set if the earlier configuration answers otherwise. */
+  /** Set if the earlier configuration gives another outcome. */
   readonly before?: RequestExplanation;
 };
 
-export type Ask = (question: RequestQuestion, maxLost: number) => Promise<RequestExplanation>;
+export type ExplainRequest = (question: RequestQuestion, maxLost: number) => Promise<RequestExplanation>;
 
 export async function runCase(
-  { place, questions, expect, loggedRoute }: Case,
-  ask: Ask,
-  askBefore: Ask | undefined,
+  { place, questions, expect, loggedRoute }: ExplainCase,
+  explainNow: ExplainRequest,
+  explainBefore: ExplainRequest | undefined,
 ): Promise<CaseResult> {
   const all = await Promise.all(
     questions.map(async (question) => ({
       question,
-      now: await ask(question, 0),
-      before: await askBefore?.(question, 0),
+      now: await explainNow(question, 0),
+      before: await explainBefore?.(question, 0),
     })),
   );
   const logged = all.filter(
@@ -43,10 +43,10 @@ export async function runCase(
   };
   if (chosen.now.certainty === "unknown" || chosen.before?.certainty === "unknown")
     return { ...common, result: "unknown" };
-  const unmet = expect.filter((expected) => !meets(chosen.now, expected));
+  const unmet = expect.filter((expected) => !meetsExpectation(chosen.now, expected));
   if (unmet.length === 0) return { ...common, result: changed ? "changed" : "ok" };
   // Of all routes that do not get the request, the expected one matters most to the reader.
-  const full = await ask(chosen.question, Infinity);
+  const full = await explainNow(chosen.question, Infinity);
   const lost = full.lost.filter(({ route }) =>
     unmet.some((expected) => `${route}/`.startsWith(`${expected}/`) || expected.startsWith(`${route}/`)),
   );
@@ -58,7 +58,7 @@ const linesOf = ({ summary, steps }: RequestExplanation): readonly string[] => [
   ...steps.map(({ label, text }) => `${label}: ${text}`),
 ];
 
-export function formatResult({ place, result, unmet, explanation, before }: CaseResult): string {
+export function formatCaseResult({ place, result, unmet, explanation, before }: CaseResult): string {
   const lead = { ok: "ok      ", unexpected: "FAILED  ", changed: "CHANGED ", unknown: "UNKNOWN " }[result];
   const head = formatLine(lead, explanation.request, place);
   if (result === "unexpected")

@@ -1,5 +1,5 @@
 /** The parts of a URL as a client sends them. `URL` would normalize the path, which is Envoy's job. */
-export type Target = {
+export type ParsedUrl = {
   readonly scheme: (typeof schemes)[number];
   /** In lower case, without brackets and port. */
   readonly host: string;
@@ -10,19 +10,19 @@ export type Target = {
   readonly path: string;
 };
 
-export type Invalid = { readonly kind: "invalid"; readonly message: string };
+export type InvalidInput = { readonly kind: "invalid"; readonly message: string };
 
-export const invalid = (message: string): Invalid => ({ kind: "invalid", message });
+export const invalid = (message: string): InvalidInput => ({ kind: "invalid", message });
 
 const schemes = ["http", "https", "tls", "tcp", "udp"] as const;
-const defaultPorts: Partial<Record<Target["scheme"], number>> = { http: 80, https: 443, tls: 443 };
+const defaultPorts: Partial<Record<ParsedUrl["scheme"], number>> = { http: 80, https: 443, tls: 443 };
 const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][^#]*)?(?:#.*)?$/i;
 
 /**
  * Parses a URL, and percent-encodes non-ASCII characters in its path and query, as browsers do. With `isQueryRaw`, the
  * query stays as it is written, as with curl.
  */
-export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
+export function parseRequestUrl(url: string, isQueryRaw = false): ParsedUrl | InvalidInput {
   if (/[\s\p{Cc}]/u.test(url)) return invalid("the URL contains a space or control character; write a space as %20");
   const [, stated, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
   if (stated === undefined || host === "") return invalid("the URL must have the form scheme://host[:port][/path]");
@@ -42,8 +42,8 @@ export function parseTarget(url: string, isQueryRaw = false): Target | Invalid {
   };
 }
 
-export const isHttp = ({ scheme }: Target): boolean => scheme === "http" || scheme === "https";
-export const isEncrypted = ({ scheme }: Target): boolean => scheme === "https" || scheme === "tls";
+export const isHttp = ({ scheme }: ParsedUrl): boolean => scheme === "http" || scheme === "https";
+export const isEncrypted = ({ scheme }: ParsedUrl): boolean => scheme === "https" || scheme === "tls";
 
 /** Joins the segments of a path, and resolves `.` and `..` by RFC 3986, section 5.2.4. */
 export function withoutDotSegments(parts: readonly string[]): string {

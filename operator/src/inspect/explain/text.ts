@@ -1,18 +1,20 @@
 import { printable } from "../../core/lib/index.ts";
 import type { Dependency, Explanation, ObjectExplanation, RequestExplanation } from "./explanation.ts";
-import { labelOf } from "./lost.ts";
+import { routeLabel } from "./losing-routes.ts";
 
 const width = 80;
 
-/** Prints `text` after the prefix `lead`, wrapped at 80 columns. `place`, a `file:line`, goes to the right margin. */
-export function formatLine(lead: string, text: string, place?: string): string {
+/**
+ * Prints `text` after the prefix `lead`, wrapped at 80 columns. `location`, a `file:line`, goes to the right margin.
+ */
+export function formatLine(lead: string, text: string, location?: string): string {
   const indent = " ".repeat(lead.length);
   const room = width - lead.length;
   const pieces = printable(text).match(new RegExp(String.raw`\S.{0,${room - 1}}(?= |$)|\S{1,${room}}`, "gu")) ?? [""];
   // Escape again: wrapping may have moved `::error` or the like to the start of a line, where CI systems interpret it.
   const lines = pieces.map((piece, index) => printable((index === 0 ? lead : indent) + piece.trimEnd()));
-  if (place !== undefined) {
-    const shown = printable(place);
+  if (location !== undefined) {
+    const shown = printable(location);
     const start = (lines.at(-1) ?? "").length + shown.length + 2 <= width ? (lines.pop() ?? "") : "";
     lines.push(start + shown.padStart(width - start.length));
   }
@@ -31,9 +33,9 @@ const dependencies: Readonly<Record<Dependency, string>> = {
 };
 
 export function formatExplanation(explanation: Explanation): string {
-  const { summary, place, steps, on, notes } = explanation;
+  const { summary, place: location, steps, on, notes } = explanation;
   return [
-    formatLine("", summary, place),
+    formatLine("", summary, location),
     ...steps.map((step) => formatLine(`  ${step.label.slice(0, 30).padEnd(9)} `, step.text, step.place)),
     ...(explanation.kind === "request" ? lostLines(explanation) : servedLines(explanation)),
     ...(on.length > 0
@@ -45,7 +47,7 @@ export function formatExplanation(explanation: Explanation): string {
 
 const lostLines = ({ lost, moreLost }: RequestExplanation): readonly string[] => [
   ...(lost.length > 0 ? ["Not these:\n"] : []),
-  ...lost.map(({ label, text, place }) => formatLine("  ", label, place) + formatLine("    ", text)),
+  ...lost.map(({ label, text, place: location }) => formatLine("  ", label, location) + formatLine("    ", text)),
   ...(moreLost > 0 ? [`  ${moreLost} more with --all\n`] : []),
 ];
 
@@ -57,6 +59,8 @@ function servedLines({ served }: ObjectExplanation): readonly string[] {
   );
   return [...groups].flatMap(([title, rows]) => [
     formatLine("", title),
-    ...rows.map(({ route, text, place }) => formatLine("  ", labelOf(route), place) + formatLine("    ", text)),
+    ...rows.map(
+      ({ route, text, place: location }) => formatLine("  ", routeLabel(route), location) + formatLine("    ", text),
+    ),
   ]);
 }

@@ -3,31 +3,40 @@ import { parseUseKey } from "../../core/ir/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { backendOfCluster, isBackendKind, isSameDestination } from "../../gatewayapi/index.ts";
 import { describeCluster } from "./backends.ts";
-import { type Context, isSame, isVisible, nameOf, namespaceOf, type Ref, sentTo, sourceOf } from "./context.ts";
-import type { ObjectExplanation, Step } from "./explanation.ts";
+import {
+  displayName,
+  type ExplainContext,
+  isSameRef,
+  isVisible,
+  namespaceOf,
+  type ObjectFieldRef,
+  resourcesSentTo,
+  stepSourceOf,
+} from "./context.ts";
+import type { ExplanationStep, ObjectExplanation } from "./explanation.ts";
 import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
-import { allReferences, objectAt, type Reference } from "../overview/index.ts";
+import { allReferences, getStoredObject, type ObjectReference } from "../overview/index.ts";
 
 /** A link to the object `via`, through which the explained object takes effect, such as a route that uses a Service. */
-type Link = { readonly label: string; readonly via: Ref; readonly text: string };
+type Link = { readonly label: string; readonly via: ObjectFieldRef; readonly text: string };
 
 /** Whether a reference attaches its object to another one, as `parentRefs` and `targetRefs` do, instead of using it. */
-const isAttachment = ({ from }: Reference): boolean =>
+const isAttachment = ({ from }: ObjectReference): boolean =>
   /^(spec\.(targetRef|targetSelector|parentRef)|metadata)/.test(from.field ?? "");
 
 /** Objects of these kinds can take effect without any reference; their status says whether they do. */
 const selectingKinds = new Set(["TrafficExtension", "EnvoyFilter", "XMesh"]);
 
 export function explainUsage(
-  context: Context,
-  subject: Ref,
+  context: ExplainContext,
+  subject: ObjectFieldRef,
 ): Pick<ObjectExplanation, "summary" | "inEffect" | "steps"> {
   requireRead(context, [{ reason: "", message: "", subject: { ...subject, trouble: "invalid" } }]);
   const references = allReferences(context.store);
-  const describe = (ref: Ref) =>
-    `${nameOf(context, ref)}${ref.field && isVisible(context, ref) ? `, ${ref.field}` : ""}`;
+  const describe = (ref: ObjectFieldRef) =>
+    `${displayName(context, ref)}${ref.field && isVisible(context, ref) ? `, ${ref.field}` : ""}`;
 
-  function linksOf(ref: Ref): readonly Link[] {
+  function linksOf(ref: ObjectFieldRef): readonly Link[] {
     return references.flatMap((reference): readonly Link[] => {
       const { from, to } = reference;
       if (ref.kind === "ReferenceGrant")
@@ -36,17 +45,17 @@ export function explainUsage(
           : [];
       if (ref.kind === "Namespace")
         return namespaceOf(from.key) === ref.key && /^spec\.(parentRef|gatewayClass)/.test(from.field ?? "")
-          ? [{ label: "contains", via: from, text: nameOf(context, from) }]
+          ? [{ label: "contains", via: from, text: displayName(context, from) }]
           : [];
       if (isAttachment(reference) && routeKeyOf(from) === "")
-        return isSame(from, ref) ? [{ label: "target", via: to, text: describe(to) }] : [];
-      return isSame(to, ref) ? [{ label: "used by", via: from, text: describe(from) }] : [];
+        return isSameRef(from, ref) ? [{ label: "target", via: to, text: describe(to) }] : [];
+      return isSameRef(to, ref) ? [{ label: "used by", via: from, text: describe(from) }] : [];
     });
   }
 
   /** Why no traffic flows through this object or field; undefined if traffic does. */
-  function obstacleOf(ref: Ref, path: readonly Ref[]): string | undefined {
-    if (objectAt(context.store, ref) === undefined) return "it does not exist";
+  function obstacleOf(ref: ObjectFieldRef, path: readonly ObjectFieldRef[]): string | undefined {
+    if (getStoredObject(context.store, ref) === undefined) return "it does not exist";
     if (routeKeyOf(ref) !== "") return obstacleOfRoute(context, ref);
     if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return obstacleOfListeners(context, ref);
     if (failedConditions(context, ref).some(({ type }) => type === "Accepted")) return "it is not accepted";
@@ -58,38 +67,38 @@ export function explainUsage(
       return clustersOf(context, ref).length > 0 || (ref.kind === "Service" && isCaptured(context, ref))
         ? undefined
         : "no served route sends traffic to it";
-    const links = linksOf(ref).filter(({ via }) => !path.some((seen) => isSame(seen, via)));
+    const links = linksOf(ref).filter(({ via }) => !path.some((seen) => isSameRef(seen, via)));
     if (links.length === 0) return ref.kind === "ReferenceGrant" ? "no reference needs it" : "nothing refers to it";
     return links.some(({ via }) => obstacleOf(via, [...path, ref]) === undefined)
       ? undefined
       : "nothing that it applies to is served";
   }
 
-  const steps: readonly Step[] = [
+  const steps: readonly ExplanationStep[] = [
     ...failedConditions(context, subject).map((problem) => problemStep(context, subject, problem)),
     ...ownSteps(context, subject),
-    ...linksOf(subject).map(({ label, via, text }): Step => {
+    ...linksOf(subject).map(({ label, via, text }): ExplanationStep => {
       const obstacle = isVisible(context, via) ? obstacleOf(via, [subject]) : undefined;
       return {
         label,
         text: obstacle ? `${text}, but ${obstacle}` : text,
         ...(obstacle && { isProblem: true }),
-        ...sourceOf(context, via),
+        ...stepSourceOf(context, via),
       };
     }),
     ...references
-      .filter(({ from, to }) => isSame(to, subject) && from.field?.startsWith("spec.target"))
-      .map(({ from }) => ({ label: "target of", text: nameOf(context, from), ...sourceOf(context, from) })),
+      .filter(({ from, to }) => isSameRef(to, subject) && from.field?.startsWith("spec.target"))
+      .map(({ from }) => ({ label: "target of", text: displayName(context, from), ...stepSourceOf(context, from) })),
   ];
   const obstacle = obstacleOf(subject, []);
   return {
-    summary: `${nameOf(context, subject)} is ${obstacle ? `not in effect: ${obstacle}` : "in effect"}.`,
+    summary: `${displayName(context, subject)} is ${obstacle ? `not in effect: ${obstacle}` : "in effect"}.`,
     inEffect: obstacle === undefined,
     steps,
   };
 }
 
-function obstacleOfRoute(context: Context, ref: Ref): string | undefined {
+function obstacleOfRoute(context: ExplainContext, ref: ObjectFieldRef): string | undefined {
   const parents =
     context.attachments
       .get(routeKeyOf(ref))
@@ -99,7 +108,10 @@ function obstacleOfRoute(context: Context, ref: Ref): string | undefined {
   return problems.includes(undefined) ? undefined : problems[0];
 }
 
-function obstacleOfListeners({ listenerGroups }: Context, { kind, key, field = "" }: Ref): string | undefined {
+function obstacleOfListeners(
+  { listenerGroups }: ExplainContext,
+  { kind, key, field = "" }: ObjectFieldRef,
+): string | undefined {
   const index = /^spec\.listeners\[(\d+)\]/.exec(field)?.[1];
   const listeners =
     listenerGroups.get(`${kind} ${key}`)?.listeners.filter((_, at) => index === undefined || at === Number(index)) ??
@@ -108,12 +120,15 @@ function obstacleOfListeners({ listenerGroups }: Context, { kind, key, field = "
   return listeners[0]?.conditions.find(({ problem }) => problem)?.message ?? "it is not served";
 }
 
-const isCaptured = ({ ir }: Context, { key }: Ref): boolean =>
+const isCaptured = ({ ir }: ExplainContext, { key }: ObjectFieldRef): boolean =>
   [...ir.listeners.keys()].some((listener) => listener.endsWith(`|${key}`));
 
 /** The clusters in the Envoys' configurations that contain this backend's endpoints. */
-function clustersOf({ xds, rules }: Context, { kind, key }: Ref): readonly ReturnType<typeof parseUseKey>[] {
-  const isOwn = (cluster: string) => isSame(backendOfCluster(cluster) ?? { kind: "", key: "" }, { kind, key });
+function clustersOf(
+  { xds, rules }: ExplainContext,
+  { kind, key }: ObjectFieldRef,
+): readonly ReturnType<typeof parseUseKey>[] {
+  const isOwn = (cluster: string) => isSameRef(backendOfCluster(cluster) ?? { kind: "", key: "" }, { kind, key });
   const merged = [...rules.keys()]
     .flatMap((route) => rules.get(route)?.weighted ?? [])
     .filter(({ shares }) => shares.some(({ cluster }) => isOwn(cluster)))
@@ -123,20 +138,20 @@ function clustersOf({ xds, rules }: Context, { kind, key }: Ref): readonly Retur
     .filter(({ name }) => isOwn(name) || merged.some((each) => isSameDestination(each, name)));
 }
 
-function ownSteps(context: Context, ref: Ref): readonly Step[] {
+function ownSteps(context: ExplainContext, ref: ObjectFieldRef): readonly ExplanationStep[] {
   const filter = ref.kind === "HTTPFilter" ? context.filters.get(ref.key) : undefined;
   if (filter?.kind === "valid") return [{ label: "filter", text: filter.filter }];
   return (isBackendKind(ref.kind) ? clustersOf(context, ref) : []).map(({ proxy, name }) => {
-    const { text, isEmpty } = describeCluster(context, sentTo(context, proxy), name);
+    const { text, isEmpty } = describeCluster(context, resourcesSentTo(context, proxy), name);
     return { label: "backend", text, ...(isEmpty && { isProblem: true }) };
   });
 }
 
-function permits({ store }: Context, grant: string, reference: Reference): boolean {
+function permits({ store }: ExplainContext, grant: string, reference: ObjectReference): boolean {
   const { from, to } = reference;
   const spec = store.objects.ReferenceGrant.get(grant)?.spec;
   const namespace = namespaceOf(grant);
-  const isKind = (stated: { readonly group: string; readonly kind: string }, { kind }: Ref) =>
+  const isKind = (stated: { readonly group: string; readonly kind: string }, { kind }: ObjectFieldRef) =>
     stated.kind === kind && isStoredKind(kind) && storedKinds[kind].group === stated.group;
   return (
     spec !== undefined &&

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { loadText } from "../../cluster/source/index.ts";
 import { withDefaultClass } from "./default-class.ts";
 import { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
-import { placeIn } from "./manifests.ts";
+import { createFileLocator } from "./manifests.ts";
 import { formatProblem } from "./rows.ts";
 
 const ours = "gatewright.dev/gateway-controller";
@@ -40,7 +40,7 @@ ports: [{port: 80}]
 function read(...documents: readonly string[]) {
   const loaded = loadText("a.yaml", Buffer.from(documents.join("---\n")));
   assert.deepEqual(loaded.problems, []);
-  const dangling = createDanglingReferences(ours, placeIn(loaded));
+  const dangling = createDanglingReferences(ours, createFileLocator(loaded));
   dangling.apply([withDefaultClass("gatewright", ours).initial, ...loaded.changes]);
   return { ...dangling, changes: loaded.changes };
 }
@@ -221,7 +221,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
     ],
   ];
   for (const [name, documents, said] of cases)
-    it(`tells ${name}`, () => assert.deepEqual(texts(read(...documents)), said));
+    it(`reports ${name}`, () => assert.deepEqual(texts(read(...documents)), said));
 
   it("updates the positions of moved objects", () => {
     let line = 1;

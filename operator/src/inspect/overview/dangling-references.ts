@@ -37,7 +37,7 @@ export type DanglingReferences = {
   readonly problems: () => readonly Problem[];
 };
 
-type Dangling = {
+type DanglingProblem = {
   readonly field?: string;
   readonly message: string;
   readonly subject?: Subject;
@@ -49,8 +49,8 @@ const serviceLabel = "kubernetes.io/service-name";
 const gatewayGroup = "gateway.networking.k8s.io";
 const filterGroup = "config.aether.io";
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
-const callingBackends = backendKinds.filter((kind) => definitionOf(kind).serversOf !== undefined);
-const lookedAt = [
+const backendKindsWithEndpoints = backendKinds.filter((kind) => definitionOf(kind).serversOf !== undefined);
+const inspectedKinds = [
   ...routeKinds,
   "Gateway",
   "ListenerSet",
@@ -65,20 +65,21 @@ const lookedAt = [
 
 export function createDanglingReferences(
   controllerName: string,
-  place: RowContext["place"],
+  locate: RowContext["place"],
   { hasNodes = true, isComplete = true } = {},
 ): DanglingReferences {
   const graph = createGraph();
   const store = createStore(graph);
   const { objects } = store;
-  const keyTables = lookedAt.map((kind) => keysOf(kind, objects[kind]));
+  const keyTables = inspectedKinds.map((kind) => keysOf(kind, objects[kind]));
   const users = ([...routeKinds, "Gateway", "ListenerSet"] as const).map((kind) => objects[kind]);
   // Indexes the references of routes and listeners that the checks below need.
   const filterUsers = users.map((table) =>
     graph.index<unknown>(`filters of ${table.name}`, table, (user, key) => filtersIn(user, namespaceOf(key))),
   );
-  const serviceUsers = [...users, objects.HTTPFilter, ...callingBackends.map((kind) => objects[kind])].map((table) =>
-    graph.index<unknown>(`backends of ${table.name}`, table, (user, key) => servicesIn(user, namespaceOf(key))),
+  const serviceUsers = [...users, objects.HTTPFilter, ...backendKindsWithEndpoints.map((kind) => objects[kind])].map(
+    (table) =>
+      graph.index<unknown>(`backends of ${table.name}`, table, (user, key) => servicesIn(user, namespaceOf(key))),
   );
   const configUsers = [objects.GatewayClass, objects.Gateway, objects.XMesh].map((table) =>
     graph.index<unknown>(`MeshConfigs of ${table.name}`, table, (user, key) => configsIn(user, namespaceOf(key))),
@@ -96,7 +97,7 @@ export function createDanglingReferences(
         graph.index("MeshConfigs with a mesh", objects.MeshConfig, ({ spec }) => (spec?.mesh?.enabled ? ["mesh"] : [])),
       ]
     : [];
-  const byObject = graph.join<readonly Dangling[]>("dangling references", {
+  const byObject = graph.join<readonly DanglingProblem[]>("dangling references", {
     keysOf: keyTables,
     compute: (name) => {
       const blank = name.indexOf(" ");
@@ -111,7 +112,7 @@ export function createDanglingReferences(
     return graph.index<unknown>(`names of ${kind}`, table, (_, key) => [`${kind} ${key}`]);
   }
 
-  function danglingIn(kind: string, key: string): readonly Dangling[] {
+  function danglingIn(kind: string, key: string): readonly DanglingProblem[] {
     if (isBackendKind(kind)) return danglingInBackend(kind, key);
     switch (kind) {
       case "Gateway":
@@ -146,7 +147,7 @@ export function createDanglingReferences(
     }
   }
 
-  function danglingInGateway(gateway: Gateway | undefined): readonly Dangling[] {
+  function danglingInGateway(gateway: Gateway | undefined): readonly DanglingProblem[] {
     if (gateway === undefined) return [];
     const name = gateway.spec.gatewayClassName;
     const gatewayClass = objects.GatewayClass.get(name);
@@ -158,7 +159,7 @@ export function createDanglingReferences(
     ];
   }
 
-  function danglingInRoute(kind: (typeof routeKinds)[number], key: string): readonly Dangling[] {
+  function danglingInRoute(kind: (typeof routeKinds)[number], key: string): readonly DanglingProblem[] {
     const route = objects[kind].get(key);
     if (route === undefined) return [];
     const { parentRefs = [] } = route.spec;
@@ -182,7 +183,7 @@ export function createDanglingReferences(
     { group = gatewayGroup, kind = "Gateway", namespace, name }: ParentRef,
     field: string,
     ownNamespace: string,
-  ): readonly Dangling[] {
+  ): readonly DanglingProblem[] {
     const key = `${namespace ?? ownNamespace}/${name}`;
     if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet")) return missing(kind, key, field);
     if ((group === "" || group === "core") && kind === "Service")
@@ -192,7 +193,7 @@ export function createDanglingReferences(
     return [{ field, message: `routes cannot be attached to a ${kind}${group === "" ? "" : ` of ${group}`}` }];
   }
 
-  function danglingInSlice(key: string): readonly Dangling[] {
+  function danglingInSlice(key: string): readonly DanglingProblem[] {
     const slice = objects.EndpointSlice.get(key);
     if (slice === undefined) return [];
     const owners = sliceOwners.flatMap(([kind, label]) => {
@@ -214,7 +215,7 @@ export function createDanglingReferences(
   }
 
   /** Referenced ports that no EndpointSlice of the Service has. */
-  function unservedPorts(key: string): readonly Dangling[] {
+  function unservedPorts(key: string): readonly DanglingProblem[] {
     const service = asService(store, key);
     if (service === undefined || service.spec?.type === "ExternalName") return [];
     const own = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
@@ -231,9 +232,9 @@ export function createDanglingReferences(
    * Reports a BackendTLSPolicy's targets that are of an unsupported kind, or that are missing and unused. The policy's
    * status covers the targets that routes use.
    */
-  function danglingInPolicy(key: string): readonly Dangling[] {
+  function danglingInPolicy(key: string): readonly DanglingProblem[] {
     const { targetRefs = [] } = objects.BackendTLSPolicy.get(key)?.spec ?? {};
-    return targetRefs.flatMap((ref, index): readonly Dangling[] => {
+    return targetRefs.flatMap((ref, index): readonly DanglingProblem[] => {
       const field = `spec.targetRefs[${index}]`;
       const name = targetedBackend(ref, namespaceOf(key));
       if (name === undefined)
@@ -247,7 +248,7 @@ export function createDanglingReferences(
    * Reports an XTelemetryPolicy's missing Gateways, or that it targets no Gateway at all. If it does target one, its
    * status already reports the targets of other kinds.
    */
-  function danglingInTelemetry(key: string): readonly Dangling[] {
+  function danglingInTelemetry(key: string): readonly DanglingProblem[] {
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>
       group === gatewayGroup && kind === "Gateway"
@@ -263,7 +264,7 @@ export function createDanglingReferences(
    * Finds what a used backend lacks in the files. A cluster's controllers create EndpointSlices and pods, so in files
    * they are easy to forget.
    */
-  function danglingInBackend(kind: BackendKind, key: string): readonly Dangling[] {
+  function danglingInBackend(kind: BackendKind, key: string): readonly DanglingProblem[] {
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];
     if (definitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
@@ -276,15 +277,15 @@ export function createDanglingReferences(
   /** Whether a backend, or a port of it, is referred to. */
   const isUsed = (key: string): boolean => serviceUsers.some((table) => table.get(key) !== undefined);
 
-  const missing = (kind: StoredKind, key: string, field: string): readonly Dangling[] =>
+  const missing = (kind: StoredKind, key: string, field: string): readonly DanglingProblem[] =>
     objects[kind].get(key) === undefined
       ? [{ field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }]
       : [];
 
-  function problemsNow(): readonly Problem[] {
+  function currentProblems(): readonly Problem[] {
     return [...byObject.keys()].toSorted().flatMap((object) => {
       const blank = object.indexOf(" ");
-      const at = place(object.slice(0, blank), object.slice(blank + 1));
+      const at = locate(object.slice(0, blank), object.slice(blank + 1));
       return (byObject.get(object) ?? []).map(
         ({ isError = false, ...each }): Problem => ({
           object,
@@ -302,10 +303,10 @@ export function createDanglingReferences(
       graph.settle();
     },
     refreshPlaces: () => {
-      known = problemsNow();
+      known = currentProblems();
     },
     problems: () => {
-      if (changed.take().size > 0) known = problemsNow();
+      if (changed.take().size > 0) known = currentProblems();
       return known;
     },
   };
@@ -317,7 +318,7 @@ const isRouteKind = (kind: string): kind is (typeof routeKinds)[number] => route
  * Finds out whether an HTTPFilter is unused. One with targets or scope `chain` reports its problems in its status
  * instead.
  */
-function danglingInFilter(filter: HTTPFilter | undefined, isUsed: boolean): readonly Dangling[] {
+function danglingInFilter(filter: HTTPFilter | undefined, isUsed: boolean): readonly DanglingProblem[] {
   if (filter === undefined || isUsed) return [];
   return /chain|inbound/i.test(filter.spec.scope ?? "") || hasTargets(filter)
     ? []
@@ -345,10 +346,10 @@ const servicesIn = (user: unknown, namespace: string): readonly string[] =>
     },
   );
 
-type Ref = Readonly<Record<string, unknown>>;
+type RawRef = Readonly<Record<string, unknown>>;
 
 /** The values of fields with these names, at any depth. */
-function refsIn(value: unknown, fields: readonly string[], isRef = false): readonly Ref[] {
+function refsIn(value: unknown, fields: readonly string[], isRef = false): readonly RawRef[] {
   if (Array.isArray(value)) return value.flatMap((item) => refsIn(item, fields, isRef));
   if (typeof value !== "object" || value === null) return [];
   const below = Object.entries(value).flatMap(([field, inner]) => refsIn(inner, fields, fields.includes(field)));

@@ -24,5 +24,5 @@ export function withDefaultClass(name: string, controllerName: string) {
 export const lacksClass = (changes: readonly Change[], controllerName: string): boolean =>
   !changes.some(({ object }) => object?.kind === "GatewayClass" && object.spec.controllerName === controllerName);
 
-/** The note for input without a class or a name of defaults, if the latest defaults would change the answer. */
+/** The note for input without a class or a name of defaults, if the latest defaults would change the result. */
 export const assumedDefaults = `The input has no GatewayClass, so the defaults "none" are assumed. A new installation has "${latestDefaults}", which changes the result; choose with --defaults.`;

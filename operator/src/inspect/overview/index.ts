@@ -1,17 +1,17 @@
 export { namespaceOf } from "../../core/lib/index.ts";
 export { assumedDefaults, lacksClass, withDefaultClass } from "./default-class.ts";
-export { listenersOf } from "./listeners-of.ts";
+export { createListenerLookup } from "./rows.ts";
 export { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
-export { invalidObjects, placeIn, problemsOfFiles } from "./manifests.ts";
-export { labelSelectorOf, lossOf, withoutLostTargets, withOpenRoutes } from "./open-routes.ts";
+export { createFileLocator, invalidObjects, problemsOfFiles } from "./manifests.ts";
+export { describePolicyLoss, labelSelectorOf, withOpenRoutes, withoutOverriddenTargets } from "./open-routes.ts";
 export {
   allReferences,
+  findReferences,
+  getStoredObject,
   impliedReferences,
-  objectAt,
-  type Ref,
-  type Reference,
-  referencesOf,
-  selectedBy,
+  type ObjectFieldRef,
+  type ObjectReference,
+  selectorReferences,
 } from "./references.ts";
 export {
   formatProblem,
@@ -20,6 +20,6 @@ export {
   type RouteRow,
   type Row,
   type RowContext,
-  rowOf,
+  statusToRow,
 } from "./rows.ts";
-export { changeOf, grantFor, standInFor } from "./stand-ins.ts";
+export { createValidObject, referenceGrantFor, standInFor } from "./stand-ins.ts";

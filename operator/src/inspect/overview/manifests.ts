@@ -24,7 +24,7 @@ function withNamespace(object: string): string {
 }
 
 /** Returns a function that gives an object's `file:line`. */
-export const placeIn =
+export const createFileLocator =
   (source: { readonly place: (kind: string, key: string) => Place | undefined }): RowContext["place"] =>
   (kind, key) => {
     const place = source.place(kind, key);

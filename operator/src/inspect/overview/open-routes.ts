@@ -5,8 +5,8 @@ import { type Fields, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../
 import { isStoredKind, type Store } from "../../core/store/index.ts";
 import { matchesSelector, parseParentKey, parseRouteKey, type Translation } from "../../gatewayapi/index.ts";
 
-type Served = Pick<Translation, "attachments"> & { readonly store: Store };
-type Place = {
+type TranslatedRoutes = Pick<Translation, "attachments"> & { readonly store: Store };
+type AttachmentPoint = {
   readonly kind: string;
   readonly key: string;
   /** The name of a listener or a rule. If undefined, any fits. */
@@ -14,25 +14,22 @@ type Place = {
   readonly rule?: unknown;
 };
 
-/**
- * A path to a rule: the rule, one of its listeners, that listener's parent, and its Gateway. A guard on any of these
- * protects the rule.
- */
-type Way = readonly Place[];
+/** A rule, one of its listeners, that listener's parent, and its Gateway. A guard on any of these protects the rule. */
+type AttachmentChain = readonly AttachmentPoint[];
 
 /** Routes that a policy applies to. */
-type Reached = {
+type CoveredRoute = {
   readonly name: string;
-  /** The paths to rules (see `Way`) on which the policy used to apply. */
-  readonly ways: readonly Way[];
+  /** The chains on which the policy used to apply. */
+  readonly chains: readonly AttachmentChain[];
   /**
-   * Set if the policy targets another Gateway of the route. We cannot tell which of `ways` replace that Gateway, so a
+   * Set if the policy targets another Gateway of the route. We cannot know which of `chains` replace that Gateway, so a
    * guard on any of them is enough.
    */
   readonly isAnyEnough?: boolean;
 };
 
-export type Loss = {
+export type PolicyLoss = {
   readonly message: string;
   /** Whether a guard has no replacement on a Gateway that `isOurs`, or on a route that the files lack. */
   readonly isGuardLost: boolean;
@@ -41,25 +38,25 @@ export type Loss = {
 const maxNamed = 3;
 
 /** Extends the warning about another implementation's policy with the routes that the policy was meant to cover. */
-export const withOpenRoutes = (message: string, policy: ForeignPolicy | undefined, served: Served): string =>
-  policy === undefined ? message : lossOf(message, policy, served, () => true).message;
+export const withOpenRoutes = (message: string, policy: ForeignPolicy | undefined, served: TranslatedRoutes): string =>
+  policy === undefined ? message : describePolicyLoss(message, policy, served, () => true).message;
 
-export function lossOf(
+export function describePolicyLoss(
   message: string,
   policy: ForeignPolicy,
-  served: Served,
+  served: TranslatedRoutes,
   isOurs: (gateway: string) => boolean,
-): Loss {
+): PolicyLoss {
   const { substitutes = [] } = policy;
   const guards = substitutes.filter(({ forms }) => forms !== undefined);
   const hasSubstitute = createSubstituteFinder(policy, served.store);
-  const lacking = ({ ways, isAnyEnough }: Reached) =>
-    guards.filter((guard) => (isAnyEnough ? [ways.flat()] : ways).some((way) => !hasSubstitute(guard, way)));
-  const reached = policy.isNamedByRules ? routesNaming(policy, served) : reachedBy(policy, served, isOurs);
-  const open = reached.filter((each) => lacking(each).length > 0);
-  const isReplaced = ({ ways }: Reached) =>
-    !policy.isNamedByRules && substitutes.every((setting) => ways.every((way) => hasSubstitute(setting, way)));
-  const concerned = guards.length > 0 ? open : reached.filter((each) => !isReplaced(each));
+  const lacking = ({ chains, isAnyEnough }: CoveredRoute) =>
+    guards.filter((guard) => (isAnyEnough ? [chains.flat()] : chains).some((chain) => !hasSubstitute(guard, chain)));
+  const covered = policy.isNamedByRules ? routesNaming(policy, served) : routesCoveredBy(policy, served, isOurs);
+  const open = covered.filter((each) => lacking(each).length > 0);
+  const isReplaced = ({ chains }: CoveredRoute) =>
+    !policy.isNamedByRules && substitutes.every((setting) => chains.every((chain) => hasSubstitute(setting, chain)));
+  const concerned = guards.length > 0 ? open : covered.filter((each) => !isReplaced(each));
   if (concerned.length === 0) return { message, isGuardLost: false };
   const rest = concerned.length > maxNamed ? ` and ${concerned.length - maxNamed} more` : "";
   const named =
@@ -70,11 +67,11 @@ export function lossOf(
   const needed = [...new Set((guards.length > 0 ? open.flatMap(lacking) : substitutes).map(({ text }) => text))];
   const unless = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
   const effect = guards.length > 0 ? "be open" : "be served without it";
-  const isOnOurs = ({ ways }: Reached) => {
-    const gateways = ways.flat().filter(({ kind }) => kind === "Gateway");
+  const isOnOurs = ({ chains }: CoveredRoute) => {
+    const gateways = chains.flat().filter(({ kind }) => kind === "Gateway");
     return gateways.length === 0 || gateways.some(({ key }) => isOurs(key));
   };
-  const isRefused = policy.isNamedByRules === true && concerned.some(({ ways }) => ways.flat().length > 1);
+  const isRefused = policy.isNamedByRules === true && concerned.some(({ chains }) => chains.flat().length > 1);
   return {
     message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${unless}`,
     isGuardLost: open.some(isOnOurs),
@@ -91,7 +88,11 @@ const filtersIn = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFi
  * Of Envoy Gateway's policies of one kind, only the oldest applies to a target. Removes the targets for which an older
  * policy takes precedence.
  */
-export function withoutLostTargets(policy: ForeignPolicy, all: readonly ForeignPolicy[], store: Store): ForeignPolicy {
+export function withoutOverriddenTargets(
+  policy: ForeignPolicy,
+  all: readonly ForeignPolicy[],
+  store: Store,
+): ForeignPolicy {
   const { kind: ownKind, key: ownKey = "", createdAt } = policy;
   const isImported = (each: ForeignPolicy) => filtersIn(store).some((filter) => importedFrom(each, filter));
   // If the policies have no creation timestamps, `import` has asked the user which one is older.
@@ -99,9 +100,11 @@ export function withoutLostTargets(policy: ForeignPolicy, all: readonly ForeignP
     createdAt && other.createdAt
       ? `${other.createdAt} ${other.key}` < `${createdAt} ${ownKey}`
       : isImported(other) && !isImported(policy);
-  const rivals = all.filter((other) => other.kind === ownKind && namespaceOf(other.key ?? "") === namespaceOf(ownKey));
+  const competing = all.filter(
+    (other) => other.kind === ownKind && namespaceOf(other.key ?? "") === namespaceOf(ownKey),
+  );
   const isLost = ({ kind, namespace, name, sectionName }: PolicyTarget) =>
-    rivals.some(
+    competing.some(
       (other) =>
         other !== policy &&
         other.targets.some(
@@ -123,7 +126,7 @@ export function withoutLostTargets(policy: ForeignPolicy, all: readonly ForeignP
   return { ...policy, targets };
 }
 
-function routesOf({ attachments, store }: Served) {
+function routesOf({ attachments, store }: TranslatedRoutes) {
   return [...attachments.keys()].toSorted().flatMap((id) => {
     const route = parseRouteKey(id);
     const spec: unknown = store.objects[route.kind].get(route.key)?.spec;
@@ -133,26 +136,30 @@ function routesOf({ attachments, store }: Served) {
       section: textOf(fieldOf(rule, "name")),
       rule,
     }));
-    const ways = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
+    const chains = (attachments.get(id)?.parents ?? []).flatMap(({ gateway, parent, listeners }) =>
       listeners.flatMap(({ listener: section }) =>
         rules.map(
-          (rule): Way => [rule, { ...parseParentKey(parent), section }, { kind: "Gateway", key: gateway, section }],
+          (rule): AttachmentChain => [
+            rule,
+            { ...parseParentKey(parent), section },
+            { kind: "Gateway", key: gateway, section },
+          ],
         ),
       ),
     );
-    return ways.length === 0 ? [] : { name: `${route.kind} ${route.key}`, ways, key: route.key, spec };
+    return chains.length === 0 ? [] : { name: `${route.kind} ${route.key}`, chains, key: route.key, spec };
   });
 }
 
-function reachedBy(
+function routesCoveredBy(
   { targets }: ForeignPolicy,
-  served: Served,
+  served: TranslatedRoutes,
   isOurs: (gateway: string) => boolean,
-): readonly Reached[] {
+): readonly CoveredRoute[] {
   const { store } = served;
   // A route can have the other implementation's Gateway as a second parent.
-  const routes = routesOf(served).map(({ name, ways, key, spec }) => {
-    const places = ways.flat();
+  const routes = routesOf(served).map(({ name, chains, key, spec }) => {
+    const points = chains.flat();
     const parents = listOf(fieldOf(spec, "parentRefs"))
       .map(fieldsOf)
       .map(({ kind, namespace, name: parent, sectionName }) => ({
@@ -161,51 +168,51 @@ function reachedBy(
         ...(typeof sectionName === "string" && { section: sectionName }),
       }));
     const others = parents.filter(
-      (parent) => !places.some((place) => place.kind === parent.kind && place.key === parent.key),
+      (parent) => !points.some((point) => point.kind === parent.kind && point.key === parent.key),
     );
-    const ours = ways.filter((way) => way.some((place) => place.kind === "Gateway" && isOurs(place.key)));
-    const candidates = ours.length > 0 ? ours : ways;
-    const targeted = candidates.filter((way) =>
-      way.some((place) => targets.some((target) => isTarget(target, place, store))),
+    const ours = chains.filter((chain) => chain.some((point) => point.kind === "Gateway" && isOurs(point.key)));
+    const candidates = ours.length > 0 ? ours : chains;
+    const targeted = candidates.filter((chain) =>
+      chain.some((point) => targets.some((target) => isTarget(target, point, store))),
     );
     const isAnyEnough = targeted.length === 0;
-    return { name, ways: isAnyEnough ? candidates : targeted, isAnyEnough, all: [...places, ...others] };
+    return { name, chains: isAnyEnough ? candidates : targeted, isAnyEnough, all: [...points, ...others] };
   });
-  const reached = targets.flatMap((target): readonly Reached[] => {
-    const known = routes.filter(({ all }) => all.some((place) => isTarget(target, place, store)));
-    return known.length > 0 ? known : beyondFiles(target, store);
+  const covered = targets.flatMap((target): readonly CoveredRoute[] => {
+    const known = routes.filter(({ all }) => all.some((point) => isTarget(target, point, store)));
+    return known.length > 0 ? known : routesOutsideFiles(target, store);
   });
-  return [...new Map(reached.map((each) => [each.name, each])).values()];
+  return [...new Map(covered.map((each) => [each.name, each])).values()];
 }
 
 /**
  * Describes the routes of a target that has none in the files. They may exist all the same, since many routes come from
  * charts.
  */
-function beyondFiles(target: PolicyTarget, store: Store): readonly Reached[] {
+function routesOutsideFiles(target: PolicyTarget, store: Store): readonly CoveredRoute[] {
   const { kind, namespace = "", name, selector } = target;
   if (!isStoredKind(kind)) return [];
   const present = [...store.objects[kind].keys()].filter((key) => isTarget(target, { kind, key }, store));
   if (kind === "Gateway")
-    return present.map((key) => ({ name: `the routes of Gateway ${key}`, ways: [[{ kind, key }]] }));
+    return present.map((key) => ({ name: `the routes of Gateway ${key}`, chains: [[{ kind, key }]] }));
   if (present.length > 0 || !kind.endsWith("Route")) return [];
   const key = `${namespace}/${name ?? ""}`;
   const routes = selector === undefined ? `${kind} ${key}` : `the ${kind}s that it selects`;
-  return [{ name: `${routes} (not among the files)`, ways: [[{ kind, key }]] }];
+  return [{ name: `${routes} (not among the files)`, chains: [[{ kind, key }]] }];
 }
 
 const extensionRefsIn = (rule: unknown): readonly Fields[] =>
   listOf(fieldOf(rule, "filters")).map((filter) => fieldsOf(fieldOf(filter, "extensionRef")));
 
 /** The routes whose rules name a Middleware. Without any, an entry point may apply it to all routes of its namespace. */
-function routesNaming({ kind, key = "" }: ForeignPolicy, served: Served): readonly Reached[] {
+function routesNaming({ kind, key = "" }: ForeignPolicy, served: TranslatedRoutes): readonly CoveredRoute[] {
   const naming = routesOf(served).filter((route) =>
     listOf(fieldOf(route.spec, "rules"))
       .flatMap(extensionRefsIn)
       .some((ref) => ref["kind"] === kind && `${namespaceOf(route.key)}/${textOf(ref["name"])}` === key),
   );
-  const ways = [[{ kind: "Namespace", key }]];
-  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", ways }];
+  const chains = [[{ kind: "Namespace", key }]];
+  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", chains }];
 }
 
 const isEnforced = (form: unknown): boolean => form !== undefined && !textOf(fieldOf(form, "mode")).endsWith("AUDIT");
@@ -215,38 +222,38 @@ const refusesAll = ({ spec: { rbac } }: HTTPFilter): boolean =>
   rbac?.action === "DENY" &&
   listOf(rbac.policies).some((each) => Object.keys(fieldsOf(each)).join() === "name");
 
-/** Returns a function that tells whether one of some places has a substitute for a guard or setting of the policy. */
+/** Returns a test for whether one of some attachment points has a substitute for a guard or setting of the policy. */
 function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   const { TrafficExtension: extensions, Gateway: gateways } = store.objects;
   const all = filtersIn(store);
-  const specAt = ({ kind, key }: Place): unknown =>
+  const specAt = ({ kind, key }: AttachmentPoint): unknown =>
     isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
 
-  function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, place: Place): boolean {
-    if (namespace !== namespaceOf(place.key)) return false;
+  function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, point: AttachmentPoint): boolean {
+    if (namespace !== namespaceOf(point.key)) return false;
     // We cannot know the labels of a route that the files lack.
     const isSelected = (selector: Fields) =>
-      specAt(place) === undefined
-        ? selector["kind"] === place.kind
-        : isTarget({ kind: textOf(selector["kind"]), selector }, place, store);
+      specAt(point) === undefined
+        ? selector["kind"] === point.kind
+        : isTarget({ kind: textOf(selector["kind"]), selector }, point, store);
     return (
-      place.kind === "Namespace" ||
-      extensionRefsIn(place.rule).some((ref) => ref["kind"] === "HTTPFilter" && ref["name"] === name) ||
-      (spec.targetRefs ?? []).some((ref) => isTarget({ ...ref, kind: ref.kind ?? "" }, place, store)) ||
+      point.kind === "Namespace" ||
+      extensionRefsIn(point.rule).some((ref) => ref["kind"] === "HTTPFilter" && ref["name"] === name) ||
+      (spec.targetRefs ?? []).some((ref) => isTarget({ ...ref, kind: ref.kind ?? "" }, point, store)) ||
       (spec.targetSelectors ?? []).map(fieldsOf).some(isSelected)
     );
   }
 
-  function runsAt(extension: string, place: Place): boolean {
+  function runsAt(extension: string, point: AttachmentPoint): boolean {
     const { targetRefs = [], selector } = extensions.get(extension)?.spec ?? {};
-    const gateway = place.kind === "Gateway" ? gateways.get(place.key) : undefined;
+    const gateway = point.kind === "Gateway" ? gateways.get(point.key) : undefined;
     if (targetRefs.some(({ kind, name }) => kind === "GatewayClass" && name === gateway?.spec.gatewayClassName))
       return true;
-    if (namespaceOf(extension) !== namespaceOf(place.key)) return false;
-    if (place.kind === "Namespace") return true;
+    if (namespaceOf(extension) !== namespaceOf(point.key)) return false;
+    if (point.kind === "Namespace") return true;
     const names = (kind: string, name: unknown) => targetRefs.some((ref) => ref.kind === kind && ref.name === name);
     if (gateway === undefined) {
-      const backends = listOf(fieldOf(place.rule, "backendRefs"));
+      const backends = listOf(fieldOf(point.rule, "backendRefs"));
       return backends.length > 0 && backends.every((backend) => names("Service", fieldOf(backend, "name")));
     }
     const { name = "" } = gateway.metadata;
@@ -257,9 +264,9 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   }
 
   /** Whether the rule, one of its filters, a ServicePolicy of its backends or a MeshConfig has this setting. */
-  function shows(sign: string, places: readonly Place[]): boolean {
+  function shows(sign: string, points: readonly AttachmentPoint[]): boolean {
     const { ServicePolicy: policies, MeshConfig: configs } = store.objects;
-    const [rule, namespace] = [places[0]?.rule, namespaceOf(places[0]?.key ?? "")];
+    const [rule, namespace] = [points[0]?.rule, namespaceOf(points[0]?.key ?? "")];
     const backends = listOf(fieldOf(rule, "backendRefs")).map((backend) => fieldOf(backend, "name"));
     const isOfBackend = (name: string) =>
       namespaceOf(name) === namespace &&
@@ -267,7 +274,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
     const holders = [
       rule,
       ...listOf(fieldOf(rule, "filters")),
-      ...all.filter((filter) => places.some((place) => appliesAt(filter, place))).map(({ spec }) => spec),
+      ...all.filter((filter) => points.some((point) => appliesAt(filter, point))).map(({ spec }) => spec),
       ...[...configs.keys()].map((name) => configs.get(name)?.spec),
     ];
     return sign === "ServicePolicy"
@@ -275,8 +282,8 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
       : holders.some((holder) => fieldOf(holder, sign) !== undefined);
   }
 
-  return ({ forms, signs = [] }: Substitute, places: readonly Place[]): boolean => {
-    if (forms === undefined) return signs.some((sign) => shows(sign, places));
+  return ({ forms, signs = [] }: Substitute, points: readonly AttachmentPoint[]): boolean => {
+    if (forms === undefined) return signs.some((sign) => shows(sign, points));
     const fits = (filter: HTTPFilter) => {
       const { spec } = filter;
       // An imported filter only audits, or has exceptions, where the policy did the same.
@@ -288,18 +295,18 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
       );
     };
     return (
-      all.some((filter) => fits(filter) && places.some((place) => appliesAt(filter, place))) ||
+      all.some((filter) => fits(filter) && points.some((point) => appliesAt(filter, point))) ||
       (forms.includes("TrafficExtension") &&
-        [...extensions.keys()].some((key) => places.some((place) => runsAt(key, place)))) ||
+        [...extensions.keys()].some((key) => points.some((point) => runsAt(key, point)))) ||
       (forms.includes("client-ca") &&
-        places.some((place) =>
-          /"gatewright\.dev\/client-ca"|"caCertificateRefs"/.test(JSON.stringify(specAt(place) ?? "")),
+        points.some((point) =>
+          /"gatewright\.dev\/client-ca"|"caCertificateRefs"/.test(JSON.stringify(specAt(point) ?? "")),
         ))
     );
   };
 }
 
-function isTarget(target: PolicyTarget, { kind, key, section }: Place, { objects }: Store): boolean {
+function isTarget(target: PolicyTarget, { kind, key, section }: AttachmentPoint, { objects }: Store): boolean {
   const { namespace = namespaceOf(key), name, sectionName, selector } = target;
   if (target.kind !== kind || namespace !== namespaceOf(key) || !isStoredKind(kind)) return false;
   if (sectionName && section !== undefined && sectionName !== section) return false;

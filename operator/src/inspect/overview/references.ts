@@ -3,12 +3,12 @@ import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts
 import { defaultRateLimitService, selects, sliceOwners } from "../../gatewayapi/index.ts";
 
 /** An object, or a field of it. */
-export type Ref = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
+export type ObjectFieldRef = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
 
 /** A reference from one object to another. `from.field` is its path, and `fields` are its members, such as `port`. */
-export type Reference = { readonly from: Ref; readonly to: Ref; readonly fields: Fields };
+export type ObjectReference = { readonly from: ObjectFieldRef; readonly to: ObjectFieldRef; readonly fields: Fields };
 
-export const objectAt = ({ objects }: Store, { kind, key }: Ref): unknown =>
+export const getStoredObject = ({ objects }: Store, { kind, key }: ObjectFieldRef): unknown =>
   isStoredKind(kind) ? objects[kind].get(key) : undefined;
 
 /** The default kind of a reference, by the name of its field. */
@@ -20,8 +20,8 @@ const defaultKinds: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** All references of an object, found by the API convention that their fields end in Ref, Refs or From. */
-export function referencesOf({ kind, key }: Ref, object: unknown): readonly Reference[] {
-  const found: Reference[] = [];
+export function findReferences({ kind, key }: ObjectFieldRef, object: unknown): readonly ObjectReference[] {
+  const found: ObjectReference[] = [];
   function add(field: string, fields: Fields, defaultKind: string): void {
     const target = textOf(fields["kind"]) || defaultKind;
     const name = textOf(fields["name"]);
@@ -49,7 +49,11 @@ export function referencesOf({ kind, key }: Ref, object: unknown): readonly Refe
 /**
  * The implicit reference of a `globalRateLimit` to the default rate limit Service. A MeshConfig may name another one.
  */
-export function impliedReferences({ kind, key }: Ref, object: unknown, rootNamespace: string): readonly Reference[] {
+export function impliedReferences(
+  { kind, key }: ObjectFieldRef,
+  object: unknown,
+  rootNamespace: string,
+): readonly ObjectReference[] {
   if (kind !== "HTTPFilter" || fieldOf(fieldOf(object, "spec"), "globalRateLimit") === undefined) return [];
   const fields = defaultRateLimitService(rootNamespace);
   const to = { kind: "Service", key: `${rootNamespace}/${fields.name}` };
@@ -57,7 +61,7 @@ export function impliedReferences({ kind, key }: Ref, object: unknown, rootNames
 }
 
 /** A reference from each selector of an HTTPFilter to each object that it chooses. */
-export function selectedBy({ objects }: Store, key: string): readonly Reference[] {
+export function selectorReferences({ objects }: Store, key: string): readonly ObjectReference[] {
   return (objects.HTTPFilter.get(key)?.spec.targetSelectors ?? []).flatMap((selector, index) => {
     const { kind } = selector;
     const from = { kind: "HTTPFilter", key, field: `spec.targetSelectors[${index}]` };
@@ -69,9 +73,9 @@ export function selectedBy({ objects }: Store, key: string): readonly Reference[
   });
 }
 
-export const allReferences = (store: Store): readonly Reference[] => [
+export const allReferences = (store: Store): readonly ObjectReference[] => [
   ...Object.entries(store.objects).flatMap(([kind, table]) =>
-    [...table.keys()].flatMap((key) => referencesOf({ kind, key }, table.get(key))),
+    [...table.keys()].flatMap((key) => findReferences({ kind, key }, table.get(key))),
   ),
-  ...[...store.objects.HTTPFilter.keys()].flatMap((key) => selectedBy(store, key)),
+  ...[...store.objects.HTTPFilter.keys()].flatMap((key) => selectorReferences(store, key)),
 ];

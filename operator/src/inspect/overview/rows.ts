@@ -1,6 +1,7 @@
 import { isWarningRule } from "../../core/ir/index.ts";
-import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
 import { isAnyAddress } from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
 
 /** The state of one object, as commands such as `gatewright standalone` show it in their table and log. */
 export type Row = GatewayRow | RouteRow | OtherRow;
@@ -62,7 +63,7 @@ export type Problem = {
 };
 
 /** The displayed state of a Gateway's local Envoy. */
-type ShownMember = {
+type ShownEnvoy = {
   readonly spot:
     | {
         readonly kind: "placed";
@@ -78,7 +79,7 @@ type ShownPort =
   { readonly kind: "bound"; readonly port: number; readonly note?: string } | { readonly kind: "unavailable" };
 
 export type RowContext = {
-  readonly member: (gateway: string) => ShownMember | undefined;
+  readonly member: (gateway: string) => ShownEnvoy | undefined;
   readonly listeners: (kind: ListenerOwner, key: string) => ListenersSpec | undefined;
   readonly filters?: (kind: ListenerOwner, key: string, listener: string) => readonly string[];
   readonly hostnames: (kind: string, key: string) => readonly string[];
@@ -103,29 +104,29 @@ export type ListenersSpec = {
 type Condition = { readonly type: string; readonly status: string; readonly reason: string; readonly message: string };
 
 /** Converts a status to a row, with a warning for each field that has no effect. */
-export function rowOf(desired: DesiredStatus, context: RowContext): Row {
+export function statusToRow(desired: DesiredStatus, context: RowContext): Row {
   const row = rowOfConditions(desired, context);
-  const place = context.place(desired.kind, desired.key);
+  const location = context.place(desired.kind, desired.key);
   const warnings = (desired.problems ?? [])
     .filter(({ isWarning, message }) => isWarning && !row.problems.some((told) => told.message.includes(message)))
     .map(
       (warning): Problem => ({
         object: `${desired.kind} ${desired.key}`,
-        ...(place !== undefined && { place }),
+        ...(location !== undefined && { place: location }),
         message: describeProblem(warning),
         isWarning: true,
       }),
     );
-  return warnings.length === 0 ? row : { ...row, problems: unique([...row.problems, ...warnings]) };
+  return warnings.length === 0 ? row : { ...row, problems: deduplicate([...row.problems, ...warnings]) };
 }
 
 function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   const { kind, key, status } = desired;
   const name = `${kind} ${key}`;
-  const place = context.place(kind, key);
+  const location = context.place(kind, key);
   const problemAt = (condition: Condition, field?: string): Problem => ({
     object: name,
-    ...(place === undefined ? {} : { place }),
+    ...(location === undefined ? {} : { place: location }),
     ...(field === undefined ? {} : { field }),
     reason: condition.reason,
     message: condition.message,
@@ -140,9 +141,9 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
       gateways: [...new Set(parents.map((parent) => parentName(parent, key)))],
       hostnames: context.hostnames(kind, key),
       isAttached: conditions.some(({ type, status: value }) => type === "Accepted" && value === "True"),
-      problems: unique([
+      problems: deduplicate([
         ...conditions.filter(isProblem).map((condition) => problemAt(condition)),
-        ...remarksIn(conditions, problemAt).map((remark) => ({ ...remark, isWarning: true })),
+        ...warningsInTrueConditions(conditions, problemAt).map((remark) => ({ ...remark, isWarning: true })),
       ]),
     };
   }
@@ -150,11 +151,11 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
   // If there are no other problems, the messages of true conditions only say which Envoys are not ready yet, or repeat
-  // the warnings that `rowOf` adds.
-  const remarks = desired.problems?.every(({ reason }) => isWarningRule(reason))
+  // the warnings that `statusToRow` adds.
+  const notices = desired.problems?.every(({ reason }) => isWarningRule(reason))
     ? []
-    : remarksIn(ofAncestors, problemAt);
-  return { kind: "other", name, problems: unique([...problems, ...remarks]) };
+    : warningsInTrueConditions(ofAncestors, problemAt);
+  return { kind: "other", name, problems: deduplicate([...problems, ...notices]) };
 }
 
 function gatewayRow(
@@ -201,13 +202,13 @@ function gatewayRow(
       .filter(isProblem)
       .map((condition) => problemAt(condition, `listener ${name}`)),
   );
-  const remarks = [...states].flatMap(([name, entry]) =>
-    remarksIn(conditionsOf(entry), (condition) => problemAt(condition, `listener ${name}`)),
+  const notices = [...states].flatMap(([name, entry]) =>
+    warningsInTrueConditions(conditionsOf(entry), (condition) => problemAt(condition, `listener ${name}`)),
   );
   const own = conditionsOf(status)
     .filter(isProblem)
     .map((condition) => problemAt(condition));
-  const placing =
+  const addressProblems =
     // A missing address is reported only in the Gateway's row, not again in those of its ListenerSets.
     member?.spot.kind === "unplaced" && kind === "Gateway"
       ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: member.spot.reason })]
@@ -217,16 +218,19 @@ function gatewayRow(
     kind: "gateway",
     name: kind === "Gateway" ? key : `${kind} ${key}`,
     gateway,
-    state: isLeftOut ? "not accepted" : stateOf(member, isServing),
+    state: isLeftOut ? "not accepted" : describeEnvoyState(member, isServing),
     isServing,
     listeners,
     // Show the Gateway's own conditions only if neither its address nor a listener has a problem, because the
     // conditions would repeat that problem.
-    problems: unique([...(placing.length > 0 ? placing : ofListeners.length > 0 ? ofListeners : own), ...remarks]),
+    problems: deduplicate([
+      ...(addressProblems.length > 0 ? addressProblems : ofListeners.length > 0 ? ofListeners : own),
+      ...notices,
+    ]),
   };
 }
 
-function stateOf(member: ShownMember | undefined, isServing: boolean): string {
+function describeEnvoyState(member: ShownEnvoy | undefined, isServing: boolean): string {
   if (isServing) return "serving";
   if (member === undefined) return "waiting for an address";
   if (member.spot.kind === "unplaced") return "no address";
@@ -240,7 +244,7 @@ function urlOf(protocol: string, address: string, port: number): string {
 }
 
 /** Reasons of `Programmed` that repeat other conditions, or are transient. */
-const echoes = [
+const redundantReasons = [
   "Pending",
   "OnFirstEnvoy",
   "Enrolling",
@@ -254,14 +258,14 @@ const echoes = [
 /** Whether a condition reports a problem. Some types, such as Conflicted, do so when they are true. */
 function isProblem({ type, status, reason }: Condition): boolean {
   if (["Conflicted", "PartiallyInvalid", "OverlappingTLSConfig"].includes(type)) return status === "True";
-  return status === "False" && !(type === "Programmed" && echoes.includes(reason));
+  return status === "False" && !(type === "Programmed" && redundantReasons.includes(reason));
 }
 
 /**
  * The messages of true Accepted and ResolvedRefs conditions. They name targets that a policy does not reach, and
  * problems of referenced objects.
  */
-const remarksIn = (
+const warningsInTrueConditions = (
   conditions: readonly Condition[],
   problemAt: (condition: Condition) => Problem,
 ): readonly Problem[] =>
@@ -297,7 +301,7 @@ const recordsIn = (value: unknown): readonly Readonly<Record<string, unknown>>[]
   Array.isArray(value) ? value.filter(isRecord) : [];
 
 /** Removes duplicates: several conditions may have the same message with different reasons. */
-function unique(problems: readonly Problem[]): readonly Problem[] {
+function deduplicate(problems: readonly Problem[]): readonly Problem[] {
   const byText = new Map<string, Problem>();
   for (const problem of problems) {
     const { reason: _, ...said } = problem;
@@ -308,7 +312,21 @@ function unique(problems: readonly Problem[]): readonly Problem[] {
 }
 
 /** One line: where, what, why. */
-export function formatProblem({ place, object, field, reason, message }: Problem): string {
-  const where = [place, object, field].filter((part) => part !== undefined).join(" ");
+export function formatProblem({ place: location, object, field, reason, message }: Problem): string {
+  const where = [location, object, field].filter((part) => part !== undefined).join(" ");
   return `${where}${where === "" ? "" : ": "}${message}${reason === undefined ? "" : ` (${reason})`}`;
 }
+
+/** Reads the listeners of Gateways and ListenerSets. */
+export const createListenerLookup =
+  ({ objects }: Pick<Store, "objects">): RowContext["listeners"] =>
+  (kind, key) => {
+    if (kind === "Gateway") {
+      const gateway = objects.Gateway.get(key);
+      return gateway && { gateway: key, listeners: gateway.spec.listeners };
+    }
+    const set = objects.ListenerSet.get(key);
+    if (set === undefined) return undefined;
+    const { parentRef, listeners } = set.spec;
+    return { gateway: objectKey(parentRef.namespace ?? set.metadata.namespace ?? "", parentRef.name), listeners };
+  };

@@ -5,7 +5,7 @@ import { readObjects } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { definitionOf, standInUid } from "../../gatewayapi/index.ts";
-import { type Ref, type Reference, referencesOf } from "./references.ts";
+import { findReferences, type ObjectFieldRef, type ObjectReference } from "./references.ts";
 
 /** The certificate of stand-ins: a self-signed CA, valid from 1970 to 9999. Its private key is the number 1. */
 const certificate = `-----BEGIN CERTIFICATE-----
@@ -29,12 +29,12 @@ const privateKey = (): string =>
     .toString();
 
 /** The content of each stand-in depends on its name, so that `diff` sees a reference to another one as a change. */
-const markOf = (name: string): string => hash("sha256", name).slice(0, 8);
+const contentMarker = (name: string): string => hash("sha256", name).slice(0, 8);
 
 /** The stand-in certificate, with a marker in place of its name. Nothing verifies its signature. */
-function certificateFor({ key }: Ref): string {
+function certificateFor({ key }: ObjectFieldRef): string {
   const [begin, ...lines] = certificate.trimEnd().split("\n");
-  const marked = btoa(atob(lines.slice(0, -1).join("")).replaceAll("stand-in", markOf(key)));
+  const marked = btoa(atob(lines.slice(0, -1).join("")).replaceAll("stand-in", contentMarker(key)));
   return [begin, ...(marked.match(/.{1,64}/g) ?? []), lines.at(-1), ""].join("\n");
 }
 
@@ -45,48 +45,52 @@ const keySet = (kid: string): string =>
  * Makes up an object that satisfies all references to it (`uses`). Returns none for kinds whose content cannot be
  * assumed.
  */
-export function standInFor(ref: Ref, uses: readonly Reference[], controllerName: string): readonly Change[] {
+export function standInFor(
+  ref: ObjectFieldRef,
+  uses: readonly ObjectReference[],
+  controllerName: string,
+): readonly Change[] {
   if (isBackendKind(ref.kind)) return backendFor(ref.kind, ref.key, uses);
   switch (ref.kind) {
     case "Secret":
-      return changeOf(ref, secretFor(ref, uses));
+      return createValidObject(ref, secretFor(ref, uses));
     case "ConfigMap":
-      return changeOf(ref, { data: { "ca.crt": certificateFor(ref), ...entriesFor(uses) } });
+      return createValidObject(ref, { data: { "ca.crt": certificateFor(ref), ...entriesFor(uses) } });
     case "ClusterTrustBundle":
-      return changeOf(ref, { spec: { ...signerOf(ref.key), trustBundle: certificateFor(ref) } });
+      return createValidObject(ref, { spec: { ...signerOf(ref.key), trustBundle: certificateFor(ref) } });
     case "GatewayClass":
-      return changeOf(ref, { spec: { controllerName } });
+      return createValidObject(ref, { spec: { controllerName } });
     case "MeshConfig":
-      return changeOf(ref, { spec: {} });
+      return createValidObject(ref, { spec: {} });
     default:
       return [];
   }
 }
 
 /** A ReferenceGrant that permits this reference. */
-export function grantFor(from: Ref, to: Ref): readonly Change[] {
+export function referenceGrantFor(from: ObjectFieldRef, to: ObjectFieldRef): readonly Change[] {
   const [source, target] = [namespaceOf(from.key), namespaceOf(to.key)];
   if (source === target || source === "" || target === "") return [];
   const name = to.key.slice(target.length + 1);
-  const kindOf = ({ kind }: Ref) => ({ group: isStoredKind(kind) ? storedKinds[kind].group : "", kind });
-  return changeOf(
+  const kindOf = ({ kind }: ObjectFieldRef) => ({ group: isStoredKind(kind) ? storedKinds[kind].group : "", kind });
+  return createValidObject(
     { kind: "ReferenceGrant", key: `${target}/${from.kind}-of-${source}-to-${to.kind}-${name}`.toLowerCase() },
     { spec: { from: [{ ...kindOf(from), namespace: source }], to: [{ ...kindOf(to), name }] } },
   );
 }
 
-function backendFor(kind: BackendKind, key: string, uses: readonly Reference[]): readonly Change[] {
+function backendFor(kind: BackendKind, key: string, uses: readonly ObjectReference[]): readonly Change[] {
   const stated = uses.map(({ fields }) => fields["port"]).find((port) => typeof port === "number");
-  const own = changeOf({ kind, key }, { spec: definitionOf(kind).standIn({ all: portsFor(uses), stated }) });
+  const own = createValidObject({ kind, key }, { spec: definitionOf(kind).standIn({ all: portsFor(uses), stated }) });
   // A stand-in may itself refer to a backend, such as the Service of an endpoint picker. That needs a stand-in too.
-  const needed = own.flatMap(({ object }) => referencesOf({ kind, key }, object));
+  const needed = own.flatMap(({ object }) => findReferences({ kind, key }, object));
   return [
     ...own,
     ...needed.flatMap((use) => (isBackendKind(use.to.kind) ? backendFor(use.to.kind, use.to.key, [use]) : [])),
   ];
 }
 
-function secretFor(ref: Ref, uses: readonly Reference[]): Fields {
+function secretFor(ref: ObjectFieldRef, uses: readonly ObjectReference[]): Fields {
   if (uses.some(({ from }) => from.field?.endsWith("imagePullSecret")))
     return { type: "kubernetes.io/dockerconfigjson", stringData: { ".dockerconfigjson": '{"auths":{}}' } };
   const entries = entriesFor(uses);
@@ -96,14 +100,14 @@ function secretFor(ref: Ref, uses: readonly Reference[]): Fields {
 }
 
 /** The entries of a stand-in that HTTPFilters read. The name of the referring field says what each must contain. */
-const entriesFor = (uses: readonly Reference[]): Fields =>
+const entriesFor = (uses: readonly ObjectReference[]): Fields =>
   Object.fromEntries(
     uses
       .filter(({ from }) => from.kind === "HTTPFilter")
       .map(({ from: { field = "" }, to, fields }) => {
         const purpose = `${field} ${textOf(fields["field"])}`;
         const key = textOf(fields["key"]) || ".htpasswd";
-        const mark = markOf(`${to.kind} ${to.key} ${key}`);
+        const mark = contentMarker(`${to.kind} ${to.key} ${key}`);
         if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa(mark.padEnd(20, "-"))}`];
         return [key, /jwt|jwks/i.test(purpose) ? keySet(mark) : `value${mark}`];
       }),
@@ -119,7 +123,7 @@ function signerOf(name: string): Fields {
  * The ports of a stand-in Service: those that references name, and the ports `http` and `tls` for references without a
  * port.
  */
-function portsFor(uses: readonly Reference[]): readonly Fields[] {
+function portsFor(uses: readonly ObjectReference[]): readonly Fields[] {
   const ports = new Map<string, Fields>();
   for (const { from, fields } of uses) {
     const protocol = from.kind === "UDPRoute" ? "UDP" : "TCP";
@@ -136,8 +140,8 @@ function portsFor(uses: readonly Reference[]): readonly Fields[] {
   return [...ports.values(), ...[...names].map((name, index) => ({ name, port: free[index] }))];
 }
 
-/** An object with this content and its defaults. None if it is invalid. */
-export function changeOf({ kind, key }: Ref, content: Fields, labels?: Fields): readonly Change[] {
+/** Creates an object with this content and the defaults of its schema. Returns an empty list if it is invalid. */
+export function createValidObject({ kind, key }: ObjectFieldRef, content: Fields, labels?: Fields): readonly Change[] {
   if (!isStoredKind(kind)) return [];
   const namespace = namespaceOf(key);
   const metadata = {

@@ -1,26 +1,26 @@
 import { type Cluster, membersOf } from "../../core/ir/index.ts";
 import { isBackendKind, podLabelsOf } from "../../core/store/index.ts";
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
-import { clusterTitle, refOf, routeKeyOf } from "../explain/index.ts";
-import { namespaceOf, type Ref } from "../overview/index.ts";
+import { clusterTitle, originToRef, routeKeyOf } from "../explain/index.ts";
+import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import type { Configuration } from "./configuration.ts";
 import { fingerprint } from "./fingerprint.ts";
 
-export type Backend = {
+export type ComparedBackend = {
   /** In the form `Service demo/app:80`. */
   readonly name: string;
-  readonly ref: Ref;
+  readonly ref: ObjectFieldRef;
   /** Equal for backends that select the same pods and are connected to in the same way. */
   readonly id: string;
   /** Equal for Services that select the same port of the same pods. */
   readonly pods?: string | undefined;
-  readonly standbys: readonly Backend[];
+  readonly standbys: readonly ComparedBackend[];
 };
 
-const described = new WeakMap<Cluster, Backend>();
+const described = new WeakMap<Cluster, ComparedBackend>();
 
 /** Undefined if the cluster does not exist. */
-export function backendOf(configuration: Configuration, name: string): Backend | undefined {
+export function toComparedBackend(configuration: Configuration, name: string): ComparedBackend | undefined {
   const cluster = configuration.ir.clusters.get(name);
   if (cluster === undefined) return undefined;
   const backend = described.get(cluster) ?? describe(configuration, cluster);
@@ -28,12 +28,12 @@ export function backendOf(configuration: Configuration, name: string): Backend |
   return backend;
 }
 
-function describe(configuration: Configuration, cluster: Cluster): Backend {
+function describe(configuration: Configuration, cluster: Cluster): ComparedBackend {
   const { name, origin, ruleRetries: _, credentials, ...settings } = cluster;
-  const members = membersOf(cluster).flatMap((member) => backendOf(configuration, member) ?? []);
+  const members = membersOf(cluster).flatMap((member) => toComparedBackend(configuration, member) ?? []);
   const title = clusterTitle(configuration, name);
-  const ref = { ...refOf(origin), field: undefined };
-  const selection = selectionOf(configuration, name, ref);
+  const ref = { ...originToRef(origin), field: undefined };
+  const selection = endpointSelection(configuration, name, ref);
   const selector =
     ref.kind === "Service" ? configuration.store.objects.Service.get(ref.key)?.spec?.selector : undefined;
   const selects = Object.keys(selector ?? {}).length > 0 && !configuration.isAssumed?.(ref);
@@ -42,7 +42,7 @@ function describe(configuration: Configuration, cluster: Cluster): Backend {
     title,
     { ...settings, endpoints: withoutExceptions(settings.endpoints) },
     credentials?.map(({ config }) => config),
-    certificateOf(configuration, cluster),
+    upstreamCertificateOf(configuration, cluster),
     members.map((member) => member.id),
     selection,
   ]);
@@ -50,7 +50,7 @@ function describe(configuration: Configuration, cluster: Cluster): Backend {
 }
 
 /** The certificate that Envoy shows to the backend. The cluster has only its name. */
-export const certificateOf = ({ ir }: Configuration, { tls }: Cluster): string | undefined =>
+export const upstreamCertificateOf = ({ ir }: Configuration, { tls }: Cluster): string | undefined =>
   ir.secrets.get(tls?.clientCertificate ?? "")?.certificateChain;
 
 /** A credential's exceptions split the requests of a rule into classes, but the backend is the same for all of them. */
@@ -63,7 +63,7 @@ const withoutExceptions = (endpoints: Cluster["endpoints"]): unknown =>
     : endpoints;
 
 /** What decides a backend's endpoints. The endpoints themselves count only if they are written by hand. */
-export function selectionOf({ store, ir }: Configuration, name: string, { kind, key }: Ref): unknown {
+export function endpointSelection({ store, ir }: Configuration, name: string, { kind, key }: ObjectFieldRef): unknown {
   const object = isBackendKind(kind) ? store.objects[kind].get(key) : undefined;
   if (podLabelsOf(object) !== undefined) return object?.spec;
   const spec = kind === "Service" ? store.objects.Service.get(key)?.spec : undefined;
@@ -73,21 +73,25 @@ export function selectionOf({ store, ir }: Configuration, name: string, { kind, 
   return [spec.selector, spec.ports?.find((each) => each.port === port)?.targetPort || port];
 }
 
-export type Part = { readonly backend: Backend | undefined; readonly weight: number };
+export type WeightedPart = { readonly backend: ComparedBackend | undefined; readonly weight: number };
 
 /** Divides a cluster's weight among its backends. A rule with sessions, or of a UDPRoute, has one cluster for all. */
-export function partsOf(configuration: Configuration, name: string, weight: number): readonly Part[] {
+export function splitClusterWeight(
+  configuration: Configuration,
+  name: string,
+  weight: number,
+): readonly WeightedPart[] {
   const origin = configuration.ir.clusters.get(name)?.origin;
   const merged = configuration.rules
-    .get(origin ? routeKeyOf(refOf(origin)) : "")
+    .get(origin ? routeKeyOf(originToRef(origin)) : "")
     ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));
-  if (merged === undefined) return [{ backend: backendOf(configuration, name), weight }];
+  if (merged === undefined) return [{ backend: toComparedBackend(configuration, name), weight }];
   const total = merged.shares.reduce((sum, share) => sum + share.weight, merged.failingWeight);
   const { name: _, origin: __, ruleRetries: ___, ...settings } = merged.cluster;
-  const parts = merged.shares.map((share): Part => {
+  const parts = merged.shares.map((share): WeightedPart => {
     const { kind = "", key = "", port } = backendOfCluster(share.cluster) ?? {};
     const title = `${kind} ${key}:${port}`;
-    const id = fingerprint([title, settings, selectionOf(configuration, share.cluster, { kind, key })]);
+    const id = fingerprint([title, settings, endpointSelection(configuration, share.cluster, { kind, key })]);
     const backend = { name: title, ref: { kind, key }, id, standbys: [] };
     return { backend, weight: (weight * share.weight) / (total || 1) };
   });

@@ -4,7 +4,7 @@ import { type Case, pathsLeadingTo } from "../../access/index.ts";
 import { disguisesOf, inAnyCase, overridingHeadersOf, pathInAnyCase, unambiguousPath } from "../../filters/index.ts";
 import { echoedMethods, isByPath } from "../../xds/index.ts";
 import { all, always, any, type Condition, never, not, test } from "./condition.ts";
-import type { Filter } from "./filters.ts";
+import type { ComparedFilter } from "./filters.ts";
 import { conditionOfPath } from "./matchers.ts";
 
 /** The requests of a route that its backend gets with one of these paths. */
@@ -17,7 +17,11 @@ function arrivingAt(path: PathMatch, route: Route): Condition {
 }
 
 /** `credential` is as the cluster has it, with all its exceptions. */
-export function withSkips(described: Filter, { except = [] }: RequestFilter, route: Route): Filter {
+export function withCredentialSkips(
+  described: ComparedFilter,
+  { except = [] }: RequestFilter,
+  route: Route,
+): ComparedFilter {
   const when = any([
     test("method", "regex", echoedMethods),
     ...(except.some(({ path }) => path)

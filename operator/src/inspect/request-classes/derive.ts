@@ -4,20 +4,20 @@ import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { holds } from "../../core/conditions/index.ts";
-import { refOf, routeKeyOf } from "../explain/index.ts";
-import { certificateOf, selectionOf } from "./backends.ts";
+import { originToRef, routeKeyOf } from "../explain/index.ts";
+import { endpointSelection, upstreamCertificateOf } from "./backends.ts";
 import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
-import { limitsOf, recounted, withOtherCount } from "./counts.ts";
-import type { Handling } from "./handling.ts";
-import { filtersOfChain, type Outcome } from "./outcomes.ts";
+import { classesWithRegroupedCounters, rateLimitsOf, withRegroupedCounter } from "./rate-limit-counters.ts";
+import type { RequestOutcome } from "./outcome.ts";
+import { filtersOfChain, type OutcomeCase } from "./rule-outcomes.ts";
 import { indexRoutes } from "./overlaps.ts";
-import { affected } from "./policies.ts";
-import { type DecodedTables, type Route, routesAt } from "./routes.ts";
-import { type Location, mapPair, type Pair, portsOf, sitesOf } from "./sites.ts";
-import { spacesOf } from "./space.ts";
+import { affectedRequests } from "./policies.ts";
+import { type ConditionalRoute, type DecodedTables, routesAt } from "./routes.ts";
+import { type HostComparison, listenerHostsOf, mapPair, type Pair, pairListeners } from "./listener-hosts.ts";
+import { requestSpaces } from "./space.ts";
 
-export type RequestClass = Location & {
+export type RequestClass = HostComparison & {
   readonly kind: "class";
   /** The exact set of requests. */
   readonly when: Condition;
@@ -29,25 +29,25 @@ export type RequestClass = Location & {
   readonly space: Space;
   /** Set if hardly any client sends such requests. */
   readonly isUnusual: boolean;
-  readonly routes: Pair<Route>;
-  /** All routes of the site. */
-  readonly siblings: Pair<readonly Route[]>;
-  readonly handlings: Pair<Handling>;
+  readonly routes: Pair<ConditionalRoute>;
+  /** All routes of the host. */
+  readonly siblings: Pair<readonly ConditionalRoute[]>;
+  readonly outcomes: Pair<RequestOutcome>;
   /** The origins that CORS allows on each side. */
   readonly origins: Pair<readonly string[]>;
 };
 
-/** Requests of a site that could not be divided. */
-export type Undecided = Location & {
+/** Requests for a host that could not be divided into classes. */
+export type UndecidedClass = HostComparison & {
   readonly kind: "undecided";
   readonly reason: string;
   readonly when: Condition;
   readonly shown: Condition;
-  readonly handlings: readonly Handling[];
+  readonly outcomes: readonly RequestOutcome[];
 };
 
 export type Derivation = {
-  readonly classes: readonly (RequestClass | Undecided)[];
+  readonly classes: readonly (RequestClass | UndecidedClass)[];
   /** How many sets of requests were searched, as a measure of work. */
   readonly searches: number;
 };
@@ -55,34 +55,34 @@ export type Derivation = {
 /** The maximum number of sets of requests that are searched for one host. */
 export const maxSearches = 100_000;
 
-/** The classes of requests that the two configurations handle differently. `renamed` is as for `portsOf`. */
+/** The classes of requests that the two configurations handle differently. `renamed` is as for `pairListeners`. */
 export function deriveChanges(
   before: Configuration,
   after: Configuration,
   renamed?: ReadonlyMap<string, string>,
 ): Derivation {
   const touched = usersOfChangedBackends(before, after);
-  const isSame = ({ entrances }: Location) =>
+  const isSame = ({ selected }: HostComparison) =>
     deepEqual(
-      ...mapPair(entrances, (each) => {
+      ...mapPair(selected, (each) => {
         const { listener, chain, host } = each;
         const program = filtersOfChain(each).map(({ id }) => id);
         return [host, chain?.http && true, chain?.tcp, chain?.tls && true, listener?.udp, program];
       }),
     ) &&
-    !entrances.some(({ host, chain }) =>
+    !selected.some(({ host, chain }) =>
       host ? touched.has(virtualHostKey(host.routeTable, host.host)) : !chain?.http && touched.size > 0,
     );
-  const locations = portsOf(before, after, renamed).values().flatMap(sitesOf);
+  const locations = pairListeners(before, after, renamed).values().flatMap(listenerHostsOf);
   const { same = [], other = [] } = Object.groupBy(locations, (location) => (isSame(location) ? "same" : "other"));
   const { classes, searches } = derive(other);
-  const moved = recounted(classes, same);
+  const moved = classesWithRegroupedCounters(classes, same);
   return {
     searches,
     classes: classes.flatMap((each): Derivation["classes"] => {
-      const [earlier, later] = each.handlings;
+      const [earlier, later] = each.outcomes;
       if (earlier === undefined || later === undefined) return [each];
-      if (moved.has(each)) return [{ ...each, handlings: [earlier, withOtherCount(later)] }];
+      if (moved.has(each)) return [{ ...each, outcomes: [earlier, withRegroupedCounter(later)] }];
       return earlier.id === later.id ? [] : [each];
     }),
   };
@@ -90,8 +90,10 @@ export function deriveChanges(
 
 /** The classes of requests that Gateways serve: those that differ from a configuration without any. */
 export function deriveServed(configuration: Configuration): Derivation {
-  const locations = portsOf(undefined, configuration).values().flatMap(sitesOf);
-  return derive(locations.filter(({ site }) => site.gateway !== undefined && site.serverName === undefined));
+  const locations = pairListeners(undefined, configuration).values().flatMap(listenerHostsOf);
+  return derive(
+    locations.filter(({ listenerHost }) => listenerHost.gateway !== undefined && listenerHost.serverName === undefined),
+  );
 }
 
 /** The keys of the hosts and listeners whose backends may differ although their names do not. */
@@ -99,11 +101,11 @@ function usersOfChangedBackends(before: Configuration, after: Configuration): Re
   const changed = [...after.ir.clusters.keys()].filter((name) => {
     const [earlier, later] = [before.ir.clusters.get(name), after.ir.clusters.get(name)];
     if (earlier === undefined || later === undefined) return false;
-    const ref = refOf(later.origin);
+    const ref = originToRef(later.origin);
     // The weights in a route's own cluster are not part of the cluster.
     if (routeKeyOf(ref) !== "" || !deepEqual(earlier, later)) return true;
-    if (certificateOf(before, earlier) !== certificateOf(after, later)) return true;
-    return !deepEqual(selectionOf(before, name, ref), selectionOf(after, name, ref));
+    if (upstreamCertificateOf(before, earlier) !== upstreamCertificateOf(after, later)) return true;
+    return !deepEqual(endpointSelection(before, name, ref), endpointSelection(after, name, ref));
   });
   const proxies = new Set([...after.ir.listeners.keys()].flatMap((key) => after.ir.listeners.get(key)?.proxy ?? []));
   return new Set(
@@ -113,14 +115,14 @@ function usersOfChangedBackends(before: Configuration, after: Configuration): Re
   );
 }
 
-function derive(locations: Iterable<Location>): Derivation {
+function derive(locations: Iterable<HostComparison>): Derivation {
   const tables: DecodedTables = new Map();
-  const classes: (RequestClass | Undecided)[] = [];
+  const classes: (RequestClass | UndecidedClass)[] = [];
   let searches = 0;
   for (const location of locations) {
-    const division = createDivision(location);
+    const partitioner = createPartitioner(location);
     try {
-      division.run(tables);
+      partitioner.run(tables);
     } catch (error) {
       if (!(error instanceof CannotSay)) throw error;
       classes.push({
@@ -129,16 +131,17 @@ function derive(locations: Iterable<Location>): Derivation {
         reason: error.message,
         when: always,
         shown: always,
-        handlings: [],
+        outcomes: [],
       });
     }
-    for (const each of division.classes()) classes.push(each);
-    searches += division.searches();
+    for (const each of partitioner.classes()) classes.push(each);
+    searches += partitioner.searches();
   }
   return { classes, searches };
 }
 
-const isRefusal = ({ isAdded }: Route, { handling }: Outcome): boolean => isAdded && handling.rule === undefined;
+const isRefusal = ({ isAdded }: ConditionalRoute, { outcome }: OutcomeCase): boolean =>
+  isAdded && outcome.rule === undefined;
 
 /** A policy denies its paths case-insensitively, although only one spelling is shown. We prefer a request with that one. */
 function usualRequestOf(when: Condition, shown: Condition, space: Space) {
@@ -148,13 +151,13 @@ function usualRequestOf(when: Condition, shown: Condition, space: Space) {
   return { usual: asShown ?? first, isShown: asShown !== undefined };
 }
 
-function createDivision(location: Location) {
-  const spaces = spacesOf(location);
-  const found = new Map<string, RequestClass | Undecided>();
+function createPartitioner(location: HostComparison) {
+  const spaces = requestSpaces(location);
+  const found = new Map<string, RequestClass | UndecidedClass>();
   let searches = 0;
 
   function run(tables: DecodedTables): void {
-    const siblings = mapPair(location.entrances, (each) => routesAt(each, location.site, spaces.all, tables));
+    const siblings = mapPair(location.selected, (each) => routesAt(each, location.listenerHost, spaces.all, tables));
     const indexes = mapPair(siblings, indexRoutes);
     for (const [at, earlier] of siblings[0].entries())
       for (const to of indexes[1].near(earlier.start)) {
@@ -163,33 +166,33 @@ function createDivision(location: Location) {
           continue;
         const start = later.start.length > earlier.start.length ? later.start : earlier.start;
         // A request that repeats a header can match rules for several values. That matters only to a comparison.
-        const beside = location.entrances[0].listener === undefined ? later : undefined;
-        const rivals = () =>
+        const beside = location.selected[0].listener === undefined ? later : undefined;
+        const overlapping = () =>
           mapPair([at, to], (end, side) =>
             indexes[side].near(start, beside).flatMap((index) => (index < end ? (siblings[side][index] ?? []) : [])),
           ).flat();
         for (const before of earlier.outcomes)
           for (const after of later.outcomes)
-            if (before.handling.id !== after.handling.id || limitsOf(after.handling).length > 0)
-              add([earlier, later], [before, after], rivals(), siblings);
+            if (before.outcome.id !== after.outcome.id || rateLimitsOf(after.outcome).length > 0)
+              add([earlier, later], [before, after], overlapping(), siblings);
       }
   }
 
   function add(
-    routes: Pair<Route>,
-    outcomes: Pair<Outcome>,
-    rivals: readonly Route[],
+    routes: Pair<ConditionalRoute>,
+    cases: Pair<OutcomeCase>,
+    overlapping: readonly ConditionalRoute[],
     siblings: RequestClass["siblings"],
   ): void {
-    const own = [...routes, ...outcomes];
-    const handlings = mapPair(outcomes, ({ handling }) => handling);
-    const differing = handlings[0].id === handlings[1].id ? always : affected(handlings);
-    const when = all([...own.map((each) => each.when), differing, ...rivals.map((rival) => not(rival.when))]);
+    const own = [...routes, ...cases];
+    const outcomes = mapPair(cases, ({ outcome }) => outcome);
+    const differing = outcomes[0].id === outcomes[1].id ? always : affectedRequests(outcomes);
+    const when = all([...own.map((each) => each.when), differing, ...overlapping.map((other) => not(other.when))]);
     // All requests that one of our generated routes refuses form one class, whichever rules would otherwise take them.
-    const refusing = routes.findIndex((route, side) => outcomes[side] && isRefusal(route, outcomes[side]));
+    const refusing = routes.findIndex((route, side) => cases[side] && isRefusal(route, cases[side]));
     const key = JSON.stringify(
       refusing === -1
-        ? [routes.map(({ name, shown }) => [name, shown]), outcomes.map(({ shown, handling }) => [shown, handling.id])]
+        ? [routes.map(({ name, shown }) => [name, shown]), cases.map(({ shown, outcome }) => [shown, outcome.id])]
         : [refusing, routes[refusing]?.name],
     );
     const known = found.get(key);
@@ -198,19 +201,19 @@ function createDivision(location: Location) {
     if (++searches > maxSearches) throw new CannotSay(`more than ${maxSearches} combinations of routes for one host`);
     const shown = all([
       ...own.map((each) => each.shown),
-      ...rivals.filter(({ isAdded }) => !isAdded).map((rival) => not(rival.shown)),
+      ...overlapping.filter(({ isAdded }) => !isAdded).map((rival) => not(rival.shown)),
     ]);
-    const whole = { ...location, when: known ? any([when, known.when]) : when, shown, handlings };
+    const whole = { ...location, when: known ? any([when, known.when]) : when, shown, outcomes };
     try {
       const { usual, isShown } = usualRequestOf(when, shown, spaces.usual);
       const sample = usual ?? findRequest(when, spaces.all);
       if (sample === undefined) return;
       const isUnusual =
         !isShown ||
-        location.site.serverName !== undefined ||
+        location.listenerHost.serverName !== undefined ||
         routes.some(({ isAdded }) => isAdded) ||
-        outcomes.some((outcome) => outcome.isPreflight === true || outcome.isUnusual);
-      const origins = mapPair(outcomes, (outcome) => outcome.origins ?? []);
+        cases.some((outcome) => outcome.isPreflight === true || outcome.isUnusual);
+      const origins = mapPair(cases, (outcome) => outcome.origins ?? []);
       const space = usual ? spaces.usual : spaces.all;
       found.set(key, { ...whole, kind: "class", core: when, sample, space, isUnusual, routes, siblings, origins });
     } catch (error) {

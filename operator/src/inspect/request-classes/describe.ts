@@ -2,11 +2,11 @@
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import { all, type Condition, findRequest, not, operandsOf, type Space, type Test } from "./condition.ts";
-import type { RequestClass, Undecided } from "./derive.ts";
+import type { RequestClass, UndecidedClass } from "./derive.ts";
 import { everyPath } from "./matchers.ts";
-import type { Location } from "./sites.ts";
+import type { HostComparison } from "./listener-hosts.ts";
 
-export type Requests = {
+export type RequestsDescription = {
   /** Scheme, host, port and path. The host may be a wildcard, and the path a regular expression. */
   readonly url: string;
   /** How the URL's path matches. Absent for connections. */
@@ -23,12 +23,15 @@ const maxExceptions = 5;
 const defaultPorts: Readonly<Record<string, number>> = { http: 80, https: 443 };
 
 /** Scheme, host and port. The ports of an assumed Gateway are made up, so they are left out. */
-export function originOf({ site: { gateway = "", scheme, port }, entrances }: Location, host: string): string {
-  const isAssumed = entrances[1].configuration.isAssumed?.({ kind: "Gateway", key: gateway });
+export function urlOriginOf(
+  { listenerHost: { gateway = "", scheme, port }, selected }: HostComparison,
+  host: string,
+): string {
+  const isAssumed = selected[1].configuration.isAssumed?.({ kind: "Gateway", key: gateway });
   return `${scheme}://${host}${isAssumed || port === defaultPorts[scheme] ? "" : `:${port}`}`;
 }
 
-export const isHttp = ({ site }: Location): boolean => site.scheme.startsWith("http");
+export const isHttpLocation = ({ listenerHost }: HostComparison): boolean => listenerHost.scheme.startsWith("http");
 
 function mayHold(condition: Condition, space: Space | undefined): boolean {
   try {
@@ -43,47 +46,49 @@ function mayHold(condition: Condition, space: Space | undefined): boolean {
  * Whether a class lacks the path as its author wrote it. It then has only unusual spellings of that path, to which a
  * filter's exception does not apply.
  */
-export const hasOnlyOddPaths = ({ shown, space, handlings }: RequestClass): boolean =>
-  handlings[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
+export const hasOnlyOddPaths = ({ shown, space, outcomes }: RequestClass): boolean =>
+  outcomes[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
 
 const isPath = (part: Condition): part is Test => part.kind === "test" && part.on === "path";
 
 const narrowness = ({ by, value }: Test): number =>
   by === "exact" ? Number.MAX_SAFE_INTEGER : by === "regex" ? literalPrefix(value).length + 0.5 : value.length;
 
-const keyOf = (condition: Condition): string => JSON.stringify(condition);
+const conditionKey = (condition: Condition): string => JSON.stringify(condition);
 
 /** How the paths of an unusual class differ from the one that is shown. */
-function spellingOf(of: RequestClass | Undecided, { value }: Test): readonly string[] {
+function spellingOf(of: RequestClass | UndecidedClass, { value }: Test): readonly string[] {
   const [sent = ""] = (of.kind === "class" && of.isUnusual && of.sample.get("path")) || [];
   if (sent.includes(";") && !value.includes(";")) return ['path with ";"'];
   return !sent.startsWith(value) && sent.toLowerCase().startsWith(value.toLowerCase()) ? ["path in another case"] : [];
 }
 
-export function describeRequests(of: RequestClass | Undecided): Requests {
-  const { site } = of;
+export function describeRequests(of: RequestClass | UndecidedClass): RequestsDescription {
+  const { listenerHost } = of;
   const space = of.kind === "class" ? of.space : undefined;
-  const parts = [...new Map(operandsOf("all", of.shown).map((part) => [keyOf(part), part])).values()];
-  const wanted = parts.filter((part) => part.kind !== "not" && keyOf(part) !== keyOf(everyPath));
+  const parts = [...new Map(operandsOf("all", of.shown).map((part) => [conditionKey(part), part])).values()];
+  const wanted = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(everyPath));
   const [path = everyPath] = wanted.filter(isPath).toSorted((left, right) => narrowness(right) - narrowness(left));
   const [sampleHost] = (of.kind === "class" && of.sample.get("host")) || [];
   const isOneHost = wanted.some((part) => part.kind === "test" && part.on === "host" && part.by === "exact");
-  const origin = originOf(of, (isOneHost && sampleHost) || site.host);
-  const ofSite = [
-    ...(site.serverName === undefined ? [] : [`on a connection for ${site.serverName}`]),
-    ...(site.gateway === undefined ? [`from pods${site.clientNamespace ? ` of ${site.clientNamespace}` : ""}`] : []),
+  const origin = urlOriginOf(of, (isOneHost && sampleHost) || listenerHost.host);
+  const ofHost = [
+    ...(listenerHost.serverName === undefined ? [] : [`on a connection for ${listenerHost.serverName}`]),
+    ...(listenerHost.gateway === undefined
+      ? [`from pods${listenerHost.clientNamespace ? ` of ${listenerHost.clientNamespace}` : ""}`]
+      : []),
   ];
-  if (!isHttp(of)) return { url: origin, when: ofSite, except: [] };
+  if (!isHttpLocation(of)) return { url: origin, when: ofHost, except: [] };
   const others = wanted.filter((part) => part !== path && mayHold(all([path, not(part)]), space));
-  const known = new Set(wanted.map(keyOf));
+  const known = new Set(wanted.map(conditionKey));
   const unwanted = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
   return {
     url: origin + (path.value.replace(/^\^/, "").startsWith("/") ? "" : "/") + path.value.replace(/^\^/, ""),
     pathType: path.by === "exact" ? "Exact" : path.by === "regex" ? "RegularExpression" : "PathPrefix",
     when: [
-      ...ofSite,
+      ...ofHost,
       ...spellingOf(of, path),
-      ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describe),
+      ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describeCondition),
     ],
     except: listExceptions(all(wanted), unwanted, known, space),
   };
@@ -98,7 +103,7 @@ function listExceptions(
 ): readonly string[] {
   const listed: Condition[] = [];
   // Envoy tries the narrow routes first, so the wide ones are at the end.
-  const isNew = (part: Condition) => !known.has(keyOf(part)) && keyOf(part) !== keyOf(everyPath);
+  const isNew = (part: Condition) => !known.has(conditionKey(part)) && conditionKey(part) !== conditionKey(everyPath);
   // A class of unusual paths has the same match as the rule that takes the usual paths. That rule is not listed as an
   // exception.
   const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
@@ -110,13 +115,13 @@ function listExceptions(
   return texts();
 
   function texts(): readonly string[] {
-    return listed.map((each) => describe(all(operandsOf("all", each).filter(isNew)))).toSorted();
+    return listed.map((each) => describeCondition(all(operandsOf("all", each).filter(isNew)))).toSorted();
   }
 }
 
-function describe(condition: Condition): string {
+function describeCondition(condition: Condition): string {
   const nested = (part: Condition) =>
-    part.kind === "all" || part.kind === "any" ? `(${describe(part)})` : describe(part);
+    part.kind === "all" || part.kind === "any" ? `(${describeCondition(part)})` : describeCondition(part);
   switch (condition.kind) {
     case "test":
       return describeTest(condition);

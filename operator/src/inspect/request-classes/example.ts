@@ -4,20 +4,20 @@ import type { FilterChain } from "../../core/ir/index.ts";
 import { addHeader, CannotSay, type Request } from "../../core/replay/index.ts";
 import { tryFindRequest } from "../../core/conditions/index.ts";
 import {
-  arrive,
   findMismatch,
   followRoute,
-  handlerOf,
   readListener,
   readRouteTable,
+  resourcesSentTo,
   selectRoute,
-  sentTo,
+  selectVirtualHost,
+  terminalFilterOf,
 } from "../explain/index.ts";
 import { all, always, type Condition, type Sample, type Space, test, testsIn } from "./condition.ts";
 import type { RequestClass } from "./derive.ts";
-import { isHttp, originOf } from "./describe.ts";
-import { revealing } from "./policies.ts";
-import { type Entrance, mapPair, type Site } from "./sites.ts";
+import { isHttpLocation, urlOriginOf } from "./describe.ts";
+import { mostRevealingRequests } from "./policies.ts";
+import { type ListenerHost, mapPair, type SelectedChain } from "./listener-hosts.ts";
 import { usualClient } from "./space.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
@@ -44,17 +44,17 @@ function pathOf(sample: Sample): string {
 const quote = (word: string): string => (/^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
 
 export function formatExample(of: RequestClass, sample = of.sample): Example {
-  const { site } = of;
+  const { listenerHost } = of;
   const host = valueOf(sample, "host");
-  const origin = originOf(of, site.serverName ?? host);
+  const origin = urlOriginOf(of, listenerHost.serverName ?? host);
   // curl cannot send datagrams.
-  if (site.scheme === "udp") return { curl: `nc -u ${host} ${site.port}` };
-  if (!isHttp(of)) return { curl: `curl ${quote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
+  if (listenerHost.scheme === "udp") return { curl: `nc -u ${host} ${listenerHost.port}` };
+  if (!isHttpLocation(of)) return { curl: `curl ${quote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
   const method = valueOf(sample, "method");
   const url = origin + pathOf(sample);
   const tested = new Set(testsIn(of.core).map(({ on }) => on));
   const headers = [
-    ...(site.serverName === undefined ? [] : [`host: ${host}`]),
+    ...(listenerHost.serverName === undefined ? [] : [`host: ${host}`]),
     ...pairsOf(sample, "header").map(([name, value]) => (value === "" ? `${name};` : `${name}: ${value}`)),
     // curl adds these by itself.
     ...["accept", "user-agent"]
@@ -74,7 +74,7 @@ export function formatExample(of: RequestClass, sample = of.sample): Example {
   return { curl: `curl ${words.map(quote).join(" ")}`, ...(from !== usualClient && { from }) };
 }
 
-export type Choice = {
+export type ChosenExample = {
   readonly sample: Sample;
   /**
    * Whether the replay gave the two versions a different backend, path, header or response for this request. Undefined
@@ -87,22 +87,22 @@ export type Choice = {
 const longerPaths = [".*[^/]/x", ".+/"].map((pattern) => test("path", "regex", pattern));
 
 /** Finds a request of the class that shows the difference. */
-export function chooseExample(of: RequestClass): Choice {
-  if (!isHttp(of)) return { sample: of.sample, differs: undefined };
+export function chooseExample(of: RequestClass): ChosenExample {
+  if (!isHttpLocation(of)) return { sample: of.sample, differs: undefined };
   const [before, after] = of.origins;
   const origins = [...new Set(before).symmetricDifference(new Set(after)), ...after];
   const hasOtherFilters = (["filters", "order"] as const).some(
-    (aspect) => of.handlings[0].aspects[aspect].id !== of.handlings[1].aspects[aspect].id,
+    (aspect) => of.outcomes[0].aspects[aspect].id !== of.outcomes[1].aspects[aspect].id,
   );
   const ofCors = hasOtherFilters ? origins.slice(0, 1).map((origin) => test("header origin", "exact", origin)) : [];
   const narrow = (condition: Condition, wishes: readonly Condition[]) =>
     wishes.map((wish) => all([condition, wish])).find((each) => tryFind(each, of.space)) ?? condition;
-  const best = narrow(narrow(of.core, revealing(of.handlings)), ofCors);
-  let first: Choice | undefined;
+  const best = narrow(narrow(of.core, mostRevealingRequests(of.outcomes)), ofCors);
+  let first: ChosenExample | undefined;
   for (const path of [always, ...longerPaths]) {
     const sample = tryFind(all([best, path]), of.space);
     if (sample === undefined) continue;
-    const [left, right] = mapPair(of.entrances, (entrance) => replay(entrance, of.site, sample));
+    const [left, right] = mapPair(of.selected, (selection) => replay(selection, of.listenerHost, sample));
     const differs = left === undefined || right === undefined ? undefined : left !== right;
     if (differs) return { sample, differs };
     first ??= { sample, differs };
@@ -118,25 +118,25 @@ function tryFind(condition: Condition, space: Space): Sample | undefined {
 const managers = new WeakMap<FilterChain, HttpConnectionManager>();
 
 /** The chain's connection manager without filters, and with its route table decoded once. */
-function managerOf({ configuration, listener }: Entrance, chain: FilterChain): HttpConnectionManager | undefined {
+function managerOf({ configuration, listener }: SelectedChain, chain: FilterChain): HttpConnectionManager | undefined {
   if (listener === undefined || managers.has(chain)) return managers.get(chain);
-  const sent = sentTo(configuration, listener.proxy);
+  const sent = resourcesSentTo(configuration, listener.proxy);
   const own = readListener(sent, listener.name)?.filterChains.find(({ name }) => name === chain.name);
-  const handler = own && handlerOf(own);
+  const handler = own && terminalFilterOf(own);
   if (handler?.kind !== "http") return undefined;
   const routeSpecifier = { case: "routeConfig", value: readRouteTable(sent, handler.manager) } as const;
   return managers.set(chain, { ...handler.manager, httpFilters: [], routeSpecifier }).get(chain);
 }
 
-function requestOf(site: Site, sample: Sample): Request {
+function requestOf(listenerHost: ListenerHost, sample: Sample): Request {
   const headers: Request["headers"] = new Map();
   for (const [name, value] of pairsOf(sample, "header")) addHeader(headers, name, value);
   const client = valueOf(sample, "client");
   return {
     method: valueOf(sample, "method"),
-    scheme: site.scheme === "https" ? "https" : "http",
-    port: site.port,
-    authority: `${valueOf(sample, "host")}${site.port === 80 || site.port === 443 ? "" : `:${site.port}`}`,
+    scheme: listenerHost.scheme === "https" ? "https" : "http",
+    port: listenerHost.port,
+    authority: `${valueOf(sample, "host")}${listenerHost.port === 80 || listenerHost.port === 443 ? "" : `:${listenerHost.port}`}`,
     path: pathOf(sample),
     headers,
     peer: client,
@@ -147,13 +147,17 @@ function requestOf(site: Site, sample: Sample): Request {
 }
 
 /** What becomes of a request if no filter stops it, as a text to compare. Undefined if the replay cannot say. */
-function replay(entrance: Entrance, site: Site, sample: Sample): string | undefined {
-  const { configuration, listener, chain } = entrance;
+function replay(selection: SelectedChain, listenerHost: ListenerHost, sample: Sample): string | undefined {
+  const { configuration, listener, chain } = selection;
   if (listener === undefined || chain?.http === undefined) return "no HTTP";
   try {
-    const manager = managerOf(entrance, chain);
+    const manager = managerOf(selection, chain);
     if (manager === undefined) return undefined;
-    const { host, ...arrival } = arrive(sentTo(configuration, listener.proxy), manager, requestOf(site, sample));
+    const { host, ...arrival } = selectVirtualHost(
+      resourcesSentTo(configuration, listener.proxy),
+      manager,
+      requestOf(listenerHost, sample),
+    );
     // The replay inspects each route that it tries, which is slow for a host with thousands.
     const routes =
       host?.routes.filter(({ match }) => match && findMismatch(match, arrival.request)?.by !== "path") ?? [];

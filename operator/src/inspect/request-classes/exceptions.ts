@@ -16,12 +16,12 @@ import { hostTest } from "./space.ts";
 const noRule = { kind: "", namespace: "", name: "" };
 
 /** One for each entry of the filter's `except`. A listener's filter with entries for some routes must come from `wayOf`. */
-export const exceptionsOf = (filter: RequestFilter): readonly Described[] =>
+export const exceptionConditions = (filter: RequestFilter): readonly Described[] =>
   (seenFrom(noRule, filter).except ?? []).map((entry) => ({
     when:
       Object.keys(entry).length === 0
         ? always
-        : conditionOf(create(PredicateSchema, matchesExceptions({ ...filter, except: [entry] }))),
+        : predicateToCondition(create(PredicateSchema, matchesExceptions({ ...filter, except: [entry] }))),
     shown: asWritten(entry),
   }));
 
@@ -41,10 +41,10 @@ const requestsOf = (shown: ExceptedDetour["shown"]) => conditionOfRule({ ...show
 
 const subjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));
 
-function conditionOf({ matchType: type }: Predicate): Condition {
-  if (type.case === "andMatcher") return all(type.value.predicate.map(conditionOf));
-  if (type.case === "orMatcher") return any(type.value.predicate.map(conditionOf));
-  if (type.case === "notMatcher") return not(conditionOf(type.value));
+function predicateToCondition({ matchType: type }: Predicate): Condition {
+  if (type.case === "andMatcher") return all(type.value.predicate.map(predicateToCondition));
+  if (type.case === "orMatcher") return any(type.value.predicate.map(predicateToCondition));
+  if (type.case === "notMatcher") return not(predicateToCondition(type.value));
   const { input, matcher } = type.value ?? {};
   if (matcher?.case === "customMatch") {
     const { cidrRanges } = unpack(IpSchema, matcher.value.typedConfig);

@@ -15,69 +15,74 @@ import {
 } from "../../access/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { forwardAuth, isOf, shortNameOf, traitsOf } from "../../filters/index.ts";
-import { refOf } from "../explain/index.ts";
-import type { Ref } from "../overview/index.ts";
-import { type Backend, backendOf } from "./backends.ts";
+import { originToRef } from "../explain/index.ts";
+import type { ObjectFieldRef } from "../overview/index.ts";
+import { type ComparedBackend, toComparedBackend } from "./backends.ts";
 import { always, never } from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
-import { exceptionsOf } from "./exceptions.ts";
+import { exceptionConditions } from "./exceptions.ts";
 import { fingerprint } from "./fingerprint.ts";
 
 export { type Effect, only } from "../../access/index.ts";
 
-export type Filter = Effects & {
+export type ComparedFilter = Effects & {
   /** In the form `HTTPFilter demo/login (oidc)`. */
   readonly name: string;
   readonly type: string;
-  readonly ref: Ref | undefined;
+  readonly ref: ObjectFieldRef | undefined;
   /** Equal for filters that do the same, whatever their names and exceptions are. */
   readonly id: string;
   readonly isGuard: boolean;
   /** Set if it refuses all requests in place of invalid filters: why. */
   readonly causes?: readonly Cause[];
   /** The server from which it takes error pages. */
-  readonly pages?: Backend;
+  readonly pages?: ComparedBackend;
   /**
-   * Set for a rate limit: the name of its counter. Requests with the same name share a counter; counts.ts compares
-   * that.
+   * Set for a rate limit: the name of its counter. Requests with the same name share a counter; rate-limit-counters.ts
+   * compares that.
    */
   readonly count?: { readonly name: string; readonly isLocal: boolean };
 };
 
-const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, Filter>>>();
+const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, ComparedFilter>>>();
 
-export function describeFilter(configuration: Configuration, filter: RequestFilter, network: Network = {}): Filter {
-  const known = described.get(configuration) ?? new WeakMap<RequestFilter, Map<string, Filter>>();
-  const [variants, id] = [known.get(filter) ?? new Map<string, Filter>(), JSON.stringify(network)];
+export function describeFilter(
+  configuration: Configuration,
+  filter: RequestFilter,
+  network: Network = {},
+): ComparedFilter {
+  const known = described.get(configuration) ?? new WeakMap<RequestFilter, Map<string, ComparedFilter>>();
+  const [variants, id] = [known.get(filter) ?? new Map<string, ComparedFilter>(), JSON.stringify(network)];
   const result = variants.get(id) ?? describe(configuration, filter, network);
   described.set(configuration, known.set(filter, variants.set(id, result)));
   return result;
 }
 
 /** The members of a filter that say where it comes from, or that are compared in another form. */
-const beside = Object.fromEntries(
+const ignoredMembers = Object.fromEntries(
   "origin causes counter isOfService isTargeting isRepeated hasSecrets servers config except exceptOnHost"
     .split(" ")
     .map((name) => [name, undefined]),
 );
 
-function describe(configuration: Configuration, filter: RequestFilter, network: Network): Filter {
+function describe(configuration: Configuration, filter: RequestFilter, network: Network): ComparedFilter {
   const { origin, servers, config } = filter;
-  const ref = origin && refOf(origin);
+  const ref = origin && originToRef(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
     const name = `${ref.kind} ${ref.key} (not in the input)`;
     return { name, type: name, ref, id: name, isGuard: true, cases: only("unknown") };
   }
   const type = shortNameOf(filter.filter);
   const own = effectsOf(filter, circumstancesOf(configuration.store.objects.HTTPFilter.get(ref?.key ?? ""), network));
-  const pages = traitsOf(filter).replacesResponses && servers?.[0] && backendOf(configuration, servers[0].cluster);
-  const calls = servers?.map(({ cluster, authority }) => [backendOf(configuration, cluster)?.id, authority]);
+  const pages =
+    traitsOf(filter).replacesResponses && servers?.[0] && toComparedBackend(configuration, servers[0].cluster);
+  const calls = servers?.map(({ cluster, authority }) => [toComparedBackend(configuration, cluster)?.id, authority]);
   return {
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
     type,
     ref,
     id: fingerprint([
-      { ...filter, ...beside },
+      { ...filter, ...ignoredMembers },
       calls,
       isOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
     ]),
@@ -100,7 +105,10 @@ const serversInPlaceOf = (other: Route, route: Route): readonly RequestFilter[] 
   guardsOnlyOn(other, route).length > 0 ? guardsOnlyOn(route, other).filter(asksServer) : [];
 
 /** Returns a function that adds an assumption to the guards that do not see to which paths a route rewrites. */
-export function assumingSentPaths(host: VirtualHost | undefined, route: Route): (filter: Filter) => Filter {
+export function assumingSentPaths(
+  host: VirtualHost | undefined,
+  route: Route,
+): (filter: ComparedFilter) => ComparedFilter {
   const unseen = host ? unseenRewritesOf(host, route) : [];
   const alone = host && guardsOfUnroutedPaths(host, route);
   const types = unseen
@@ -115,7 +123,7 @@ export function assumingSentPaths(host: VirtualHost | undefined, route: Route): 
 
 /** Puts the cases in which a request skips the filter before its other ones. */
 export const afterExceptions = (filter: RequestFilter, cases: readonly Case[]): readonly Case[] =>
-  reachable([...exceptionsOf(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...cases]);
+  reachable([...exceptionConditions(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...cases]);
 
 const reachable = (cases: readonly Case[]): readonly Case[] =>
   cases.slice(0, cases.findIndex(({ when }) => when === always) + 1).filter(({ when }) => when !== never);

@@ -3,13 +3,13 @@ import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
 import { headersOf, traitsOf } from "../../filters/index.ts";
 import type { RequestClass } from "./derive.ts";
 import { describeFilter } from "./filters.ts";
-import type { Applied, Handling } from "./handling.ts";
-import { type Entrance, mapPair } from "./sites.ts";
+import type { AppliedFilter, RequestOutcome } from "./outcome.ts";
+import { mapPair, type SelectedChain } from "./listener-hosts.ts";
 
 const known = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
 
 /** The filters of a host, by their ids. */
-function filtersAt({ configuration, host }: Entrance): ReadonlyMap<string, RequestFilter> {
+function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, RequestFilter> {
   if (host === undefined) return new Map();
   const all = () =>
     host.routes.flatMap((route) =>
@@ -30,34 +30,35 @@ function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | 
   );
 }
 
-const waysOf = ({ shares }: Handling) => shares.flatMap(({ backend, filters }) => (backend ? [filters] : []));
+const filterChainsOf = ({ shares }: RequestOutcome) =>
+  shares.flatMap(({ backend, filters }) => (backend ? [filters] : []));
 
 /** Whether the filters that both sides have run in another order. */
-function isReordered({ handlings }: RequestClass): boolean {
-  const [before, after] = mapPair(handlings, (each) => [...new Set(waysOf(each)[0]?.map(({ id }) => id))]);
+function isReordered({ outcomes }: RequestClass): boolean {
+  const [before, after] = mapPair(outcomes, (each) => [...new Set(filterChainsOf(each)[0]?.map(({ id }) => id))]);
   return before.filter((id) => after.includes(id)).join() !== after.filter((id) => before.includes(id)).join();
 }
 
-export const reordered = "the filters run in another order, which may or may not matter";
+export const reorderedNote = "the filters run in another order, which may or may not matter";
 
 /**
  * Reports filters that change their order, and a filter that runs before a guard in only one version and may change
  * that guard's input.
  */
-export function changedInputs(of: RequestClass): readonly string[] {
-  const { handlings, entrances } = of;
-  const ways = mapPair(handlings, waysOf);
-  const ahead = (way: readonly Applied[], guard: Applied) =>
+export function changedGuardInputs(of: RequestClass): readonly string[] {
+  const { outcomes, selected } = of;
+  const chains = mapPair(outcomes, filterChainsOf);
+  const ahead = (way: readonly AppliedFilter[], guard: AppliedFilter) =>
     way.slice(
       0,
       way.findIndex(({ id }) => id === guard.id),
     );
-  const remarks = ([0, 1] as const).flatMap((side) =>
-    ways[side].flatMap((way) =>
+  const warnings = ([0, 1] as const).flatMap((side) =>
+    chains[side].flatMap((way) =>
       way.flatMap((guard) => {
-        const others = ways[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
+        const others = chains[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
         if (!guard.isGuard || others.length === 0) return [];
-        const filterOf = ({ id }: Applied) => filtersAt(entrances[side]).get(id);
+        const filterOf = ({ id }: AppliedFilter) => filtersAt(selected[side]).get(id);
         return ahead(way, guard)
           .filter(
             ({ id, isGuard }) =>
@@ -68,6 +69,6 @@ export function changedInputs(of: RequestClass): readonly string[] {
       }),
     ),
   );
-  const order = isReordered(of) ? [reordered] : [];
-  return [...new Set([...remarks, ...order])];
+  const order = isReordered(of) ? [reorderedNote] : [];
+  return [...new Set([...warnings, ...order])];
 }

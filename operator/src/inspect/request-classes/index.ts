@@ -3,32 +3,32 @@
 // A missed request would be reported as "no change" or "guarded", so we search exhaustively and never sample: one
 // sample for each rule would miss the requests that several rules match. A class is a condition. A search finds a
 // request that meets it, proves that none does, or runs out of its budget and reports "cannot say". Matches come from
-// Envoy's resources, which include the routes that we add. Handling comes from the IR, because Envoy's names and slots
+// Envoy's resources, which include the routes that we add. Outcomes come from the IR, because Envoy's names and slots
 // can change without any effect. Client addresses do not form classes, since a reader just wants to see "guarded".
 //
-// Anything new counts as unknown: a new authentication filter until access/verdict/effects.ts knows it, and a new member of the
-// IR until outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks both directions on a
-// real Envoy.
-export { partsOf } from "./backends.ts";
+// Anything new counts as unknown: a new authentication filter until access/verdict/effects.ts knows it, and a new
+// member of the IR until rule-outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks
+// both directions on a real Envoy.
+export { splitClusterWeight } from "./backends.ts";
 export { always, type Condition, holds, type Sample, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";
-export { deriveChanges, deriveServed, type RequestClass, type Undecided } from "./derive.ts";
+export { deriveChanges, deriveServed, type RequestClass, type UndecidedClass } from "./derive.ts";
 export { describeRequests, hasOnlyOddPaths } from "./describe.ts";
-export { whyRerouted } from "./doubts.ts";
+export { whyRerouted } from "./rerouting.ts";
 export { chooseExample, formatExample } from "./example.ts";
 export { describeFilter } from "./filters.ts";
-export { changedInputs, reordered } from "./guard-inputs.ts";
+export { changedGuardInputs, reorderedNote } from "./guard-inputs.ts";
 export {
-  accessOf,
-  conditionsOf,
-  isProgram,
-  type Applied,
+  type AppliedFilter,
   type Aspect,
   aspects,
-  describeEnds,
+  describeDestinations,
+  guardAssumptions,
   guardsOf,
-  type Handling,
-  type Share,
-} from "./handling.ts";
+  isProgram,
+  type RequestOutcome,
+  shareAccess,
+  type TrafficShare,
+} from "./outcome.ts";
 export { omit } from "./remainder.ts";
-export { type Entrance, mapPair, type Pair, portsOf, type Site } from "./sites.ts";
+export { type ListenerHost, mapPair, type Pair, pairListeners, type SelectedChain } from "./listener-hosts.ts";

@@ -1,40 +1,40 @@
 import { operandsOf, type Test } from "./condition.ts";
-import type { Route } from "./routes.ts";
+import type { ConditionalRoute } from "./routes.ts";
 
 export type RouteIndex = {
   /**
    * The positions of the routes that may share a path with one that has this `start`, in ascending order. With `beside`,
    * it leaves out those that ask for another value of a header, parameter or method than that route does.
    */
-  readonly near: (start: string, beside?: Route) => readonly number[];
+  readonly near: (start: string, beside?: ConditionalRoute) => readonly number[];
   /** Whether a route with this `key` comes before the position. */
   readonly hasEarlier: (key: string, position: number) => boolean;
 };
 
 /** The first exact value, other than its path, that a route matches. */
-const markOf = (route: Route | undefined): Test | undefined =>
+const firstExactTest = (route: ConditionalRoute | undefined): Test | undefined =>
   route &&
   operandsOf("all", route.when).find(
     (part): part is Test => part.kind === "test" && part.by === "exact" && part.on !== "path",
   );
 
 /** Finds overlapping routes without comparing all pairs. */
-export function indexRoutes(routes: readonly Route[]): RouteIndex {
+export function indexRoutes(routes: readonly ConditionalRoute[]): RouteIndex {
   const byStart = Map.groupBy(routes.keys(), (index) => routes[index]?.start ?? "");
-  const byMark = new Map(
+  const byExactTest = new Map(
     [...byStart].map(([start, own]) => [
       start,
-      [...Map.groupBy(own, (index) => markOf(routes[index])?.on)].map(([on, all]) => ({
+      [...Map.groupBy(own, (index) => firstExactTest(routes[index])?.on)].map(([on, all]) => ({
         on,
         all,
-        byValue: Map.groupBy(all, (index) => markOf(routes[index])?.value),
+        byValue: Map.groupBy(all, (index) => firstExactTest(routes[index])?.value),
       })),
     ]),
   );
   const starts = [...byStart.keys()].toSorted();
   const firsts = new Map(routes.map(({ key }, index) => [key, index] as const).toReversed());
 
-  function near(start: string, beside?: Route): readonly number[] {
+  function near(start: string, beside?: ConditionalRoute): readonly number[] {
     const found = Array.from({ length: start.length }, (_, length) => start.slice(0, length));
     // In sorted order, all texts that start with a given text follow it without a gap.
     let [low, high] = [0, starts.length];
@@ -45,10 +45,12 @@ export function indexRoutes(routes: readonly Route[]): RouteIndex {
     }
     const isBelow = (index: number) => starts[index]?.startsWith(start);
     for (; isBelow(low); low++) found.push(starts[low] ?? "");
-    const mark = markOf(beside);
+    const exactTest = firstExactTest(beside);
     return found
-      .flatMap((each) => byMark.get(each) ?? [])
-      .flatMap(({ on, all, byValue }) => (mark !== undefined && on === mark.on ? (byValue.get(mark.value) ?? []) : all))
+      .flatMap((each) => byExactTest.get(each) ?? [])
+      .flatMap(({ on, all, byValue }) =>
+        exactTest !== undefined && on === exactTest.on ? (byValue.get(exactTest.value) ?? []) : all,
+      )
       .toSorted((left, right) => left - right);
   }
 

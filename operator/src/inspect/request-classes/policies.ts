@@ -1,28 +1,28 @@
 // `rbac` decides by the client's address and headers. Classes are not split on these, since a reader wants to see
 // "guarded", not a class for each range. But two policies that admit the same clients count as equal.
 import { all, always, any, type Condition, never, not } from "./condition.ts";
-import { type Applied, createHandling, type Handling, type Share } from "./handling.ts";
-import { mapPair, type Pair } from "./sites.ts";
+import { type AppliedFilter, createRequestOutcome, type RequestOutcome, type TrafficShare } from "./outcome.ts";
+import { mapPair, type Pair } from "./listener-hosts.ts";
 
 const exactlyOne = ([left, right]: Pair<Condition>): Condition =>
   any([all([left, not(right)]), all([not(left), right])]);
 
-const admitted = ({ filters, refusedBy }: Share): Condition =>
+const admitted = ({ filters, refusedBy }: TrafficShare): Condition =>
   refusedBy ? never : all(filters.flatMap(({ admits }) => admits?.when ?? []));
 
 /** The requests that best show a difference: those that only one version admits, and then those that both admit. */
-export function revealing(handlings: Pair<Handling>): readonly Condition[] {
-  const both = mapPair(handlings, ({ shares }) => any(shares.map(admitted)));
+export function mostRevealingRequests(outcomes: Pair<RequestOutcome>): readonly Condition[] {
+  const both = mapPair(outcomes, ({ shares }) => any(shares.map(admitted)));
   return both.every((each) => each === always) ? [always] : [exactlyOne(both), all(both), always];
 }
 
-const isDecided = ({ admits }: Applied): boolean => admits?.isExact === true;
+const isDecided = ({ admits }: AppliedFilter): boolean => admits?.isExact === true;
 
 /**
  * For each filter that is not a policy, the requests that the policies before it admit; and last, the requests that all
  * policies admit.
  */
-function checkpoints(share: Share): readonly Condition[] {
+function checkpoints(share: TrafficShare): readonly Condition[] {
   const upTo = (end: number) =>
     all(
       share.filters
@@ -38,13 +38,13 @@ function checkpoints(share: Share): readonly Condition[] {
  * The requests whose outcome differs. It leaves out those that policies refuse in both versions, and, if only policies
  * differ, those that pass in both. It matters whether a policy refuses a request before or after another filter.
  */
-export function affected(handlings: Pair<Handling>): Condition {
-  const [before, after] = mapPair(handlings, ({ shares }) => (shares.length === 1 ? shares[0] : undefined));
+export function affectedRequests(outcomes: Pair<RequestOutcome>): Condition {
+  const [before, after] = mapPair(outcomes, ({ shares }) => (shares.length === 1 ? shares[0] : undefined));
   if (before === undefined || after === undefined || ![...before.filters, ...after.filters].some(isDecided))
     return always;
   const others = mapPair([before, after], (share) => share.filters.filter((filter) => !isDecided(filter)));
   const [left, right] = mapPair([before, after], (share, side) =>
-    createHandling(undefined, [{ ...share, filters: others[side] }]),
+    createRequestOutcome(undefined, [{ ...share, filters: others[side] }]),
   );
   const points = mapPair([before, after], checkpoints);
   const at = (index: number) => mapPair(points, (own) => own[index] ?? always);
@@ -53,7 +53,8 @@ export function affected(handlings: Pair<Handling>): Condition {
   const hasOtherRefusal = [before, after].some(({ refusedBy }) => refusedBy && refusedBy.status !== 403);
   const onRefusal = mapPair([before, after], (share, side) => {
     const filters = share.settings.filters?.filter(({ needsForwarding }) => !needsForwarding) ?? [];
-    return createHandling(undefined, [{ ...share, filters: others[side], settings: { filters } }]).aspects.filters.id;
+    return createRequestOutcome(undefined, [{ ...share, filters: others[side], settings: { filters } }]).aspects.filters
+      .id;
   });
   if (onRefusal[0] !== onRefusal[1] || hasOtherRefusal) return always;
   const shared = [...others[0], undefined].findIndex((filter, index) => !filter || filter.id !== others[1][index]?.id);

@@ -1,12 +1,12 @@
-// A `Handling` describes the members of a rule that we know. Envoy's resources are built only from the IR, so all other
-// members of the IR are compared verbatim. A member that is added later thus counts as a difference until it is listed
-// here.
+// A `RequestOutcome` describes the members of a rule that we know. Envoy's resources are built only from the IR, so all
+// other members of the IR are compared verbatim. A member that is added later thus counts as a difference until it is
+// listed here.
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { fieldsOf, isFields } from "../../core/lib/index.ts";
 import { fingerprint } from "./fingerprint.ts";
-import { type Setting, setting } from "./handling.ts";
+import { type ComparedSetting, setting } from "./outcome.ts";
 
-/** The members that `plansOf` describes, that follow from these, or that only say where something comes from. */
+/** The members that `planShares` describes, that follow from these, or that only say where something comes from. */
 const described = {
   host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension pathScripts ignoresCase modules",
   route: "name origin match action requestHeaders responseHeaders cors overrides",
@@ -30,8 +30,8 @@ const hasOnlyFilters = (value: unknown): boolean =>
       ? ("filter" in value && "config" in value) || Object.values(value).every(hasOnlyFilters)
       : value === undefined;
 
-/** The settings of a rule and its host that no other aspect of a handling has. */
-export function remainderOf(host: VirtualHost | undefined, route: Route): readonly Setting[] {
+/** The settings of a rule and its host that no other aspect of an outcome has. */
+export function remainingSettings(host: VirtualHost | undefined, route: Route): readonly ComparedSetting[] {
   const { action } = route;
   const parts = [
     omit(host, described.host),

@@ -20,24 +20,24 @@ import {
   dotSegmentsFilter,
   isForUploads,
 } from "../../xds/index.ts";
-import { readRouteTable, readVirtualHost, refOf, sentTo } from "../explain/index.ts";
+import { originToRef, readRouteTable, readVirtualHost, resourcesSentTo } from "../explain/index.ts";
 import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
-import { exceptionsOf } from "./exceptions.ts";
-import { setting } from "./handling.ts";
+import { exceptionConditions } from "./exceptions.ts";
+import { setting } from "./outcome.ts";
 import { conditionOfMatch, conditionOfRule, everyPath } from "./matchers.ts";
 import {
-  type Outcome,
+  localReplyPlans,
+  type OutcomeCase,
   outcomeOfConnections,
-  outcomesOf,
-  ownAnswer,
-  plansOf,
-  ruleOf,
+  planShares,
+  splitByFilterCases,
+  toMatchedRule,
   withPreflights,
-} from "./outcomes.ts";
-import { remainderOf } from "./remainder.ts";
-import type { Entrance, Site } from "./sites.ts";
+} from "./rule-outcomes.ts";
+import { remainingSettings } from "./remainder.ts";
+import type { ListenerHost, SelectedChain } from "./listener-hosts.ts";
 
-export type Route = Described & {
+export type ConditionalRoute = Described & {
   /** Its name in Envoy. Empty for the requests that no route takes. */
   readonly name: string;
   /** Equal for routes with the same match. */
@@ -46,12 +46,17 @@ export type Route = Described & {
   readonly start: string;
   /** Set for a route that we add for unusual requests. `shown` is then the match of its rule, if it has one. */
   readonly isAdded: boolean;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly OutcomeCase[];
 };
 
 /** In the order in which Envoy tries them. The last one takes every request. */
-export function routesAt(entrance: Entrance, site: Site, space: Space, tables: DecodedTables): readonly Route[] {
-  const last = (outcomes: readonly Outcome[]): Route => ({
+export function routesAt(
+  selection: SelectedChain,
+  listenerHost: ListenerHost,
+  space: Space,
+  tables: DecodedTables,
+): readonly ConditionalRoute[] {
+  const last = (outcomes: readonly OutcomeCase[]): ConditionalRoute => ({
     name: "",
     key: "",
     start: "",
@@ -60,26 +65,27 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
     isAdded: false,
     outcomes,
   });
-  if (entrance.chain?.http === undefined) return [last([outcomeOfConnections(entrance, site.exampleHost, site.port)])];
-  const rules = Map.groupBy(entrance.host ? routesServedOn(entrance.host) : [], ({ name }) => name);
-  const sent = sentRoutes(entrance, tables).map((route) => {
+  if (selection.chain?.http === undefined)
+    return [last([outcomeOfConnections(selection, listenerHost.exampleHost, listenerHost.port)])];
+  const rules = Map.groupBy(selection.host ? routesServedOn(selection.host) : [], ({ name }) => name);
+  const sent = sentRoutes(selection, tables).map((route) => {
     const when = route.match ? conditionOfMatch(route.match) : always;
-    return { route, when, parts: partsOf(when) };
+    return { route, when, parts: conjunctKeys(when) };
   });
-  const shownSteps = shownStepsOf(entrance);
-  const routes = sent.flatMap(({ route, when, parts }, index): readonly Route[] => {
+  const shownSteps = shownStepsOf(selection);
+  const routes = sent.flatMap(({ route, when, parts }, index): readonly ConditionalRoute[] => {
     const { name, action } = route;
     const own = rules.get(name) ?? [];
     // An HTTPRoute and a GRPCRoute can have the same name.
-    const rule = own.find(({ match }) => partsOf(conditionOfRule(match)).join() === parts.join()) ?? own.at(-1);
-    const common = { name, when, key: parts.toSorted().join(), start: startOf(when) };
+    const rule = own.find(({ match }) => conjunctKeys(conditionOfRule(match)).join() === parts.join()) ?? own.at(-1);
+    const common = { name, when, key: parts.toSorted().join(), start: commonPathPrefix(when) };
     const step = shownSteps.get(`${name} ${parts.join()}`);
-    if (step?.shown) return [routeOfStep(entrance, route, { ...step, shown: step.shown }, common, space)];
+    if (step?.shown) return [routeOfStep(selection, route, { ...step, shown: step.shown }, common, space)];
     if (rule === undefined || rule.origin.kind === "Gateway") {
       const status = action.case === "directResponse" ? action.value.status : 404;
       // The filter for dot segments runs before those of the listener.
-      const before = route === dotSegmentsRoute ? { ...entrance, host: undefined } : entrance;
-      const outcomes = outcomesOf(undefined, ownAnswer(before, status), when, space);
+      const before = route === dotSegmentsRoute ? { ...selection, host: undefined } : selection;
+      const outcomes = splitByFilterCases(undefined, localReplyPlans(before, status), when, space);
       return [{ ...common, shown: everyPath, isAdded: status === 400 || status === 403, outcomes }];
     }
     // A copy of a route for upgrades, sessions or CORS origins precedes the rule's own route, and behaves as the rule
@@ -87,80 +93,87 @@ export function routesAt(entrance: Entrance, site: Site, space: Space, tables: D
     for (let next = index + 1; sent[next]?.route.name === name && own.length === 1; next++)
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
     const stated = conditionOfRule(rule.match);
-    const isAdded = parts.join() !== partsOf(conditionOfMatch(create(RouteMatchSchema, buildMatch(rule.match)))).join();
-    const skipping = skippingOf(entrance, rule, route);
+    const isAdded =
+      parts.join() !== conjunctKeys(conditionOfMatch(create(RouteMatchSchema, buildMatch(rule.match)))).join();
+    const skipping = skippingOf(selection, rule, route);
     const narrowed = all([when, skipping.when]);
-    const key = partsOf(narrowed).toSorted().join();
-    const outcomes = outcomesOfRule(entrance, route, rule, { when: narrowed, isAdded }, space);
+    const key = conjunctKeys(narrowed).toSorted().join();
+    const outcomes = outcomesOfRule(selection, route, rule, { when: narrowed, isAdded }, space);
     return [{ ...common, key, when: narrowed, shown: all([stated, skipping.shown]), isAdded, outcomes }];
   });
-  return [...routes, last(outcomesOf(undefined, ownAnswer(entrance, 404), always, space))];
+  return [...routes, last(splitByFilterCases(undefined, localReplyPlans(selection, 404), always, space))];
 }
 
 /** The routes that we add for ordinary requests of a rewriting rule, by their name and match. */
-const shownStepsOf = ({ host }: Entrance): ReadonlyMap<string, PlannedRoute> =>
+const shownStepsOf = ({ host }: SelectedChain): ReadonlyMap<string, PlannedRoute> =>
   new Map(
     (host?.routes.some(pathChangeOf) ? planRoutes(host) : []).flatMap((step) =>
       (step.shown ? buildStep(step, ({ name, match }) => [{ name, match: buildMatch(match) }]) : []).map(
-        ({ name, match }) => [`${name} ${partsOf(conditionOfMatch(create(RouteMatchSchema, match))).join()}`, step],
+        ({ name, match }) => [
+          `${name} ${conjunctKeys(conditionOfMatch(create(RouteMatchSchema, match))).join()}`,
+          step,
+        ],
       ),
     ),
   );
 
 /** A part of a rewriting rule that is refused, or has other filters, is listed like a rule of its own. */
 function routeOfStep(
-  entrance: Entrance,
+  selection: SelectedChain,
   sent: SentRoute,
   { index, route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
-  common: Pick<Route, "name" | "when" | "start">,
+  common: Pick<ConditionalRoute, "name" | "when" | "start">,
   space: Space,
-): Route {
-  const skipping = skippingOf(entrance, route, sent);
+): ConditionalRoute {
+  const skipping = skippingOf(selection, route, sent);
   const when = all([common.when, skipping.when]);
-  const { rule } = ruleOf(entrance, refOf(route.origin), route.name);
-  const refusing = (plan: ReturnType<typeof ownAnswer>[number]) => ({
+  const { rule } = toMatchedRule(selection, originToRef(route.origin), route.name);
+  const refusing = (plan: ReturnType<typeof localReplyPlans>[number]) => ({
     ...plan,
     end: setting(`403 (${refusal})`, "403"),
   });
-  const { match } = entrance.host?.routes[index] ?? route;
+  const { match } = selection.host?.routes[index] ?? route;
   const outcomes = refusal
-    ? outcomesOf(rule, ownAnswer(entrance, 403).map(refusing), when, space)
-    : outcomesOfRule(entrance, sent, { ...route, match }, { when, isAdded: false }, space);
+    ? splitByFilterCases(rule, localReplyPlans(selection, 403).map(refusing), when, space)
+    : outcomesOfRule(selection, sent, { ...route, match }, { when, isAdded: false }, space);
   const shown = all([conditionOfRule({ ...route.match, path }), skipping.shown]);
-  return { ...common, key: partsOf(when).toSorted().join(), when, shown, isAdded: false, outcomes };
+  return { ...common, key: conjunctKeys(when).toSorted().join(), when, shown, isAdded: false, outcomes };
 }
 
 /** The requests that have the marks which this route of a rule matches. */
-function skippingOf({ host }: Entrance, rule: Rule, { match }: SentRoute): Described {
+function skippingOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): Described {
   const marks = new Set(match?.filterState.map(({ key }) => key));
   const { listener: ofListener } = wayOf(host ?? {}, rule);
   const gates = [...marks].flatMap((mark) => ofListener.find((each) => markOf(each) === mark) ?? []);
-  const inForm = (form: keyof Described) => all(gates.map((gate) => any(exceptionsOf(gate).map((each) => each[form]))));
+  const inForm = (form: keyof Described) =>
+    all(gates.map((gate) => any(exceptionConditions(gate).map((each) => each[form]))));
   return { when: inForm("when"), shown: inForm("shown") };
 }
 
-const partsOf = (match: Condition): readonly string[] => operandsOf("all", match).map((part) => JSON.stringify(part));
+const conjunctKeys = (match: Condition): readonly string[] =>
+  operandsOf("all", match).map((part) => JSON.stringify(part));
 
 function outcomesOfRule(
-  entrance: Entrance,
+  selection: SelectedChain,
   { action }: SentRoute,
   stated: Rule,
-  { when, isAdded }: Pick<Route, "when" | "isAdded">,
+  { when, isAdded }: Pick<ConditionalRoute, "when" | "isAdded">,
   space: Space,
-): readonly Outcome[] {
+): readonly OutcomeCase[] {
   const { name, origin, match } = stated;
   // A rule that Envoy would reject is sent as one that returns 500.
   const isRejected = action.case === "directResponse" && stated.action.kind !== "respond";
   const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
   const route = isRejected ? failing : stated;
-  const { rule, reason } = ruleOf(entrance, refOf(origin), name);
-  const remainder = isStandIn(route.action) ? [] : remainderOf(entrance.host, route);
-  const own = plansOf(entrance, route, reason, isAdded).map((plan) => ({
+  const { rule, reason } = toMatchedRule(selection, originToRef(origin), name);
+  const remainder = isStandIn(route.action) ? [] : remainingSettings(selection.host, route);
+  const own = planShares(selection, route, reason, isAdded).map((plan) => ({
     ...plan,
     settings: { ...plan.settings, remainder: [...(plan.settings.remainder ?? []), ...remainder] },
   }));
-  const outcomes = (plans: Parameters<typeof outcomesOf>[1] = own) => outcomesOf(rule, plans, when, space);
-  return isStandIn(route.action) ? outcomes() : withPreflights(entrance, route, outcomes);
+  const outcomes = (plans: Parameters<typeof splitByFilterCases>[1] = own) =>
+    splitByFilterCases(rule, plans, when, space);
+  return isStandIn(route.action) ? outcomes() : withPreflights(selection, route, outcomes);
 }
 
 export type DecodedTables = Map<RouteTable, RouteConfiguration>;
@@ -172,10 +185,10 @@ const dotSegmentsRoute = create(RouteSchema, {
   action: { case: "directResponse", value: { status: 400 } },
 });
 
-function sentRoutes({ configuration, chain, host }: Entrance, tables: DecodedTables): readonly SentRoute[] {
+function sentRoutes({ configuration, chain, host }: SelectedChain, tables: DecodedTables): readonly SentRoute[] {
   const stated = configuration.ir.routeTables.get(chain?.http?.routeTable ?? "");
   if (stated === undefined || host === undefined) return [dotSegmentsRoute];
-  const sent = sentTo(configuration, stated.proxy);
+  const sent = resourcesSentTo(configuration, stated.proxy);
   const routeSpecifier = { case: "rds", value: { routeConfigName: stated.name } } as const;
   const table = tables.get(stated) ?? readRouteTable(sent, create(HttpConnectionManagerSchema, { routeSpecifier }));
   tables.set(stated, table);
@@ -196,7 +209,7 @@ function sentRoutes({ configuration, chain, host }: Entrance, tables: DecodedTab
 const skippedSlash = skippingParameters("/");
 const skippedEnd = ignoringParameters("")?.slice("(?:".length) ?? "";
 
-function startOf(when: Condition): string {
+function commonPathPrefix(when: Condition): string {
   const [path] = operandsOf("all", when);
   if (path?.kind !== "test") return "";
   const { by, value } = path;

@@ -9,7 +9,7 @@ import type {
 } from "../../core/ir/index.ts";
 import { mayCreateDotSegment } from "../../filters/index.ts";
 import { fingerprint } from "./fingerprint.ts";
-import { type Setting, setting } from "./handling.ts";
+import { type ComparedSetting, setting } from "./outcome.ts";
 
 const segmentsOf = (path: string): string[] => path.split("/").filter(Boolean);
 
@@ -17,7 +17,11 @@ const segmentsOf = (path: string): string[] => path.split("/").filter(Boolean);
  * Describes a change of the path. Replacing `/a/b` by `/x/b` does the same as replacing `/a` by `/x`, so both have one
  * id. That does not hold for paths with parameters, for which `isLiteral` keeps the ids apart.
  */
-export function pathSettings(match: PathMatch, change: PathChange | undefined, isLiteral: boolean): readonly Setting[] {
+export function pathSettings(
+  match: PathMatch,
+  change: PathChange | undefined,
+  isLiteral: boolean,
+): readonly ComparedSetting[] {
   if (change === undefined) return [];
   if (change.kind === "regex") return [setting(`path ${change.pattern} becomes ${change.substitution}`)];
   if (change.kind === "fullPath" || match.kind !== "prefix")
@@ -31,12 +35,12 @@ export function pathSettings(match: PathMatch, change: PathChange | undefined, i
   return from.length + to.length === 0 ? [] : [setting(text, `${from.join("/")} ${to.join("/")}`)];
 }
 
-export const rewriteCheckSettings = ({ rewrite: { path } = {} }: ForwardAction): readonly Setting[] =>
+export const rewriteCheckSettings = ({ rewrite: { path } = {} }: ForwardAction): readonly ComparedSetting[] =>
   path?.kind === "regex" && mayCreateDotSegment(path.pattern, path.substitution)
     ? [setting("400 if the new path has a dot segment")]
     : [];
 
-export const locationSettings = ({ scheme, host, port }: RedirectAction): readonly Setting[] =>
+export const locationSettings = ({ scheme, host, port }: RedirectAction): readonly ComparedSetting[] =>
   Object.entries({ scheme, host, port }).flatMap(([part, value]) =>
     value === undefined ? [] : setting(`${part} becomes ${value}`),
   );
@@ -48,7 +52,11 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
 const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
 
 /** `isSecret` leaves all values out of the text. */
-export function headerSettings(what: string, change: HeaderChange | undefined, isSecret = false): readonly Setting[] {
+export function headerSettings(
+  what: string,
+  change: HeaderChange | undefined,
+  isSecret = false,
+): readonly ComparedSetting[] {
   if (change === undefined) return [];
   const written = (verb: string, headers: HeaderChange["set"]) =>
     headers.map(({ name, value }) => {
@@ -62,13 +70,13 @@ export function headerSettings(what: string, change: HeaderChange | undefined, i
   ];
 }
 
-export function corsSettings(cors: CorsPolicy | undefined): readonly Setting[] {
+export function corsSettings(cors: CorsPolicy | undefined): readonly ComparedSetting[] {
   if (cors === undefined) return [];
   const text = `CORS for ${cors.allowOrigins.join(" ") || "no origin"}${cors.allowCredentials ? " with credentials" : ""}`;
   return [setting(text, fingerprint({ ...cors, allowOrigins: cors.allowOrigins.toSorted() }))];
 }
 
-export function timeoutSettings(action: ForwardAction): readonly Setting[] {
+export function timeoutSettings(action: ForwardAction): readonly ComparedSetting[] {
   const { requestTimeoutMs: request, backendTimeoutMs: attempt, idleTimeoutMs: idle, retry } = action;
   const limits = Object.entries({ request, "each try": attempt || undefined, idle }).flatMap(([what, ms]) =>
     ms === undefined

@@ -2,7 +2,7 @@ import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, escapedSlash } from "../../filters/index.ts";
 import { type Condition, not, type Space, type Test, test } from "./condition.ts";
 import { everyPath } from "./matchers.ts";
-import type { Location } from "./sites.ts";
+import type { HostComparison } from "./listener-hosts.ts";
 
 /** The client's address, unless a class needs another. It is from a range that is reserved for documentation. */
 export const usualClient = "203.0.113.1";
@@ -14,23 +14,31 @@ export const hostTest = (host: string): Test =>
 const unnormalized = String.raw`.*/\.\.?(?:/.*)?|.*%(?i:00|2[de]|3[0-9]|[46][1-9a-f]|[57][0-9a]|5f|7e).*`;
 
 /**
- * The requests that can arrive at a site. `usual` leaves out those that hardly any client sends: paths with parameters
+ * The requests that can arrive at a host. `usual` leaves out those that hardly any client sends: paths with parameters
  * or kept slashes, methods in lower case, and headers that are repeated with different values.
  */
-export function spacesOf({ site, entrances }: Location): { readonly usual: Space; readonly all: Space } {
-  const managers = entrances.map(({ chain }) => chain?.http);
+export function requestSpaces({ listenerHost, selected }: HostComparison): {
+  readonly usual: Space;
+  readonly all: Space;
+} {
+  const managers = selected.map(({ chain }) => chain?.http);
   const removed = [
     unnormalized,
     ...(managers.some((each) => each?.keepsRepeatedSlashes) ? [] : [".+//.*|//.+"]),
     ...(managers.some((each) => each?.keepsEscapedSlashes) ? [] : [`.*${escapedSlash}.*`]),
   ];
   const defaults = new Map(
-    Object.entries({ path: ["/"], method: ["GET"], host: [site.exampleHost], client: [usualClient] }),
+    Object.entries({ path: ["/"], method: ["GET"], host: [listenerHost.exampleHost], client: [usualClient] }),
   );
   const hostLimits = (): readonly Condition[] => [
-    hostTest(site.host),
-    ...[...site.hosts]
-      .filter((other) => site.host.startsWith("*") && other !== site.host && other.endsWith(site.host.slice(1)))
+    hostTest(listenerHost.host),
+    ...[...listenerHost.hosts]
+      .filter(
+        (other) =>
+          listenerHost.host.startsWith("*") &&
+          other !== listenerHost.host &&
+          other.endsWith(listenerHost.host.slice(1)),
+      )
       .map((other) => not(hostTest(other))),
   ];
   function create(isUsual: boolean): Space {

@@ -1,8 +1,8 @@
 // The allow-list of URLs that need no guard: docs/reference/commands/exposure.md#what-may-be-open
 import { fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
-import type { Line } from "./results.ts";
+import type { ExposureLine } from "./results.ts";
 
-export type Allowed = {
+export type AllowListEntry = {
   /** A line's URL. With `*` at the end of its path, it stands for all URLs that start with the rest. */
   readonly url: string;
   readonly gateway?: string;
@@ -13,8 +13,8 @@ export type Allowed = {
   readonly backends?: readonly string[];
 };
 
-export type AllowedList =
-  | { readonly kind: "list"; readonly entries: readonly Allowed[] }
+export type ParsedAllowList =
+  | { readonly kind: "list"; readonly entries: readonly AllowListEntry[] }
   | { readonly kind: "invalid"; readonly message: string };
 
 const isText = (value: unknown): boolean => typeof value === "string";
@@ -23,7 +23,7 @@ const fields = new Map(
   Object.entries({ url: isText, gateway: isText, pathType: isText, when: isTexts, backends: isTexts }),
 );
 
-function problemOf(entry: unknown): string | undefined {
+function validateEntry(entry: unknown): string | undefined {
   if (!isFields(entry)) return "must be a URL, or an object with the field url";
   for (const [name, value] of Object.entries(entry)) {
     const accepts = fields.get(name);
@@ -36,12 +36,12 @@ function problemOf(entry: unknown): string | undefined {
 }
 
 /** Validates the parsed YAML of the list. */
-export function readAllowed(value: unknown): AllowedList {
+export function parseAllowList(value: unknown): ParsedAllowList {
   if (value !== null && value !== undefined && !Array.isArray(value))
     return { kind: "invalid", message: 'it must be a YAML list, with lines such as "- https://shop.io/login"' };
   const entries = listOf(value).map((entry) => (typeof entry === "string" ? { url: entry } : entry));
   for (const [index, entry] of entries.entries()) {
-    const problem = problemOf(entry);
+    const problem = validateEntry(entry);
     if (problem !== undefined) return { kind: "invalid", message: `entry ${index + 1} ${problem}` };
   }
   return {
@@ -51,7 +51,7 @@ export function readAllowed(value: unknown): AllowedList {
 }
 
 /** The entry that allows this line, as a line of the list. */
-export function formatAllowed({ url, gateway, pathType, when }: Line): string {
+export function formatAllowListEntry({ url, gateway, pathType, when }: ExposureLine): string {
   const stated = { url, gateway, ...(pathType !== "PathPrefix" && { pathType }), ...(when.length > 0 && { when }) };
   const members = Object.entries(stated).flatMap(([name, value]) => (value ? `${name}: ${JSON.stringify(value)}` : []));
   return `- {${members.join(", ")}}`;
@@ -59,11 +59,14 @@ export function formatAllowed({ url, gateway, pathType, when }: Line): string {
 
 const withPath = (url: string): string => (/^https?:\/\/[^/]*$/.test(url) ? `${url}/` : url);
 
-export function allows({ url: stated, gateway, pathType, when = [], backends }: Allowed, line: Line): boolean {
+export function entryAllowsLine(
+  { url: stated, gateway, pathType, when = [], backends }: AllowListEntry,
+  line: ExposureLine,
+): boolean {
   const url = withPath(stated);
   const isPattern = /^https?:\/\/[^/]*\/(.*\/)?\*$/.test(url);
   return (
-    (isPattern ? `${line.url}/`.startsWith(url.slice(0, -1)) && !mayLeave(line, url) : line.url === url) &&
+    (isPattern ? `${line.url}/`.startsWith(url.slice(0, -1)) && !mayMatchOutside(line, url) : line.url === url) &&
     (gateway ?? line.gateway) === line.gateway &&
     (pathType ?? line.pathType) === line.pathType &&
     when.every((condition) => line.when.includes(condition)) &&
@@ -72,7 +75,7 @@ export function allows({ url: stated, gateway, pathType, when = [], backends }: 
 }
 
 /** Whether a line's regex may match paths outside of the pattern, although the regex's text starts with the pattern. */
-const mayLeave = ({ pathType, url }: Line, pattern: string): boolean =>
+const mayMatchOutside = ({ pathType, url }: ExposureLine, pattern: string): boolean =>
   pathType === "RegularExpression" &&
   !/^\w+:\/\/[^/]*\/\*$/.test(pattern) &&
   (url.includes("|") || /^[*?{]/.test(url.slice(pattern.length - 1)));

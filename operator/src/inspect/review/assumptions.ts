@@ -2,18 +2,18 @@
 // stand-in in each version. So an object that only one version has is a difference, and an object that no version has
 // is not.
 import type { Change } from "../../core/store/index.ts";
-import { assume } from "../check/index.ts";
+import { assumeMissingParents } from "../check/index.ts";
 import {
-  changeOf,
-  grantFor,
+  createValidObject,
+  findReferences,
   impliedReferences,
   namespaceOf,
-  type Ref,
-  referencesOf,
+  type ObjectFieldRef,
+  referenceGrantFor,
   standInFor,
 } from "../overview/index.ts";
 
-export type AssumeOptions = {
+export type StandInOptions = {
   readonly controllerName: string;
   readonly gatewayClass: string;
   readonly rootNamespace: string;
@@ -25,35 +25,35 @@ export type AssumeOptions = {
   readonly withUnknownData: ReadonlySet<string>;
 };
 
-export const nameOf = ({ kind, key }: Ref): string => `${kind} ${key}`;
+export const kindAndKey = ({ kind, key }: ObjectFieldRef): string => `${kind} ${key}`;
 
 /** `changes` has the objects of all versions, the earlier version first. */
-export function assumeMissing(changes: readonly Change[], options: AssumeOptions): readonly Change[] {
+export function assumeMissing(changes: readonly Change[], options: StandInOptions): readonly Change[] {
   const { controllerName, gatewayClass, rootNamespace, mayLack, written } = options;
-  const isMissing = (ref: Ref) => !written.has(nameOf(ref)) && mayLack(ref.kind, namespaceOf(ref.key));
+  const isMissing = (ref: ObjectFieldRef) => !written.has(kindAndKey(ref)) && mayLack(ref.kind, namespaceOf(ref.key));
   const isWritten = (kind: string, key: string) => !isMissing({ kind, key });
-  const parents = assume(changes, { controllerName, className: gatewayClass, isWritten }).changes;
+  const parents = assumeMissingParents(changes, { controllerName, className: gatewayClass, isWritten }).changes;
   const references = changes
     .flatMap((change) => [
-      ...referencesOf(change, change.object),
+      ...findReferences(change, change.object),
       ...impliedReferences(change, change.object, rootNamespace),
     ])
     .filter(({ from }) => !/^spec\.(parentRef|targetRef|gatewayClassName)/.test(from.field ?? ""));
-  const missing = references.filter(({ to }) => isMissing(to) || options.withUnknownData.has(nameOf(to)));
-  const objects = [...Map.groupBy(missing, ({ to }) => nameOf(to)).values()].flatMap((uses) => {
+  const missing = references.filter(({ to }) => isMissing(to) || options.withUnknownData.has(kindAndKey(to)));
+  const objects = [...Map.groupBy(missing, ({ to }) => kindAndKey(to)).values()].flatMap((uses) => {
     const to = uses[0]?.to;
     // A compressor conflicts with no other filter. What the real filter does stays unknown.
-    if (to?.kind === "HTTPFilter") return changeOf(to, { spec: { compression: { algorithm: "Gzip" } } });
+    if (to?.kind === "HTTPFilter") return createValidObject(to, { spec: { compression: { algorithm: "Gzip" } } });
     return to === undefined ? [] : standInFor(to, uses, controllerName);
   });
   const namespaces = new Set(changes.map(({ key }) => namespaceOf(key)));
   const grants = references
     .filter(({ to }) => mayLack("ReferenceGrant", namespaceOf(to.key)) && !namespaces.has(namespaceOf(to.key)))
-    .flatMap(({ from, to }) => grantFor(from, to));
+    .flatMap(({ from, to }) => referenceGrantFor(from, to));
   const labels = selectedLabels(changes);
   const labelled = [...(Object.keys(labels).length > 0 ? namespaces : [])]
     .map((key) => ({ kind: "Namespace", key }))
-    .flatMap((ref) => (ref.key !== "" && isMissing(ref) ? changeOf(ref, {}, labels) : []));
+    .flatMap((ref) => (ref.key !== "" && isMissing(ref) ? createValidObject(ref, {}, labels) : []));
   return [...parents, ...objects, ...grants, ...labelled];
 }
 
@@ -72,7 +72,7 @@ function selectedLabels(changes: readonly Change[]): Readonly<Record<string, str
         selector: allowedRoutes?.namespaces?.selector,
       })),
       { name: "", selector: sets?.namespaces?.selector },
-    ].map(({ name, selector }) => [`${nameOf(change)} ${name}`, selector] as const);
+    ].map(({ name, selector }) => [`${kindAndKey(change)} ${name}`, selector] as const);
   });
   const labels = [...new Map(selecting.toReversed()).values()].flatMap(
     ({ matchLabels = {}, matchExpressions = [] } = {}) => [

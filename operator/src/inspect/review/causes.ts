@@ -2,25 +2,32 @@
 import { deepEqual, fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { refOfListener } from "../explain/index.ts";
-import { namespaceOf, type Ref, referencesOf } from "../overview/index.ts";
-import type { Entrance, Handling, Pair, RequestClass, Site, Undecided } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
-import type { Change } from "./results.ts";
-import { placeOf } from "./treatment.ts";
-import type { Version } from "./versions.ts";
+import { findReferences, namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
+import type {
+  ListenerHost,
+  Pair,
+  RequestClass,
+  RequestOutcome,
+  SelectedChain,
+  UndecidedClass,
+} from "../request-classes/index.ts";
+import { kindAndKey } from "./assumptions.ts";
+import type { DiffChange } from "./results.ts";
+import { locateObject } from "./reported-outcome.ts";
+import type { ReviewVersion } from "./versions.ts";
 
 /** What translation reads of an object. */
-function essenceOf(object: unknown): unknown {
+function translatedFields(object: unknown): unknown {
   const { apiVersion: _, status: __, metadata, ...content } = fieldsOf(object);
   return object && { ...content, metadata: { labels: fieldOf(metadata, "labels") } };
 }
 
 /** The objects that only one version has, or that differ. */
-export function changedObjects([before, after]: Pair<Version>): readonly Ref[] {
+export function changedObjects([before, after]: Pair<ReviewVersion>): readonly ObjectFieldRef[] {
   return [...new Map([...before.objects, ...after.objects])]
     .filter(([name]) => {
       const [earlier, later] = [before.objects.get(name)?.object, after.objects.get(name)?.object];
-      return earlier !== later && !deepEqual(essenceOf(earlier), essenceOf(later));
+      return earlier !== later && !deepEqual(translatedFields(earlier), translatedFields(later));
     })
     .map(([, { kind, key }]) => ({ kind, key }));
 }
@@ -45,70 +52,71 @@ const maxCauses = 3;
 /** The kinds that can affect any request, without a reference from its rule. */
 const settings = new Set(["GatewayClass", "MeshConfig", "XMesh"]);
 
-export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref[]) {
+export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]) {
   const [before, after] = versions;
-  const objectIn = (version: Version, ref: Ref) => version.objects.get(nameOf(ref))?.object;
-  const isChanged = new Set(changed.map(nameOf));
-  const targetsOf = (ref: Ref) => versions.flatMap((version) => referencesOf(ref, objectIn(version, ref)));
+  const objectIn = (version: ReviewVersion, ref: ObjectFieldRef) => version.objects.get(kindAndKey(ref))?.object;
+  const isChanged = new Set(changed.map(kindAndKey));
+  const targetsOf = (ref: ObjectFieldRef) => versions.flatMap((version) => findReferences(ref, objectIn(version, ref)));
   const policies = Map.groupBy(
     changed
       .filter(({ kind }) => kind !== "HTTPFilter" && kind !== "TrafficExtension")
       .flatMap(targetsOf)
       .filter(({ from }) => from.kind === "EndpointSlice" || from.field?.startsWith("spec.targetRef")),
-    ({ to }) => nameOf(to),
+    ({ to }) => kindAndKey(to),
   );
 
   /** Where the edit of an object is. For a rule or listener of it, edits of its siblings do not count. */
-  function causeAt(ref: Ref, side: 0 | 1): Change["causes"] {
-    if (!isChanged.has(nameOf(ref))) return [];
+  function causeAt(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
+    if (!isChanged.has(kindAndKey(ref))) return [];
     const objects = [objectIn(before, ref), objectIn(after, ref)] as const;
     const [, list = "", index] = /^spec\.(rules|listeners)\[(\d+)\]/.exec(ref.field ?? "") ?? [];
     const part = { ...ref, field: index === undefined ? undefined : `spec.${list}[${index}]` };
-    if (objects[1] === undefined) return [{ ...placeOf(before, part), isRemoved: true }];
-    if (objects[0] === undefined) return [placeOf(after, part)];
+    if (objects[1] === undefined) return [{ ...locateObject(before, part), isRemoved: true }];
+    if (objects[0] === undefined) return [locateObject(after, part)];
     const [earlier = [], later = []] = objects.map((object) => listOf(fieldOf(fieldOf(object, "spec"), list)));
     const [own, others] = side === 0 ? [earlier, later] : [later, earlier];
     const item = own[Number(index)];
     if (item !== undefined && !others.some((other) => deepEqual(other, item))) {
       const counterpart = others[Number(index)];
       const isReplaced = counterpart !== undefined && !own.some((each) => deepEqual(each, counterpart));
-      if (!isReplaced) return [side === 0 ? { ...placeOf(before, part), isRemoved: true } : placeOf(after, part)];
+      if (!isReplaced)
+        return [side === 0 ? { ...locateObject(before, part), isRemoved: true } : locateObject(after, part)];
       const field = firstDifference(earlier[Number(index)], later[Number(index)], part.field ?? "");
-      return [placeOf(after, { ...ref, field })];
+      return [locateObject(after, { ...ref, field })];
     }
     const [left, right] = objects.map((object) => ({
-      ...fieldsOf(essenceOf(object)),
+      ...fieldsOf(translatedFields(object)),
       spec: { ...fieldsOf(fieldOf(object, "spec")), ...(item !== undefined && { [list]: undefined }) },
     }));
     const field = firstDifference(left, right, "");
-    return field === undefined ? [] : [placeOf(after, { ...ref, field })];
+    return field === undefined ? [] : [locateObject(after, { ...ref, field })];
   }
 
   /**
    * The edit of a route's hostnames or parents, if a rule has lost or gained requests although its matches are
    * unchanged.
    */
-  function causeOfReach(ref: Ref, side: 0 | 1): Change["causes"] {
+  function causeOfReach(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
     const specs = versions.map((version) => fieldsOf(fieldOf(objectIn(version, ref), "spec")));
     const matchesOf = (at: number) => listOf(specs[at]?.["rules"]).map((rule) => fieldOf(rule, "matches"));
     const own = matchesOf(side)[Number(/^spec\.rules\[(\d+)\]/.exec(ref.field ?? "")?.[1])];
     if (!matchesOf(1 - side).some((other) => deepEqual(other, own))) return [];
     const [earlier, later] = specs.map(({ hostnames, parentRefs }) => ({ hostnames, parentRefs }));
     const field = firstDifference(earlier, later, "spec");
-    return field === undefined ? [] : [placeOf(after, { ...ref, field })];
+    return field === undefined ? [] : [locateObject(after, { ...ref, field })];
   }
 
-  /** The filters and backends that only this handling has, and what they refer to. */
-  function partsOf(own: Handling, other: Handling | undefined): readonly Ref[] {
-    const usedBy = (handling: Handling | undefined) =>
-      (handling?.shares ?? []).flatMap(({ filters, backend, refusedBy }) => [
+  /** The filters and backends that only this outcome has, and what they refer to. */
+  function filtersAndBackendsOf(own: RequestOutcome, other: RequestOutcome | undefined): readonly ObjectFieldRef[] {
+    const usedBy = (outcome: RequestOutcome | undefined) =>
+      (outcome?.shares ?? []).flatMap(({ filters, backend, refusedBy }) => [
         ...filters,
         ...[backend ?? [], refusedBy ?? []].flat(),
       ]);
     const shared = new Set(usedBy(other).map(({ id }) => id));
     // If the requests now go to a different backend, the cause is not an edit of a backend.
-    const namesOf = (handling: Handling | undefined) =>
-      handling?.shares.flatMap(({ backend }) => backend?.name ?? []) ?? [];
+    const namesOf = (outcome: RequestOutcome | undefined) =>
+      outcome?.shares.flatMap(({ backend }) => backend?.name ?? []) ?? [];
     const replaced = namesOf(other).length > 0 ? namesOf(own).filter((name) => !namesOf(other).includes(name)) : [];
     const refs = [
       ...usedBy(own).flatMap(({ id, ref, name }) => (ref && !shared.has(id) && !replaced.includes(name) ? ref : [])),
@@ -117,36 +125,36 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
     return refs.flatMap((ref) => [
       { kind: ref.kind, key: ref.key },
       ...targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith("spec.targetRef") ? [] : to)),
-      ...(policies.get(nameOf(ref)) ?? []).map(({ from }) => ({ kind: from.kind, key: from.key })),
+      ...(policies.get(kindAndKey(ref)) ?? []).map(({ from }) => ({ kind: from.kind, key: from.key })),
     ]);
   }
 
-  return ({ site, entrances, handlings }: RequestClass | Undecided): Change["causes"] => {
-    const ofSides = (refsOf: (side: 0 | 1) => readonly Ref[]) =>
+  return ({ listenerHost, selected, outcomes }: RequestClass | UndecidedClass): DiffChange["causes"] => {
+    const ofSides = (refsOf: (side: 0 | 1) => readonly ObjectFieldRef[]) =>
       ([1, 0] as const).flatMap((side) => refsOf(side).flatMap((ref) => causeAt(ref, side)));
-    const rules = handlings.flatMap(({ rule }) => rule?.ref ?? []);
-    const namespaces = handlings
+    const rules = outcomes.flatMap(({ rule }) => rule?.ref ?? []);
+    const namespaces = outcomes
       .flatMap(({ rule }) => (rule ? [rule.ref, ...rule.lacks] : []))
       .map(({ key }) => namespaceOf(key));
-    const isNear = ({ kind, key }: Ref) =>
+    const isNear = ({ kind, key }: ObjectFieldRef) =>
       kind === "Namespace"
         ? namespaces.includes(key)
         : kind === "ReferenceGrant" && namespaces.includes(namespaceOf(key));
-    const ofRule = (ref: Ref) =>
+    const ofRule = (ref: ObjectFieldRef) =>
       targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith(ref.field ?? "spec.rules") ? to : []));
     // The first of these that finds an edit is the most specific.
     const searches = [
-      () => (rules.length === 1 ? rules.flatMap((ref) => causeOfReach(ref, handlings[0]?.rule ? 0 : 1)) : []),
-      () => (rules.length === 1 ? ofSides((side) => [handlings[side]?.rule?.ref ?? []].flat()) : []),
+      () => (rules.length === 1 ? rules.flatMap((ref) => causeOfReach(ref, outcomes[0]?.rule ? 0 : 1)) : []),
+      () => (rules.length === 1 ? ofSides((side) => [outcomes[side]?.rule?.ref ?? []].flat()) : []),
       () =>
         ofSides((side) => {
-          const own = handlings[side];
-          return own ? [...[own.rule?.ref ?? []].flat(), ...partsOf(own, handlings[1 - side])] : [];
+          const own = outcomes[side];
+          return own ? [...[own.rule?.ref ?? []].flat(), ...filtersAndBackendsOf(own, outcomes[1 - side])] : [];
         }),
       () => ofSides(() => [...rules.flatMap(ofRule), ...changed.filter(isNear)]),
       () =>
         ofSides((side) =>
-          listenerOf(entrances[side], site).flatMap((ref) => [ref, ...targetsOf(ref).map(({ to }) => to)]),
+          listenerOf(selected[side], listenerHost).flatMap((ref) => [ref, ...targetsOf(ref).map(({ to }) => to)]),
         ),
       () =>
         ofSides(() => [
@@ -154,7 +162,7 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
           ...changed.filter(({ kind }) => settings.has(kind)),
         ]),
       // An edit of one listener can end or begin a conflict with another.
-      () => ofSides(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === site.gateway)),
+      () => ofSides(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === listenerHost.gateway)),
       () => ofSides(() => changed.slice(0, maxCauses)),
     ];
     const found =
@@ -168,7 +176,10 @@ export function createCauseFinder(versions: Pair<Version>, changed: readonly Ref
   };
 }
 
-function listenerOf({ configuration, listener }: Entrance, { port, exampleHost }: Site): readonly Ref[] {
+function listenerOf(
+  { configuration, listener }: SelectedChain,
+  { port, exampleHost }: ListenerHost,
+): readonly ObjectFieldRef[] {
   const stated = listenersOfGateway(configuration.listenerGroups, listener?.proxy ?? "");
   const owner = ownerOfHost(
     stated.filter((each) => each.port === port),

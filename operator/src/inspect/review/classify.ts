@@ -1,39 +1,39 @@
 // What kind of change a class of requests undergoes.
 import { filtersOnWay } from "../../core/ir/index.ts";
-import { refOf } from "../explain/index.ts";
+import { originToRef } from "../explain/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import {
-  accessOf,
-  type Applied,
+  type AppliedFilter,
   type Aspect,
-  changedInputs,
+  changedGuardInputs,
   type Configuration,
   describeFilter,
   guardsOf,
-  type Handling,
   isProgram,
   type Pair,
-  partsOf,
+  reorderedNote,
   type RequestClass,
-  reordered,
-  type Share,
+  type RequestOutcome,
+  shareAccess,
+  splitClusterWeight,
   testsIn,
+  type TrafficShare,
   whyRerouted,
 } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
-import { type ChangeKind, changeKinds, type Difference } from "./results.ts";
-import { distinct } from "./treatment.ts";
+import { kindAndKey } from "./assumptions.ts";
+import { type AspectDifference, type ChangeKind, changeKinds } from "./results.ts";
+import { distinct } from "./reported-outcome.ts";
 
-export type Verdict = {
+export type ChangeVerdict = {
   readonly kinds: readonly ChangeKind[];
-  readonly differences: readonly Difference[];
+  readonly differences: readonly AspectDifference[];
   readonly remarks: readonly string[];
 };
 
-const forwarded = ({ shares }: Handling): readonly Share[] => shares.filter(({ backend }) => backend);
+const forwarded = ({ shares }: RequestOutcome): readonly TrafficShare[] => shares.filter(({ backend }) => backend);
 
-/** The aspects in which the handlings differ, without those that follow from others. */
-function aspectsThatDiffer([before, after]: Pair<Handling>): readonly Aspect[] {
+/** The aspects in which the outcomes differ, without those that follow from others. */
+function aspectsThatDiffer([before, after]: Pair<RequestOutcome>): readonly Aspect[] {
   const differs = (aspect: Aspect) => before.aspects[aspect].id !== after.aspects[aspect].id;
   const areForwarded = forwarded(before).length > 0 && forwarded(after).length > 0;
   const details = (["guards", "rewrites", "timeouts", "filters"] as const).filter(differs);
@@ -45,31 +45,33 @@ function aspectsThatDiffer([before, after]: Pair<Handling>): readonly Aspect[] {
 
 export const withOtherSettings = (text: string): string => `${text}, with other settings`;
 
-function differenceIn([earlier, later]: Pair<Handling>, aspect: Aspect): Difference {
+function differenceIn([earlier, later]: Pair<RequestOutcome>, aspect: Aspect): AspectDifference {
   const source = aspect === "status" ? "backends" : aspect;
   const [before, after] = [earlier.aspects[source].text || "none", later.aspects[source].text || "none"];
   return { what: aspect, before, after: after === before ? withOtherSettings(after) : after };
 }
 
-const doubtful: Partial<Record<Aspect, string>> = {
-  order: reordered,
+const uncertainAspects: Partial<Record<Aspect, string>> = {
+  order: reorderedNote,
   remainder: "the rules differ in a setting whose effect diff does not know",
 };
 
 /** Returns a function that judges each class. `before` is the earlier configuration. */
-export function createClassifier(before: Configuration): (of: RequestClass) => Verdict {
+export function createClassifier(before: Configuration): (of: RequestClass) => ChangeVerdict {
   let guarded: ReadonlyMap<string, string> | undefined;
 
   /** A backend that the earlier configuration guards somewhere, and that these requests now reach without a guard. */
-  function bypass([earlier, later]: Pair<Handling>): readonly string[] {
-    const unguarded = ({ shares }: Handling) =>
-      shares.flatMap((share) => (share.backend && accessOf(share) !== "guarded" ? nameOf(share.backend.ref) : []));
+  function bypass([earlier, later]: Pair<RequestOutcome>): readonly string[] {
+    const unguarded = ({ shares }: RequestOutcome) =>
+      shares.flatMap((share) =>
+        share.backend && shareAccess(share) !== "guarded" ? kindAndKey(share.backend.ref) : [],
+      );
     return distinct(unguarded(later))
       .filter((backend) => !unguarded(earlier).includes(backend))
       .flatMap((backend) => {
         const guard = (guarded ??= guardedBackends(before)).get(backend);
         if (guard !== undefined) return `other requests reach ${backend} through ${guard}`;
-        const pods = later.shares.find((share) => share.backend && nameOf(share.backend.ref) === backend)?.backend
+        const pods = later.shares.find((share) => share.backend && kindAndKey(share.backend.ref) === backend)?.backend
           ?.pods;
         const ofPods = pods === undefined ? undefined : guarded.get(pods);
         return ofPods === undefined ? [] : `other requests reach the pods of ${backend} through ${ofPods}`;
@@ -77,9 +79,9 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
   }
 
   return (of) => {
-    const { handlings, isUnusual } = of;
-    const [earlier, later] = handlings;
-    const aspects = aspectsThatDiffer(handlings);
+    const { outcomes, isUnusual } = of;
+    const [earlier, later] = outcomes;
+    const aspects = aspectsThatDiffer(outcomes);
     const isAdded = earlier.rule === undefined && later.rule !== undefined && forwarded(earlier).length === 0;
     const isBroken =
       forwarded(earlier).length > 0 &&
@@ -87,18 +89,18 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
     const isRemoved =
       isBroken || (earlier.rule !== undefined && later.rule === undefined && forwarded(later).length === 0);
     const isLost = losesGuard(earlier, later);
-    const bypassed = isLost || isUnusual ? [] : bypass(handlings);
+    const bypassed = isLost || isUnusual ? [] : bypass(outcomes);
     const doubts = distinct([
-      ...(isAdded || isRemoved ? [] : changedPrograms(handlings)),
+      ...(isAdded || isRemoved ? [] : changedPrograms(outcomes)),
       ...(isUnusual ? [] : policiesBeforeRewrite(of)),
-      ...changedInputs(of),
-      ...aspects.flatMap((aspect) => doubtful[aspect] ?? []),
+      ...changedGuardInputs(of),
+      ...aspects.flatMap((aspect) => uncertainAspects[aspect] ?? []),
       ...[whyRerouted(of) ?? []].flat().map((cause) => `${cause}, so other requests for this host may change too`),
     ]);
     const holding: Partial<Record<ChangeKind, boolean>> = {
       ...Object.fromEntries(aspects.map((aspect) => [aspect, aspect === "status" || !(isAdded || isRemoved)])),
       "lost-guard": isLost || bypassed.length > 0,
-      "other-namespace": (!isUnusual || forwarded(later).length > 0) && changesNamespace(handlings),
+      "other-namespace": (!isUnusual || forwarded(later).length > 0) && changesNamespace(outcomes),
       "cannot-say": doubts.length > 0,
       added: isAdded,
       removed: isRemoved,
@@ -106,7 +108,7 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
     const shown = aspects.includes("backends") ? aspects.filter((aspect) => aspect !== "status") : aspects;
     return {
       kinds: changeKinds.filter((kind) => holding[kind]),
-      differences: shown.map((aspect) => differenceIn(handlings, aspect)),
+      differences: shown.map((aspect) => differenceIn(outcomes, aspect)),
       remarks: [
         ...bypassed,
         ...doubts,
@@ -117,10 +119,10 @@ export function createClassifier(before: Configuration): (of: RequestClass) => V
 }
 
 /** Whether requests reach a backend or a direct response without a kind of guard that they had to pass before. */
-function losesGuard(before: Handling, after: Handling): boolean {
-  const kindOf = ({ type, effect }: Applied) => `${type} ${effect === "guards"}`;
-  const keeps = (later: Share, earlier: Share) => {
-    if (earlier.status === 401 || earlier.status === 403) return accessOf(later) === "guarded";
+function losesGuard(before: RequestOutcome, after: RequestOutcome): boolean {
+  const kindOf = ({ type, effect }: AppliedFilter) => `${type} ${effect === "guards"}`;
+  const keeps = (later: TrafficShare, earlier: TrafficShare) => {
+    if (earlier.status === 401 || earlier.status === 403) return shareAccess(later) === "guarded";
     const left = guardsOf(later).map(kindOf);
     return guardsOf(earlier).every((guard) => {
       const at = [kindOf(guard), `${guard.type} true`].map((kind) => left.indexOf(kind)).find((index) => index !== -1);
@@ -136,10 +138,10 @@ function losesGuard(before: Handling, after: Handling): boolean {
     });
 }
 
-function changesNamespace([before, after]: Pair<Handling>): boolean {
+function changesNamespace([before, after]: Pair<RequestOutcome>): boolean {
   if (before.rule === undefined || after.rule === undefined) return false;
-  const ofBackends = (handling: Handling) =>
-    forwarded(handling).map(({ backend }) => namespaceOf(backend?.ref.key ?? ""));
+  const ofBackends = (outcome: RequestOutcome) =>
+    forwarded(outcome).map(({ backend }) => namespaceOf(backend?.ref.key ?? ""));
   const known = [namespaceOf(before.rule.ref.key), ...ofBackends(before)];
   const isMoved = forwarded(before).length > 0 && ofBackends(after).some((each) => !ofBackends(before).includes(each));
   return (
@@ -152,19 +154,19 @@ function changesNamespace([before, after]: Pair<Handling>): boolean {
  * policy would refuse.
  */
 function policiesBeforeRewrite({
-  entrances: [, entrance],
-  handlings: [earlier, later],
+  selected: [, selection],
+  outcomes: [earlier, later],
 }: RequestClass): readonly string[] {
-  const { configuration, host } = entrance;
+  const { configuration, host } = selection;
   const isRewritten = forwarded(later).some(({ settings }) => settings.rewrites?.length);
   if (host === undefined || !isRewritten || earlier.aspects.rewrites.id === later.aspects.rewrites.id) return [];
   const outer = host.routes.flatMap((route) => {
     const { action, origin } = route;
-    const { key, field } = refOf(origin);
+    const { key, field } = originToRef(origin);
     if (action.kind !== "forward" || !action.rewrite?.path) return [];
     if (key !== later.rule?.ref.key || field !== later.rule.ref.field) return [];
-    const way = action.backends.flatMap((backend) => filtersOnWay(host, route, backend));
-    return way.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
+    const filterChain = action.backends.flatMap((backend) => filtersOnWay(host, route, backend));
+    return filterChain.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
   });
   const names = outer
     .map((filter) => describeFilter(configuration, filter))
@@ -175,11 +177,11 @@ function policiesBeforeRewrite({
   );
 }
 
-function changedPrograms(handlings: Pair<Handling>): readonly string[] {
-  const [before = [], after = []] = handlings.map(({ shares }) =>
+function changedPrograms(outcomes: Pair<RequestOutcome>): readonly string[] {
+  const [before = [], after = []] = outcomes.map(({ shares }) =>
     shares.flatMap(({ filters }) => filters.filter(isProgram)),
   );
-  const onlyIn = (own: readonly Applied[], other: readonly Applied[]) =>
+  const onlyIn = (own: readonly AppliedFilter[], other: readonly AppliedFilter[]) =>
     own.filter(({ id }) => !other.some((each) => each.id === id));
   const names = [...onlyIn(before, after), ...onlyIn(after, before)].map(({ name }) => name);
   return distinct(names).map((name) => `what ${name} does with a request is not known`);
@@ -196,8 +198,8 @@ function guardedBackends(configuration: Configuration): ReadonlyMap<string, stri
           .map((filter) => describeFilter(configuration, filter))
           .find(({ cases }) => cases.some(({ effect }) => effect === "guards"));
         if (guard === undefined) continue;
-        for (const { backend: each } of partsOf(configuration, backend.cluster, 1))
-          for (const key of each ? [nameOf(each.ref), each.pods ?? []].flat() : []) found.set(key, guard.name);
+        for (const { backend: each } of splitClusterWeight(configuration, backend.cluster, 1))
+          for (const key of each ? [kindAndKey(each.ref), each.pods ?? []].flat() : []) found.set(key, guard.name);
       }
   return found;
 }

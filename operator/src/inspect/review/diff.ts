@@ -7,46 +7,53 @@ import {
   mapPair,
   type Pair,
   type RequestClass,
-  type Undecided,
+  type UndecidedClass,
 } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
+import { kindAndKey } from "./assumptions.ts";
 import { changedObjects, createCauseFinder } from "./causes.ts";
-import { createClassifier, type Verdict, withOtherSettings } from "./classify.ts";
+import { type ChangeVerdict, createClassifier, withOtherSettings } from "./classify.ts";
 import { describeEdits } from "./edits.ts";
-import { forbiddenKinds, notesOn, notesOnEdits, objectsWithoutNamespace, unseenObjects, usersOf } from "./gaps.ts";
-import { createListenerJudge, notesOnAdmission } from "./listeners.ts";
-import { weakerOwners } from "./owners.ts";
-import { type Change, type ChangeKind, changeKinds, type Diff, type Gap } from "./results.ts";
-import { distinct, requestsOf, treatmentOf } from "./treatment.ts";
-import { unexplained } from "./unexplained.ts";
+import {
+  assumptionNotes,
+  forbiddenKinds,
+  notesOnEdits,
+  objectsWithoutNamespace,
+  routesUsingFilters,
+  unseenObjects,
+} from "./gaps.ts";
+import { createListenerClassifier, notesOnAdmission } from "./listeners.ts";
+import { hostOwnerLosses } from "./owners.ts";
+import { type ChangeKind, changeKinds, type Diff, type DiffChange, type ReviewGap } from "./results.ts";
+import { distinct, toReportedOutcome, toReportedRequests } from "./reported-outcome.ts";
+import { unexplainedDifferences } from "./unexplained.ts";
 import { unseenBetween } from "./unseen/index.ts";
 import { createLenientTranslator } from "./unusable-data.ts";
-import { requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
+import { requireGateways, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
-export function translateVersions(sources: Pair<Source>, options: ReviewOptions): Pair<Version> {
+export function translateVersions(sources: Pair<ReviewSource>, options: ReviewOptions): Pair<ReviewVersion> {
   const versions = mapPair(sources, createLenientTranslator(sources, options));
   requireGateways(versions);
   return versions;
 }
 
-type Judged = Verdict & { readonly of: RequestClass | Undecided };
+type ClassifiedChange = ChangeVerdict & { readonly of: RequestClass | UndecidedClass };
 
 /** Compares two versions. Only the `maxClasses` most important classes are described. */
-export function diff(versions: Pair<Version>, maxClasses: number): Diff {
+export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
   const [before, after] = versions;
   const changed = changedObjects(versions);
   const renamed = renamedGateways(versions);
   const classify = createClassifier(before.configuration);
-  const withUnseenRoutes = createListenerJudge(versions);
-  const judged = deriveChanges(before.configuration, after.configuration, renamed).classes.map(
-    (of): Judged =>
+  const withUnseenRoutes = createListenerClassifier(versions);
+  const classified = deriveChanges(before.configuration, after.configuration, renamed).classes.map(
+    (of): ClassifiedChange =>
       of.kind === "class"
         ? { of, ...withUnseenRoutes(classify(of), of) }
         : { of, kinds: ["cannot-say"], differences: [], remarks: [`diff does not evaluate ${of.reason}`] },
   );
-  const isMinor = createMinorTest(judged);
-  const rankOf = (each: Judged) => (isMinor(each) ? changeKinds.length : 0) + rankOfKinds(each.kinds);
-  const sorted = judged
+  const isMinor = createMinorTest(classified);
+  const rankOf = (each: ClassifiedChange) => (isMinor(each) ? changeKinds.length : 0) + rankOfKinds(each.kinds);
+  const sorted = classified
     .map((each) => ({
       each,
       rank: rankOf(each),
@@ -55,40 +62,48 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
     .toSorted(
       (left, right) =>
         left.rank - right.rank ||
-        compareText(left.each.of.site.host, right.each.of.site.host) ||
+        compareText(left.each.of.listenerHost.host, right.each.of.listenerHost.host) ||
         compareText(left.path, right.path),
     )
     .map(({ each }) => each);
   const findCauses = createCauseFinder(versions, changed);
-  const ofOwners = weakerOwners(versions, changed, renamed);
-  const chosen = new Set(inTurns(sorted, rankOf).slice(0, maxClasses));
+  const ofOwners = hostOwnerLosses(versions, changed, renamed);
+  const chosen = new Set(interleaveByNamespace(sorted, rankOf).slice(0, maxClasses));
   const described = sorted
     .filter((each) => chosen.has(each))
     .map((each) =>
-      withEdits({ ...describe(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) }, versions),
+      withEdits(
+        { ...describeChange(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) },
+        versions,
+      ),
     );
   const changes = [...ofOwners.slice(0, maxClasses), ...described];
   const moreOwners = ofOwners.slice(maxClasses);
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
   const touched = new Map(
-    [...changed, ...usersOf(after, changed)].map(({ kind, key }) => [nameOf({ kind, key }), { kind, key }]),
+    [...changed, ...routesUsingFilters(after, changed)].map(({ kind, key }) => [
+      kindAndKey({ kind, key }),
+      { kind, key },
+    ]),
   );
-  const shown = new Set(judged.flatMap(({ of }) => of.handlings.flatMap(({ rule }) => (rule ? nameOf(rule.ref) : []))));
+  const shown = new Set(
+    classified.flatMap(({ of }) => of.outcomes.flatMap(({ rule }) => (rule ? kindAndKey(rule.ref) : []))),
+  );
   const unseen = unseenBetween(versions, changed, shown);
   const gaps = distinctGaps([
     ...forbiddenKinds(after),
     ...objectsWithoutNamespace(after),
     ...unseen.gaps,
     ...unseenObjects(versions, [...touched.values()]),
-    ...unexplained(versions, changed, renamed),
+    ...unexplainedDifferences(versions, changed, renamed),
   ]);
   const kinds = [
     ...[...changes.filter((change) => !change.isMinor), ...major, ...moreOwners].flatMap((each) => each.kinds),
     ...gaps.map(() => "cannot-say"),
   ];
   const counts = changeKinds.map((kind) => [kind, kinds.filter((each) => each === kind).length] as const);
-  const hosts = distinct([...moreOwners.map(({ url }) => url), ...major.map(({ of }) => of.site.host)]);
+  const hosts = distinct([...moreOwners.map(({ url }) => url), ...major.map(({ of }) => of.listenerHost.host)]);
   const leftOut = { count: major.length + moreOwners.length, hosts, minor: rest.length - major.length };
   return {
     v: 1,
@@ -102,13 +117,13 @@ export function diff(versions: Pair<Version>, maxClasses: number): Diff {
       ...notesOnEdits(versions, changed),
       ...notesOnAdmission(versions, changed),
       ...unseen.notes,
-      ...notesOn(after, before),
+      ...assumptionNotes(after, before),
     ],
   };
 }
 
 /** If the descriptions of both versions are identical, the remarks name the settings that differ. */
-function withEdits(change: Change, versions: Pair<Version>): Change {
+function withEdits(change: DiffChange, versions: Pair<ReviewVersion>): DiffChange {
   if (!change.differences.some(({ before, after }) => after === withOtherSettings(before))) return change;
   const edits = change.causes.flatMap(({ object = "" }) => {
     const [kind = "", key = ""] = object.split(" ");
@@ -118,8 +133,12 @@ function withEdits(change: Change, versions: Pair<Version>): Change {
 }
 
 /** Within a rank, namespaces take turns, so that the many classes of one cannot hide the few of another. */
-function inTurns(sorted: readonly Judged[], rankOf: (each: Judged) => number): readonly Judged[] {
-  const ownerOf = ({ of }: Judged) => namespaceOf(of.handlings.findLast(({ rule }) => rule)?.rule?.ref.key ?? "");
+function interleaveByNamespace(
+  sorted: readonly ClassifiedChange[],
+  rankOf: (each: ClassifiedChange) => number,
+): readonly ClassifiedChange[] {
+  const ownerOf = ({ of }: ClassifiedChange) =>
+    namespaceOf(of.outcomes.findLast(({ rule }) => rule)?.rule?.ref.key ?? "");
   return [...Map.groupBy(sorted, (each) => `${rankOf(each)} ${ownerOf(each)}`).values()]
     .flatMap((own) => own.map((each, turn) => ({ each, turn, rank: rankOf(each) })))
     .toSorted((left, right) => left.rank - right.rank || left.turn - right.turn)
@@ -130,14 +149,14 @@ function inTurns(sorted: readonly Judged[], rankOf: (each: Judged) => number): r
 const rankOfKinds = ([first = "filters", ...others]: readonly ChangeKind[]): number =>
   changeKinds.indexOf(first === "status" && others.includes("added") ? "added" : first);
 
-const distinctGaps = (gaps: readonly Gap[]): readonly Gap[] =>
+const distinctGaps = (gaps: readonly ReviewGap[]): readonly ReviewGap[] =>
   [...Map.groupBy(gaps, ({ object, place, text }) => `${object ?? place} ${text}`).values()].flatMap((own) =>
     own.slice(0, 1),
   );
 
-function describe({ of, kinds, differences, remarks }: Judged): Omit<Change, "causes"> {
-  const [before, after] = of.handlings.map((handling) => treatmentOf(handling));
-  const common = { ...requestsOf(of), kinds, ...(before && after && { before, after }), differences, remarks };
+function describeChange({ of, kinds, differences, remarks }: ClassifiedChange): Omit<DiffChange, "causes"> {
+  const [before, after] = of.outcomes.map((outcome) => toReportedOutcome(outcome));
+  const common = { ...toReportedRequests(of), kinds, ...(before && after && { before, after }), differences, remarks };
   if (of.kind === "undecided") return common;
   const { sample, differs } = chooseExample(of);
   // Two rewrites that are written differently may still do the same.
@@ -154,13 +173,14 @@ function describe({ of, kinds, differences, remarks }: Judged): Omit<Change, "ca
  * Most edits also change requests that hardly anyone sends, such as those for `/admin;x` next to `/admin`, or those
  * that get 404 from a new listener. Such a class is minor if related usual requests change at least as seriously.
  */
-function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
-  const isUnrouted = ({ of }: Judged) => of.handlings.every(({ rule, shares }) => !rule && !shares[0]?.backend);
-  const isUnusual = (each: Judged) =>
+function createMinorTest(all: readonly ClassifiedChange[]): (each: ClassifiedChange) => boolean {
+  const isUnrouted = ({ of }: ClassifiedChange) =>
+    of.outcomes.every(({ rule, shares }) => !rule && !shares[0]?.backend);
+  const isUnusual = (each: ClassifiedChange) =>
     each.of.kind === "class" && (each.of.isUnusual || isUnrouted(each) || isPathOfFilter(each.of));
-  const scopesOf = ({ of: { site } }: Judged) => [
-    `${site.gateway} ${site.port}`,
-    `${site.gateway} ${site.port} ${site.host}`,
+  const scopesOf = ({ of: { listenerHost } }: ClassifiedChange) => [
+    `${listenerHost.gateway} ${listenerHost.port}`,
+    `${listenerHost.gateway} ${listenerHost.port} ${listenerHost.host}`,
   ];
   const usual = new Set(
     all
@@ -170,7 +190,7 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
   // Even without a route, a listener has one class of usual requests, which stands for its unusual classes.
   const plain = new Set(all.filter(({ of }) => of.kind === "class" && !of.isUnusual).map((each) => scopesOf(each)[0]));
   return (each) => {
-    const scope = scopesOf(each)[each.of.site.serverName !== undefined || isUnrouted(each) ? 0 : 1];
+    const scope = scopesOf(each)[each.of.listenerHost.serverName !== undefined || isUnrouted(each) ? 0 : 1];
     const alarming = each.kinds.filter((kind) => ["lost-guard", "other-namespace", "cannot-say"].includes(kind));
     if (each.of.kind === "class" && each.of.isUnusual && alarming.length === 0 && plain.has(scope)) return true;
     return isUnusual(each) && ["", ...alarming].every((kind) => usual.has(`${scope} ${kind}`));
@@ -181,19 +201,19 @@ function createMinorTest(all: readonly Judged[]): (each: Judged) => boolean {
  * Whether a filter handles the path itself, as an OIDC filter does its callback, and the path does not move between
  * namespaces.
  */
-const isPathOfFilter = ({ handlings }: RequestClass): boolean =>
-  handlings.some(({ rule }) => rule?.ref.kind === "HTTPFilter") &&
-  distinct(handlings.flatMap(({ rule }) => (rule ? namespaceOf(rule.ref.key) : []))).length < 2;
+const isPathOfFilter = ({ outcomes }: RequestClass): boolean =>
+  outcomes.some(({ rule }) => rule?.ref.kind === "HTTPFilter") &&
+  distinct(outcomes.flatMap(({ rule }) => (rule ? namespaceOf(rule.ref.key) : []))).length < 2;
 
 /** Pairs a Gateway that is gone with a new one, if there is one of each and only their names and listeners differ. */
-function renamedGateways([before, after]: Pair<Version>): ReadonlyMap<string, string> {
-  const onlyIn = ({ configuration: own }: Version, { configuration: other }: Version) =>
+function renamedGateways([before, after]: Pair<ReviewVersion>): ReadonlyMap<string, string> {
+  const onlyIn = ({ configuration: own }: ReviewVersion, { configuration: other }: ReviewVersion) =>
     [...own.gateways.keys()].filter((key) => other.store.objects.Gateway.get(key) === undefined);
   const [[from, ...gone], [to, ...added]] = [onlyIn(before, after), onlyIn(after, before)];
   if (from === undefined || to === undefined || gone.length + added.length > 0) return new Map();
-  const essenceOf = ({ configuration }: Version, key: string) => [
+  const comparableSpec = ({ configuration }: ReviewVersion, key: string) => [
     namespaceOf(key),
     { ...configuration.store.objects.Gateway.get(key)?.spec, listeners: undefined },
   ];
-  return new Map(deepEqual(essenceOf(before, from), essenceOf(after, to)) ? [[from, to]] : []);
+  return new Map(deepEqual(comparableSpec(before, from), comparableSpec(after, to)) ? [[from, to]] : []);
 }

@@ -1,13 +1,13 @@
 // Names the settings that an edit changes, with their old and new values.
 import { deepEqual, fieldsOf, isFields } from "../../core/lib/index.ts";
-import type { Ref } from "../overview/index.ts";
+import type { ObjectFieldRef } from "../overview/index.ts";
 import type { Pair } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
-import type { Version } from "./versions.ts";
+import { kindAndKey } from "./assumptions.ts";
+import type { ReviewVersion } from "./versions.ts";
 
-type Edit = { readonly field: string; readonly values: Pair<unknown> };
+type FieldEdit = { readonly field: string; readonly values: Pair<unknown> };
 
-function editsIn(before: unknown, after: unknown, field: string): readonly Edit[] {
+function editsIn(before: unknown, after: unknown, field: string): readonly FieldEdit[] {
   if (deepEqual(before, after)) return [];
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length && before.some(isFields))
     return before.flatMap((item, index) => editsIn(item, after[index], `${field}[${index}]`));
@@ -27,7 +27,7 @@ const hasCredential = (text: string): boolean => /:\/\/[^"/]*@|:\/\/[^"]*\?/.tes
 
 const maxLength = 100;
 
-function format({ field, values }: Edit): string {
+function formatEdit({ field, values }: FieldEdit): string {
   const texts = values.map((value) => (value === undefined ? "none" : JSON.stringify(value)));
   // Numbers, booleans and the value of a path match are never passwords.
   const isPlain = values.every((value) => typeof value !== "string" && typeof value !== "object");
@@ -40,11 +40,14 @@ function format({ field, values }: Edit): string {
 const maxEdits = 4;
 
 /** The changed settings of an object that both versions have. Of a Secret or ConfigMap, it says only that data differ. */
-export function describeEdits(versions: Pair<Version>, ref: Pick<Ref, "kind" | "key">): readonly string[] {
-  const [before, after] = versions.map(({ objects }) => objects.get(nameOf(ref))?.object);
+export function describeEdits(
+  versions: Pair<ReviewVersion>,
+  ref: Pick<ObjectFieldRef, "kind" | "key">,
+): readonly string[] {
+  const [before, after] = versions.map(({ objects }) => objects.get(kindAndKey(ref))?.object);
   if (before === undefined || after === undefined) return [];
-  if (ref.kind === "Secret" || ref.kind === "ConfigMap") return [`${nameOf(ref)} has other data`];
+  if (ref.kind === "Secret" || ref.kind === "ConfigMap") return [`${kindAndKey(ref)} has other data`];
   const edits = editsIn(fieldsOf(before)["spec"], fieldsOf(after)["spec"], "spec");
   const more = edits.length > maxEdits ? [`has ${edits.length - maxEdits} more changed settings`] : [];
-  return [...edits.slice(0, maxEdits).map(format), ...more].map((text) => `${nameOf(ref)} ${text}`);
+  return [...edits.slice(0, maxEdits).map(formatEdit), ...more].map((text) => `${kindAndKey(ref)} ${text}`);
 }

@@ -1,65 +1,72 @@
 import { compareText } from "../../core/lib/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
-import { namespaceOf, type Ref } from "../overview/index.ts";
+import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import {
   type Configuration,
   deriveServed,
   hasOnlyOddPaths,
   type RequestClass,
-  type Undecided,
+  type UndecidedClass,
 } from "../request-classes/index.ts";
-import { type Allowed, allows } from "./allowed.ts";
-import { nameOf } from "./assumptions.ts";
-import { forbiddenKinds, isDetached, notesOn, unseenObjects } from "./gaps.ts";
-import type { Exposure, Line } from "./results.ts";
-import { accessOfShare, distinct, listSome, placeOf, requestsOf, treatmentOf } from "./treatment.ts";
+import { type AllowListEntry, entryAllowsLine } from "./allowed.ts";
+import { kindAndKey } from "./assumptions.ts";
+import { assumptionNotes, forbiddenKinds, isDetached, unseenObjects } from "./gaps.ts";
+import type { Exposure, ExposureLine } from "./results.ts";
+import {
+  accessOfShare,
+  distinct,
+  formatFirstFew,
+  locateObject,
+  toReportedOutcome,
+  toReportedRequests,
+} from "./reported-outcome.ts";
 import { unseenIn } from "./unseen/index.ts";
 import { createLenientTranslator } from "./unusable-data.ts";
-import { requireGateways, type ReviewOptions, type Source, type Version } from "./versions.ts";
+import { requireGateways, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
-/** A line with the objects that it names. */
-export type Served = {
-  readonly line: Line;
+/** A line of the table, with the objects that it names. */
+export type ExposureEntry = {
+  readonly line: ExposureLine;
   readonly host: string;
   /** Equal for the lines of one host on one port. */
-  readonly site: string;
-  readonly rule: Ref | undefined;
+  readonly listenerHost: string;
+  readonly rule: ObjectFieldRef | undefined;
   /** Set if `hostOwners` keeps other namespaces from the host. */
   readonly hasOwner?: boolean;
   /** Set if the rule is for a less specific hostname, and takes the requests that no rule of this host matches. */
   readonly isFallback: boolean;
   /** `pods` is equal for Services that select the same port of the same pods. */
-  readonly backends: readonly (Ref & { readonly pods?: string | undefined })[];
+  readonly backends: readonly (ObjectFieldRef & { readonly pods?: string | undefined })[];
   /** The objects behind the names in the line's backends and guards. */
-  readonly named: ReadonlyMap<string, Ref | undefined>;
+  readonly named: ReadonlyMap<string, ObjectFieldRef | undefined>;
 };
 
-function servedBy(of: RequestClass | Undecided): readonly Served[] {
-  const handling = of.handlings[1];
-  const { gateway, port, scheme, host } = of.site;
-  const parents = of.entrances[1].configuration.attachments.get(
-    handling?.rule ? routeKeyOf(handling.rule.ref) : "",
+function entriesOfClass(of: RequestClass | UndecidedClass): readonly ExposureEntry[] {
+  const outcome = of.outcomes[1];
+  const { gateway, port, scheme, host } = of.listenerHost;
+  const parents = of.selected[1].configuration.attachments.get(
+    outcome?.rule ? routeKeyOf(outcome.rule.ref) : "",
   )?.parents;
   const isFallback = parents?.every(({ listeners }) => listeners.every(({ hosts }) => !hosts.includes(host))) ?? false;
-  const hasOwner = (of.entrances[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
+  const hasOwner = (of.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
   const common = {
     isFallback,
     hasOwner,
     host,
-    site: `${gateway} ${scheme} ${port} ${host}`,
-    rule: handling?.rule?.ref,
+    listenerHost: `${gateway} ${scheme} ${port} ${host}`,
+    rule: outcome?.rule?.ref,
   };
-  if (handling === undefined) {
+  if (outcome === undefined) {
     const unknown = { rule: "", backends: [], answer: "", access: "cannot-say", guards: [], otherGuards: [] } as const;
     const remark = `exposure does not evaluate ${of.kind === "undecided" ? of.reason : ""}`;
-    return [{ ...common, line: { ...requestsOf(of), ...unknown, remark }, backends: [], named: new Map() }];
+    return [{ ...common, line: { ...toReportedRequests(of), ...unknown, remark }, backends: [], named: new Map() }];
   }
-  if (handling.rule === undefined) return [];
-  const requests = requestsOf(of);
+  if (outcome.rule === undefined) return [];
+  const requests = toReportedRequests(of);
   const remark = of.kind === "undecided" && { remark: `other rules may take all of these requests: ${of.reason}` };
   // Backends with different guards get a line each.
-  const groups = Map.groupBy(handling.shares, (share) =>
-    [accessOfShare(share), ...treatmentOf(handling, [share]).guards].join(),
+  const groups = Map.groupBy(outcome.shares, (share) =>
+    [accessOfShare(share), ...toReportedOutcome(outcome, [share]).guards].join(),
   );
   return [...groups.values()].map((shares) => {
     const backends = shares.flatMap(({ backend }) => (backend ? [backend, ...backend.standbys] : []));
@@ -67,7 +74,7 @@ function servedBy(of: RequestClass | Undecided): readonly Served[] {
     const causes = distinct(shares.flatMap((share) => share.causes ?? []).map(({ message }) => message));
     return {
       ...common,
-      line: { ...requests, ...treatmentOf(handling, shares), ...remark, ...(causes.length > 0 && { causes }) },
+      line: { ...requests, ...toReportedOutcome(outcome, shares), ...remark, ...(causes.length > 0 && { causes }) },
       backends: backends.map(({ ref, pods }) => ({ ...ref, pods })),
       named: new Map(
         [...backends, ...filters, ...filters.flatMap(({ pages }) => pages ?? [])].map(({ name, ref }) => [name, ref]),
@@ -76,18 +83,18 @@ function servedBy(of: RequestClass | Undecided): readonly Served[] {
   });
 }
 
-const isUnguarded = ({ line }: Served): boolean => line.access === "open" || line.access === "cannot-say";
+const isUnguarded = ({ line }: ExposureEntry): boolean => line.access === "open" || line.access === "cannot-say";
 
 /** What the Gateways of a configuration serve, sorted by Gateway, host and URL. */
-export function listServed(configuration: Configuration): readonly Served[] {
+export function listExposureEntries(configuration: Configuration): readonly ExposureEntry[] {
   const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (of) =>
     of.kind === "class" && (of.isUnusual || hasOnlyOddPaths(of)) ? "unusual" : "usual",
   );
-  const served = usual.flatMap(servedBy);
+  const served = usual.flatMap(entriesOfClass);
   // Unusual requests get their own line only if they pass without a guard, and the usual ones do not.
-  const wayOf = ({ site, line }: Served) => `${site} ${line.rule} ${line.access}`;
-  const ways = new Set(served.map(wayOf));
-  const leaks = unusual.flatMap(servedBy).filter((each) => isUnguarded(each) && !ways.has(wayOf(each)));
+  const routeKeyOf = ({ listenerHost, line }: ExposureEntry) => `${listenerHost} ${line.rule} ${line.access}`;
+  const routeKeys = new Set(served.map(routeKeyOf));
+  const leaks = unusual.flatMap(entriesOfClass).filter((each) => isUnguarded(each) && !routeKeys.has(routeKeyOf(each)));
   // Classes that differ only in what they leave out share a line, which leaves out what none of them has.
   const all = Map.groupBy([...served, ...leaks], ({ line }) => JSON.stringify({ ...line, except: [] }));
   const merged = [...all.values()].map((same) =>
@@ -106,9 +113,12 @@ export function listServed(configuration: Configuration): readonly Served[] {
 }
 
 /** The table with its findings. These also cover the lines beyond `maxLines`. */
-export function tabulate(served: readonly Served[], maxLines: number): Omit<Exposure, "gaps" | "notes"> {
-  const ways = Map.groupBy(
-    served.flatMap((each) => distinct(each.backends.map(nameOf)).map((backend) => ({ backend, each }))),
+export function buildExposureTable(
+  served: readonly ExposureEntry[],
+  maxLines: number,
+): Omit<Exposure, "gaps" | "notes"> {
+  const routeKeys = Map.groupBy(
+    served.flatMap((each) => distinct(each.backends.map(kindAndKey)).map((backend) => ({ backend, each }))),
     ({ backend }) => backend,
   );
   const guardedPods = Map.groupBy(
@@ -117,15 +127,17 @@ export function tabulate(served: readonly Served[], maxLines: number): Omit<Expo
     ),
     ({ pods }) => pods,
   );
-  const partlyGuarded = [...ways].flatMap(([backend, own]) => {
+  const partlyGuarded = [...routeKeys].flatMap(([backend, own]) => {
     const urlsOf = (isOpen: boolean) =>
       distinct(own.flatMap(({ each }) => (isUnguarded(each) === isOpen ? each.line.url : [])));
-    const pods = own.flatMap(({ each }) => each.backends.flatMap((ref) => (nameOf(ref) === backend && ref.pods) || []));
+    const pods = own.flatMap(({ each }) =>
+      each.backends.flatMap((ref) => (kindAndKey(ref) === backend && ref.pods) || []),
+    );
     const ofPods = distinct(pods).flatMap((each) => guardedPods.get(each)?.map(({ url }) => url) ?? []);
     const [guarded, unguarded] = [distinct([...urlsOf(false), ...ofPods]), urlsOf(true)];
     return guarded.length > 0 && unguarded.length > 0 ? { backend, guarded, unguarded } : [];
   });
-  const shared = [...Map.groupBy(served, ({ site }) => site).values()].flatMap((own) => {
+  const shared = [...Map.groupBy(served, ({ listenerHost }) => listenerHost).values()].flatMap((own) => {
     const namespaces = distinct(own.flatMap(({ rule }) => (rule ? namespaceOf(rule.key) : []))).toSorted();
     return namespaces.length > 1
       ? { host: own[0]?.host ?? "", namespaces, ...(own[0]?.hasOwner && { hasOwner: true as const }) }
@@ -142,15 +154,20 @@ export function tabulate(served: readonly Served[], maxLines: number): Omit<Expo
   };
 }
 
-export function translateVersion(source: Source, options: ReviewOptions): Version {
+export function translateVersion(source: ReviewSource, options: ReviewOptions): ReviewVersion {
   const version = createLenientTranslator([source], options)(source);
   requireGateways([version]);
   return version;
 }
 
 /** If `isStrict` and several Gateways are served, only the entries that name their Gateway count. */
-export function exposure(version: Version, maxLines: number, listed?: readonly Allowed[], isStrict = false): Exposure {
-  const served = listServed(version.configuration);
+export function computeExposure(
+  version: ReviewVersion,
+  maxLines: number,
+  listed?: readonly AllowListEntry[],
+  isStrict = false,
+): Exposure {
+  const served = listExposureEntries(version.configuration);
   const routes = [...version.objects.values()].filter((each) => routeKeyOf(each) !== "" || each.kind === "Gateway");
   const { gateways } = version.configuration;
   const servedGateways = [...gateways.keys()].filter((key) => gateways.get(key)?.served).length;
@@ -160,28 +177,31 @@ export function exposure(version: Version, maxLines: number, listed?: readonly A
   const ofVague = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
   // A route of ours that only a MeshConfig could admit may be unprotected, so it counts as a gap. If nothing is served,
   // our Gateways that are not accepted count as gaps too; otherwise an empty table would pass the check.
-  const isRefused = ({ kind, key }: Ref) => servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
+  const isRefused = ({ kind, key }: ObjectFieldRef) =>
+    servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
   const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) =>
     isDetached(version, ref) && !isRefused(ref) ? "foreign" : "ours",
   );
   const unseen = unseenIn(version);
   const open = served.filter(isUnguarded);
-  const unused = (allowed ?? []).filter((entry) => !open.some(({ line }) => allows(entry, line))).map(({ url }) => url);
-  const notAllowed = open.filter(({ line }) => allowed?.some((entry) => allows(entry, line)) === false);
+  const unused = (allowed ?? [])
+    .filter((entry) => !open.some(({ line }) => entryAllowsLine(entry, line)))
+    .map(({ url }) => url);
+  const notAllowed = open.filter(({ line }) => allowed?.some((entry) => entryAllowsLine(entry, line)) === false);
   return {
-    ...tabulate(served, maxLines),
+    ...buildExposureTable(served, maxLines),
     ...(allowed && {
-      notAllowed: notAllowed.map(({ line, rule }) => ({ ...line, ...(rule && placeOf(version, rule)) })),
+      notAllowed: notAllowed.map(({ line, rule }) => ({ ...line, ...(rule && locateObject(version, rule)) })),
     }),
     gaps: [...forbiddenKinds(version), ...unseen.gaps, ...unseenObjects([version], ours)],
     notes: [
       ...(vague.length > 0
-        ? [`These entries name none of the Gateways, ${ofVague}: ${listSome(vague.map(({ url }) => url))}.`]
+        ? [`These entries name none of the Gateways, ${ofVague}: ${formatFirstFew(vague.map(({ url }) => url))}.`]
         : []),
-      ...(unused.length > 0 ? [`Allowed, but not open: ${listSome(unused)}.`] : []),
-      ...(foreign.length > 0 ? [`Not served by Gatewright: ${listSome(foreign.map(nameOf), 3)}.`] : []),
+      ...(unused.length > 0 ? [`Allowed, but not open: ${formatFirstFew(unused)}.`] : []),
+      ...(foreign.length > 0 ? [`Not served by Gatewright: ${formatFirstFew(foreign.map(kindAndKey), 3)}.`] : []),
       ...unseen.notes,
-      ...notesOn(version),
+      ...assumptionNotes(version),
     ],
   };
 }

@@ -1,16 +1,16 @@
 import { counted } from "../../core/lib/index.ts";
 import {
-  code,
+  formatLocation,
   formatOpen,
-  formatPlace,
   formatRequests,
   gapLines,
+  joinPrintableLines,
+  markdownCode,
   markdownSection,
-  textOf,
   textSection,
 } from "./markup.ts";
-import { type Change, type ChangeKind, changeKinds, type Diff, type Treatment } from "./results.ts";
-import { distinct, listSome } from "./treatment.ts";
+import { type ChangeKind, changeKinds, type Diff, type DiffChange, type ReportedOutcome } from "./results.ts";
+import { distinct, formatFirstFew } from "./reported-outcome.ts";
 
 const titles: Readonly<Record<ChangeKind, string>> = {
   "lost-guard": "lost guard",
@@ -27,7 +27,7 @@ const titles: Readonly<Record<ChangeKind, string>> = {
 };
 
 /** The kinds that the others do not imply. */
-const mainKinds = ({ kinds }: Change): readonly ChangeKind[] =>
+const mainKinds = ({ kinds }: DiffChange): readonly ChangeKind[] =>
   kinds.filter(
     (kind) =>
       !(kind === "status" && kinds.some((other) => ["added", "removed", "backends"].includes(other))) &&
@@ -36,7 +36,7 @@ const mainKinds = ({ kinds }: Change): readonly ChangeKind[] =>
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-function guardsText(treatment: Treatment): string {
+function guardsText(treatment: ReportedOutcome): string {
   const { access, guards, otherGuards } = treatment;
   const others = otherGuards.length > 0 ? `, with ${otherGuards.join(", ")}` : "";
   if (guards.length > 0) return `guarded by ${guards.join(", ")}${others}`;
@@ -44,17 +44,17 @@ function guardsText(treatment: Treatment): string {
 }
 
 /** The lines that say what changes and why, each as a label and a text. */
-function bodyOf({
+function describeChange({
   before,
   after,
   differences,
   remarks,
   causes,
   kinds,
-}: Change): readonly (readonly [string, string])[] {
+}: DiffChange): readonly (readonly [string, string])[] {
   const moves = differences.length === 0 || differences.some(({ what }) => what === "status" || what === "backends");
   const isAboutGuards = moves || differences.some(({ what }) => what === "guards");
-  const side = (own: Treatment | undefined, other: Treatment | undefined, name: "before" | "after") => {
+  const side = (own: ReportedOutcome | undefined, other: ReportedOutcome | undefined, name: "before" | "after") => {
     if (own === undefined || other === undefined) return [];
     const stated = (what: string) => differences.find((each) => each.what === what)?.[name];
     const isRetuned = name === "after" && stated("guards") !== undefined && guardsText(own) === guardsText(other);
@@ -73,20 +73,20 @@ function bodyOf({
     ...(kinds.includes("added") && !kinds.includes("lost-guard") ? [] : side(before, after, "before")),
     ...side(after, before, "after"),
     ...remarks.map((remark) => ["note", remark] as const),
-    ...causes.map((cause) => ["cause", `${cause.isRemoved ? "removed: " : ""}${formatPlace(cause)}`] as const),
+    ...causes.map((cause) => ["cause", `${cause.isRemoved ? "removed: " : ""}${formatLocation(cause)}`] as const),
   ];
 }
 
 const prefixed = (what: string, text: string | undefined): string | undefined => text && `${what}: ${text}`;
 
-type Entry = {
+type DiffEntry = {
   readonly title: string;
   readonly body: readonly (readonly [label: string, text: string])[];
   readonly classes: readonly { readonly requests: string; readonly curl: string | undefined }[];
 };
 
 /** Classes that change in the same way and for the same cause share an entry. */
-function entriesOf(changes: readonly Change[]): readonly Entry[] {
+function groupChanges(changes: readonly DiffChange[]): readonly DiffEntry[] {
   const described = changes.map((change) => ({
     change,
     title: capitalize(
@@ -94,7 +94,7 @@ function entriesOf(changes: readonly Change[]): readonly Entry[] {
         .map((kind) => titles[kind])
         .join(", "),
     ),
-    body: bodyOf(change),
+    body: describeChange(change),
   }));
   return [...Map.groupBy(described, ({ title, body }) => JSON.stringify([title, body])).values()].map((group) => {
     const alike = Map.groupBy(
@@ -112,7 +112,7 @@ function entriesOf(changes: readonly Change[]): readonly Entry[] {
   });
 }
 
-const textOfClass = (change: Change, where = ""): string =>
+const textOfClass = (change: DiffChange, where = ""): string =>
   formatRequests(change) + where + (change.except.length > 0 ? `, except ${change.except.join("; ")}` : "");
 
 function summaryOf({ changes, counts, gaps, leftOut }: Diff): string {
@@ -128,7 +128,7 @@ function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly st
   return [
     ...(leftOut?.count
       ? [
-          `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
+          `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${formatFirstFew(leftOut.hosts)}. --max-classes shows more.`,
         ]
       : []),
     ...(minor > 0
@@ -143,10 +143,10 @@ function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly st
 const maxInFull = 5;
 
 /** Further entries with the same title share one entry, in which each has a line with its first cause. */
-function shownOf({ changes }: Diff, showsAll: boolean): readonly Entry[] {
-  const entries = entriesOf(changes.filter(({ isMinor }) => showsAll || !isMinor));
+function visibleEntries({ changes }: Diff, showsAll: boolean): readonly DiffEntry[] {
+  const entries = groupChanges(changes.filter(({ isMinor }) => showsAll || !isMinor));
   if (showsAll) return entries;
-  const brief = ({ classes, body }: Entry) => {
+  const brief = ({ classes, body }: DiffEntry) => {
     const requests = classes.map((each) => each.requests).join(" and ");
     const cause = body.find(([label]) => label === "cause")?.[1];
     return { requests: cause === undefined ? requests : `${requests}; cause: ${cause}`, curl: undefined };
@@ -161,8 +161,8 @@ function shownOf({ changes }: Diff, showsAll: boolean): readonly Entry[] {
 
 /** `showsAll` includes the minor classes, and the details of all classes. */
 export function diffAsText(diff: Diff, showsAll = false): string {
-  return textOf([
-    ...shownOf(diff, showsAll).flatMap(({ title, body, classes }) => [
+  return joinPrintableLines([
+    ...visibleEntries(diff, showsAll).flatMap(({ title, body, classes }) => [
       `${title}:`,
       ...classes.flatMap(({ requests, curl }) => [`  ${requests}`, ...(curl ? [`    ${curl}`] : [])]),
       ...body.map(([label, text]) => `  ${label.padEnd(6)}  ${text}`),
@@ -179,11 +179,14 @@ export function diffAsMarkdown(diff: Diff, showsAll = false): string {
   const lines = [
     `### ${summaryOf(diff)}`,
     "",
-    ...shownOf(diff, showsAll).flatMap(({ title, body, classes }) => [
+    ...visibleEntries(diff, showsAll).flatMap(({ title, body, classes }) => [
       `#### ${title}`,
       "",
-      ...classes.flatMap(({ requests, curl }) => [`- ${code(requests)}`, ...(curl ? [`  - ${code(curl)}`] : [])]),
-      ...body.map(([label, text]) => `- **${capitalize(label)}:** ${code(text)}`),
+      ...classes.flatMap(({ requests, curl }) => [
+        `- ${markdownCode(requests)}`,
+        ...(curl ? [`  - ${markdownCode(curl)}`] : []),
+      ]),
+      ...body.map(([label, text]) => `- **${capitalize(label)}:** ${markdownCode(text)}`),
       "",
     ]),
     ...markdownSection("Cannot say", gapLines(diff.gaps)),

@@ -1,20 +1,20 @@
 import { counted, printable } from "../../core/lib/index.ts";
-import { formatAllowed } from "./allowed.ts";
+import { formatAllowListEntry } from "./allowed.ts";
 import {
-  cell,
-  code,
+  formatLocation,
   formatOpen,
-  formatPlace,
   formatRequests,
   gapLines,
+  joinPrintableLines,
+  markdownCell,
+  markdownCode,
   markdownSection,
-  textOf,
   textSection,
 } from "./markup.ts";
-import type { Access, Exposure, Line } from "./results.ts";
-import { distinct, listSome } from "./treatment.ts";
+import type { AccessLevel, Exposure, ExposureLine } from "./results.ts";
+import { distinct, formatFirstFew } from "./reported-outcome.ts";
 
-const words: Readonly<Record<Access, string>> = {
+const accessLabels: Readonly<Record<AccessLevel, string>> = {
   open: "open",
   guarded: "guarded",
   "cannot-say": "cannot say",
@@ -26,13 +26,14 @@ const headings = ["Access", "Requests", "Backends", "Guards", "Rule"];
 /** Leaves out the kinds that nearly all lines have. */
 const shorten = (text: string): string => text.replaceAll(/\b(?:Service|HTTPFilter|HTTPRoute) (?=[\w-]+\/)/g, "");
 
-const remarksOn = (line: Line): readonly string[] => [line.reasons ? formatOpen(line) : [], line.remark ?? []].flat();
+const notesOn = (line: ExposureLine): readonly string[] =>
+  [line.reasons ? formatOpen(line) : [], line.remark ?? []].flat();
 
-const cellsOf = (line: Line): readonly string[] => [
-  words[line.access],
+const cellsOf = (line: ExposureLine): readonly string[] => [
+  accessLabels[line.access],
   formatRequests(line),
   shorten([line.answer, ...(line.errorPages ?? []).map((server) => `error pages of ${server}`)].join(", ")),
-  shorten([...line.guards, ...line.otherGuards, ...remarksOn(line)].join(", ")),
+  shorten([...line.guards, ...line.otherGuards, ...notesOn(line)].join(", ")),
   shorten(line.rule),
 ];
 
@@ -44,10 +45,10 @@ const tablesOf = ({ lines }: Exposure) => [
 ];
 
 /** Each of these texts once, with the URLs of its lines. */
-function withUrls(lines: readonly Line[], member: "conditions" | "causes"): readonly string[] {
+function withUrls(lines: readonly ExposureLine[], member: "conditions" | "causes"): readonly string[] {
   const all = lines.flatMap(({ url, [member]: texts = [] }) => texts.map((text) => ({ url, text })));
   return [...Map.groupBy(all, ({ text }) => text)].map(
-    ([text, own]) => `${text}: ${listSome(distinct(own.map(({ url }) => url)), 3)}`,
+    ([text, own]) => `${text}: ${formatFirstFew(distinct(own.map(({ url }) => url)), 3)}`,
   );
 }
 
@@ -57,25 +58,27 @@ function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }
     "Closed, because": withUrls(lines, "causes"),
     "Reached with and without a guard": partlyGuarded.map(
       ({ backend, guarded, unguarded }) =>
-        `${backend}: without at ${listSome(unguarded, 3)}; with at ${listSome(guarded, 3)}`,
+        `${backend}: without at ${formatFirstFew(unguarded, 3)}; with at ${formatFirstFew(guarded, 3)}`,
     ),
     "Hosts that namespaces share": sharedHosts.map(
-      ({ host, namespaces, hasOwner }) => `${host}: ${listSome(namespaces)}${hasOwner ? ", as hostOwners allows" : ""}`,
+      ({ host, namespaces, hasOwner }) =>
+        `${host}: ${formatFirstFew(namespaces)}${hasOwner ? ", as hostOwners allows" : ""}`,
     ),
     "Cannot say": gapLines(gaps),
     "Not guarded, and not allowed to be open": notAllowed.map(
       (line) =>
-        `${formatRequests(line)} at Gateway ${line.gateway}: ${[line.answer, formatPlace(line), ...remarksOn(line)].filter(Boolean).join(", ")}`,
+        `${formatRequests(line)} at Gateway ${line.gateway}: ${[line.answer, formatLocation(line), ...notesOn(line)].filter(Boolean).join(", ")}`,
     ),
   });
 }
 
-const toAllow = "To allow them, add these entries to the list:";
+const allowListHeading = "To allow them, add these entries to the list:";
 
-const entriesToAllow = ({ notAllowed = [] }: Exposure): readonly string[] => distinct(notAllowed.map(formatAllowed));
+const entriesToAllow = ({ notAllowed = [] }: Exposure): readonly string[] =>
+  distinct(notAllowed.map(formatAllowListEntry));
 
 function summaryOf({ lines, leftOut, notAllowed, gaps }: Exposure): string {
-  const counts = Object.entries(words).flatMap(([access, word]) => {
+  const counts = Object.entries(accessLabels).flatMap(([access, word]) => {
     const { length } = lines.filter((line) => line.access === access);
     return length > 0 ? `${word}: ${length}` : [];
   });
@@ -87,7 +90,7 @@ function summaryOf({ lines, leftOut, notAllowed, gaps }: Exposure): string {
 const omissionsOf = ({ leftOut }: Exposure): readonly string[] =>
   leftOut
     ? [
-        `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${listSome(leftOut.hosts)}. --max-classes shows more.`,
+        `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${formatFirstFew(leftOut.hosts)}. --max-classes shows more.`,
       ]
     : [];
 
@@ -111,12 +114,12 @@ function align(rows: readonly (readonly string[])[]): readonly string[] {
 }
 
 export const exposureAsText = (exposure: Exposure): string =>
-  textOf([
+  joinPrintableLines([
     ...tablesOf(exposure).flatMap(([title, lines]) =>
       textSection(title, align([headings.map((heading) => heading.toUpperCase()), ...lines.map(cellsOf)])),
     ),
     ...sectionsOf(exposure).flatMap(([title, items]) => textSection(title, items)),
-    ...(exposure.notAllowed?.length ? [toAllow, ...entriesToAllow(exposure), ""] : []),
+    ...(exposure.notAllowed?.length ? [allowListHeading, ...entriesToAllow(exposure), ""] : []),
     ...exposure.notes.map((note) => `Note: ${note}`),
     ...omissionsOf(exposure),
     summaryOf(exposure),
@@ -127,11 +130,11 @@ const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 export function exposureAsMarkdown(exposure: Exposure): string {
   const { notAllowed } = exposure;
   const tables = tablesOf(exposure).flatMap(([title, lines]) => [
-    `#### ${code(title)}`,
+    `#### ${markdownCode(title)}`,
     "",
     row(headings),
     row(headings.map(() => "---")),
-    ...lines.map((line) => row(cellsOf(line).map((text, column) => (column === 0 ? text : cell(text))))),
+    ...lines.map((line) => row(cellsOf(line).map((text, column) => (column === 0 ? text : markdownCell(text))))),
     "",
   ]);
   return [
@@ -140,7 +143,9 @@ export function exposureAsMarkdown(exposure: Exposure): string {
     ...sectionsOf(exposure)
       .toReversed()
       .flatMap(([title, items]) => markdownSection(title, items)),
-    ...(notAllowed?.length ? [toAllow, "", "```yaml", ...entriesToAllow(exposure).map(printable), "```", ""] : []),
+    ...(notAllowed?.length
+      ? [allowListHeading, "", "```yaml", ...entriesToAllow(exposure).map(printable), "```", ""]
+      : []),
     // With a list of what may be open, the findings matter, and the tables are for look-up.
     ...(notAllowed ? ["<details><summary>All requests</summary>", "", ...tables, "</details>", ""] : tables),
     ...markdownSection("Notes", [...omissionsOf(exposure), ...exposure.notes]),

@@ -6,14 +6,14 @@ import { isStoredKind } from "../../core/store/index.ts";
 import { disallowancesOf } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
-import { objectAt, type Ref, referencesOf } from "../overview/index.ts";
+import { findReferences, getStoredObject, type ObjectFieldRef } from "../overview/index.ts";
 import { type Configuration, omit, type Pair } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
-import type { Gap } from "./results.ts";
-import { distinct, listSome, placeOf } from "./treatment.ts";
-import type { Version } from "./versions.ts";
+import { kindAndKey } from "./assumptions.ts";
+import type { ReviewGap } from "./results.ts";
+import { distinct, formatFirstFew, locateObject } from "./reported-outcome.ts";
+import type { ReviewVersion } from "./versions.ts";
 
-const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "name">): Ref => ({
+const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "name">): ObjectFieldRef => ({
   kind,
   key: namespace === "" ? name : `${namespace}/${name}`,
 });
@@ -21,16 +21,16 @@ const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "
 const contentOf = (input: Input): string | undefined => ("bytes" in input ? hash("sha256", input.bytes) : undefined);
 
 /** The findings that leave an object or a file out. A second copy of an object counts only if it differs. */
-function omissionsIn({ manifests }: Version): readonly Finding[] {
+function omissionsIn({ manifests }: ReviewVersion): readonly Finding[] {
   const found = (manifests?.findings ?? []).filter(
     ({ severity, rule, kind }) =>
       (severity === "error" || rule === "not-rendered" || rule === "duplicate-object") &&
       (kind === "" || isStoredKind(kind) || rule === "unknown-kind"),
   );
-  const copies = Map.groupBy((found.length > 0 && manifests?.objects) || [], (object) => nameOf(refOf(object)));
+  const copies = Map.groupBy((found.length > 0 && manifests?.objects) || [], (object) => kindAndKey(refOf(object)));
   return found.filter((finding) => {
     if (finding.rule !== "duplicate-object") return true;
-    const [first, ...others] = (copies.get(nameOf(refOf(finding))) ?? []).map(({ value, unknownData }) => [
+    const [first, ...others] = (copies.get(kindAndKey(refOf(finding))) ?? []).map(({ value, unknownData }) => [
       omit(value, "metadata status"),
       Object.entries(fieldsOf(fieldOf(value["metadata"], "labels"))).filter(([key]) => !key.includes(".fluxcd.")),
       unknownData,
@@ -39,14 +39,14 @@ function omissionsIn({ manifests }: Version): readonly Finding[] {
   });
 }
 
-/** One gap for each object or place. */
-function gapsFor(findings: readonly Finding[]): readonly Gap[] {
-  const gaps = findings.map((finding): Gap => {
+/** One gap for each object or location. */
+function gapsFor(findings: readonly Finding[]): readonly ReviewGap[] {
+  const gaps = findings.map((finding): ReviewGap => {
     const { kind, file, line, field, rule, message } = finding;
     // A message about a Secret, or about text that may be one, may quote its value.
     const mayQuote = (kind === "Secret" && rule !== "duplicate-object") || rule === "yaml";
     const why = mayQuote ? "it is not valid; gatewright check says why" : `${field && `${field}: `}${message}`;
-    const object = kind && nameOf(refOf(finding));
+    const object = kind && kindAndKey(refOf(finding));
     return { ...(object && { object }), place: `${file}:${line}`, text: `left out: ${why}`, name: object || file };
   });
   return [...new Map(gaps.toReversed().map((gap) => [gap.object ?? gap.place, gap])).values()].toReversed();
@@ -56,18 +56,18 @@ function gapsFor(findings: readonly Finding[]): readonly Gap[] {
  * The templates, unreadable files and conflicting duplicates. Unlike an invalid object, they may still reach the
  * cluster.
  */
-export const unsettledParts = (version: Version): readonly Gap[] =>
+export const unreadableInputGaps = (version: ReviewVersion): readonly ReviewGap[] =>
   gapsFor(omissionsIn(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)));
 
 /** The objects and files that could not be read. Those that `other` has in the same form are left out. */
-export function unreadParts(version: Version, other?: Version): readonly Gap[] {
+export function skippedObjectGaps(version: ReviewVersion, other?: ReviewVersion): readonly ReviewGap[] {
   const { manifests } = version;
   const unread = omissionsIn(version);
   if (unread.length === 0) return [];
   const contents = new Set(other?.manifests?.inputs.flatMap((input) => contentOf(input) ?? []));
   const same = new Set(manifests?.inputs.flatMap((input) => (contents.has(contentOf(input) ?? "") ? input.name : [])));
   const [own, others] = [manifests, other?.manifests].map((each) =>
-    Map.groupBy(each?.objects ?? [], (object) => nameOf(refOf(object))),
+    Map.groupBy(each?.objects ?? [], (object) => kindAndKey(refOf(object))),
   );
   const isSame = (name: string) =>
     own?.has(name) &&
@@ -75,12 +75,12 @@ export function unreadParts(version: Version, other?: Version): readonly Gap[] {
       own.get(name)?.map(({ value }) => value),
       others?.get(name)?.map(({ value }) => value),
     );
-  return gapsFor(unread.filter((finding) => !same.has(finding.file) && !isSame(nameOf(refOf(finding)))));
+  return gapsFor(unread.filter((finding) => !same.has(finding.file) && !isSame(kindAndKey(refOf(finding)))));
 }
 
 /** The messages of the conditions that say why an object, or a parent or listener of it, is not accepted. */
-function rejectionsOf({ statuses }: Configuration, ref: Ref, type = "Accepted"): readonly string[] {
-  const status = statuses.get(nameOf(ref))?.status;
+function rejectionsOf({ statuses }: Configuration, ref: ObjectFieldRef, type = "Accepted"): readonly string[] {
+  const status = statuses.get(kindAndKey(ref))?.status;
   return [status, ...listOf(fieldOf(status, "parents")), ...listOf(fieldOf(status, "listeners"))]
     .flatMap((holder) => listOf(fieldOf(holder, "conditions")).map(fieldsOf))
     .filter((condition) => condition["type"] === type && condition["status"] === "False")
@@ -88,7 +88,7 @@ function rejectionsOf({ statuses }: Configuration, ref: Ref, type = "Accepted"):
 }
 
 /** Whether an object, or a part of it, is not accepted or has a reference that fails. */
-export const failsInPart = ({ configuration }: Version, ref: Ref): boolean =>
+export const hasFailedCondition = ({ configuration }: ReviewVersion, ref: ObjectFieldRef): boolean =>
   ["Accepted", "ResolvedRefs"].some((type) => rejectionsOf(configuration, ref, type).length > 0);
 
 function whyNotServed(configuration: Configuration, gateway: string): string {
@@ -100,42 +100,46 @@ function whyNotServed(configuration: Configuration, gateway: string): string {
 }
 
 /** Why a route does not serve all that it asks for. Undefined if there is no such reason. */
-function whyIdle(configuration: Configuration, route: Ref): string | undefined {
+function whyRouteUnserved(configuration: Configuration, route: ObjectFieldRef): string | undefined {
   const [own] = rejectionsOf(configuration, route);
   if (own !== undefined) return `is not accepted: ${own}`;
   const gateway = configuration.attachments
     .get(routeKeyOf(route))
-    ?.parents.map((parent): Ref => ({ kind: "Gateway", key: parent.gateway }))
+    ?.parents.map((parent): ObjectFieldRef => ({ kind: "Gateway", key: parent.gateway }))
     .find((parent) => rejectionsOf(configuration, parent).length > 0);
   return (
-    gateway && `may lack a listener, since ${nameOf(gateway)} reports: ${rejectionsOf(configuration, gateway).at(-1)}`
+    gateway &&
+    `may lack a listener, since ${kindAndKey(gateway)} reports: ${rejectionsOf(configuration, gateway).at(-1)}`
   );
 }
 
-function idleRoutes(version: Version, routes: readonly Ref[]): readonly string[] {
+function unservedRoutes(version: ReviewVersion, routes: readonly ObjectFieldRef[]): readonly string[] {
   const idle = routes
     .filter((ref) => !whyUnseen(version, ref))
-    .flatMap((ref) => [whyIdle(version.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
+    .flatMap((ref) => [whyRouteUnserved(version.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
   return [...Map.groupBy(idle, ({ why }) => why)].map(([why, own]) => {
-    const names = own.map(({ ref }) => nameOf(ref));
-    return `${names.length > 1 ? "Each of " : ""}${listSome(names, 3)} ${why}`;
+    const names = own.map(({ ref }) => kindAndKey(ref));
+    return `${names.length > 1 ? "Each of " : ""}${formatFirstFew(names, 3)} ${why}`;
   });
 }
 
 /** Notes on the edits that may not do what their author expects, although no class of requests shows that. */
-export function notesOnEdits([before, after]: Pair<Version>, changed: readonly Ref[]): readonly string[] {
+export function notesOnEdits(
+  [before, after]: Pair<ReviewVersion>,
+  changed: readonly ObjectFieldRef[],
+): readonly string[] {
   const { kept = [], removed = [] } = Object.groupBy(
     changed.filter((ref) => routeKeyOf(ref) !== ""),
-    (ref) => (after.objects.has(nameOf(ref)) ? "kept" : "removed"),
+    (ref) => (after.objects.has(kindAndKey(ref)) ? "kept" : "removed"),
   );
   const ofRoutes = [
-    ...idleRoutes(after, kept),
-    ...idleRoutes(before, removed).map((note) => `Before its removal: ${note}`),
+    ...unservedRoutes(after, kept),
+    ...unservedRoutes(before, removed).map((note) => `Before its removal: ${note}`),
   ];
-  const missingIn = ({ objects, assumed, manifests }: Version, refs: Iterable<Ref>) =>
+  const missingIn = ({ objects, assumed, manifests }: ReviewVersion, refs: Iterable<ObjectFieldRef>) =>
     [...refs]
-      .flatMap((ref) => referencesOf(ref, objects.get(nameOf(ref))?.object))
-      .map(({ to }) => nameOf(to))
+      .flatMap((ref) => findReferences(ref, objects.get(kindAndKey(ref))?.object))
+      .map(({ to }) => kindAndKey(to))
       .filter((name) => assumed.has(name) && !manifests?.written.has(name));
   const wanted = distinct(missingIn(after, changed));
   const known = new Set(wanted.length > 0 ? missingIn(before, before.objects.values()) : []);
@@ -144,27 +148,27 @@ export function notesOnEdits([before, after]: Pair<Version>, changed: readonly R
     ...ofRoutes.slice(0, 5),
     ...(ofRoutes.length > 5 ? ["Further changed routes have such problems; gatewright check lists them."] : []),
     ...(unknown.length > 0
-      ? [`Newly referred to, but not in the input, so check the name: ${listSome(unknown)}.`]
+      ? [`Newly referred to, but not in the input, so check the name: ${formatFirstFew(unknown)}.`]
       : []),
   ];
 }
 
 /** Why this version does not serve an object, or lacks the object's target. Undefined if neither is the case. */
-function whyDetached({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
+function whyDetached({ configuration, isComplete, changes }: ReviewVersion, ref: ObjectFieldRef): string | undefined {
   const { attachments, gateways, store } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   if (ref.kind === "Gateway") return gateways.get(ref.key)?.served ? undefined : whyNotServed(configuration, ref.key);
   if (routeKeyOf(ref) === "") {
-    const targets = referencesOf(ref, objectAt(store, ref)).filter(({ from }) =>
+    const targets = findReferences(ref, getStoredObject(store, ref)).filter(({ from }) =>
       from.field?.startsWith("spec.targetRef"),
     );
-    const selectors = listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "targetSelectors"));
+    const selectors = listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "targetSelectors"));
     const isHere = (kind: unknown) =>
       changes.some((each) => each.kind === kind && namespaceOf(each.key) === namespaceOf(ref.key));
     const kind = selectors.map((each) => fieldOf(each, "kind")).find((each) => !isComplete && !isHere(each));
     if (kind !== undefined) return `it selects by labels, and the input has no ${textOf(kind)} of its namespace`;
-    const absent = isComplete ? undefined : targets.find(({ to }) => objectAt(store, to) === undefined);
-    return absent && `it targets ${nameOf(absent.to)}, which is not in the input`;
+    const absent = isComplete ? undefined : targets.find(({ to }) => getStoredObject(store, to) === undefined);
+    return absent && `it targets ${kindAndKey(absent.to)}, which is not in the input`;
   }
   if (!parents.every(({ gateway }) => gateways.get(gateway)?.served === false)) return undefined;
   const parent = parents[0]?.gateway;
@@ -173,7 +177,10 @@ function whyDetached({ configuration, isComplete, changes }: Version, ref: Ref):
 }
 
 /** Why a route is refused here, although the cluster may serve it. Undefined if there is no such doubt. */
-function whyDoubtful({ configuration, isComplete, changes }: Version, ref: Ref): string | undefined {
+function whyRefusalUncertain(
+  { configuration, isComplete, changes }: ReviewVersion,
+  ref: ObjectFieldRef,
+): string | undefined {
   const { attachments, rules, classFilters } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   const view = rules.get(routeKeyOf(ref));
@@ -184,35 +191,50 @@ function whyDoubtful({ configuration, isComplete, changes }: Version, ref: Ref):
 }
 
 /** Why the effect of an object cannot be seen in this version. Undefined if it can. */
-const whyUnseen = (version: Version, ref: Ref): string | undefined =>
-  whyDetached(version, ref) ?? whyDoubtful(version, ref);
+const whyUnseen = (version: ReviewVersion, ref: ObjectFieldRef): string | undefined =>
+  whyDetached(version, ref) ?? whyRefusalUncertain(version, ref);
 
 /** Whether an object belongs to another implementation, or to no Gateway. */
-export const isDetached = (version: Version, ref: Ref): boolean => whyDetached(version, ref) !== undefined;
+export const isDetached = (version: ReviewVersion, ref: ObjectFieldRef): boolean =>
+  whyDetached(version, ref) !== undefined;
 
 /** Those of the objects whose effect can be seen in none of the versions that have them. */
-export const unseenObjects = (versions: readonly Version[], refs: readonly Ref[]): readonly Gap[] =>
+export const unseenObjects = (
+  versions: readonly ReviewVersion[],
+  refs: readonly ObjectFieldRef[],
+): readonly ReviewGap[] =>
   refs.flatMap((ref) => {
-    const having = versions.filter(({ objects }) => objects.has(nameOf(ref)));
+    const having = versions.filter(({ objects }) => objects.has(kindAndKey(ref)));
     const reasons = having.map((version) => whyUnseen(version, ref));
     const [version, text] = [having.at(-1), reasons.at(-1)];
-    return version && text && reasons.every(Boolean) ? { ...placeOf(version, ref), text } : [];
+    return version && text && reasons.every(Boolean) ? { ...locateObject(version, ref), text } : [];
   });
 
 /** The routes of the later version that use a changed HTTPFilter. */
-export function usersOf({ objects }: Version, changed: readonly Ref[]): readonly Ref[] {
-  const filters = new Set(changed.filter(({ kind }) => kind === "HTTPFilter").map(nameOf));
-  const uses = (route: Ref, object: unknown) => referencesOf(route, object).some(({ to }) => filters.has(nameOf(to)));
+export function routesUsingFilters(
+  { objects }: ReviewVersion,
+  changed: readonly ObjectFieldRef[],
+): readonly ObjectFieldRef[] {
+  const filters = new Set(changed.filter(({ kind }) => kind === "HTTPFilter").map(kindAndKey));
+  const uses = (route: ObjectFieldRef, object: unknown) =>
+    findReferences(route, object).some(({ to }) => filters.has(kindAndKey(to)));
   return [...(filters.size > 0 ? objects.values() : [])].filter(
     (each) => routeKeyOf(each) !== "" && uses(each, each.object),
   );
 }
 
 /** The kinds that affect neither which requests are served, nor how. */
-const dispensable = new Set(["ConfigMap", "EndpointSlice", "Pod", "Secret", "XTelemetryPolicy", "ClusterTrustBundle"]);
+const irrelevantKinds = new Set([
+  "ConfigMap",
+  "EndpointSlice",
+  "Pod",
+  "Secret",
+  "XTelemetryPolicy",
+  "ClusterTrustBundle",
+]);
 
-export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
-  const kinds = cluster?.forbidden.filter((kind) => !dispensable.has(kind)) ?? [];
+export function forbiddenKinds({ cluster }: ReviewVersion): readonly ReviewGap[] {
+  const kinds = cluster?.forbidden.filter((kind) => !irrelevantKinds.has(kind)) ?? [];
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
@@ -220,21 +242,21 @@ export function forbiddenKinds({ cluster }: Version): readonly Gap[] {
  * `kubectl apply --namespace` or a GitOps tool may apply an object without a namespace over an existing object of the
  * same name.
  */
-export function objectsWithoutNamespace(version: Version): readonly Gap[] {
+export function objectsWithoutNamespace(version: ReviewVersion): readonly ReviewGap[] {
   const { cluster, manifests } = version;
   const stored = Map.groupBy(cluster?.changes ?? [], ({ kind, key }) => `${kind} ${key.split("/")[1]}`);
   return (cluster ? (manifests?.objects ?? []) : []).flatMap((object) => {
-    const namesakes = stored.get(`${object.kind} ${object.name}`)?.map(nameOf) ?? [];
+    const namesakes = stored.get(`${object.kind} ${object.name}`)?.map(kindAndKey) ?? [];
     const ref = refOf(object);
-    if (fieldOf(object.value["metadata"], "namespace") || namesakes.length === 0 || namesakes.includes(nameOf(ref)))
+    if (fieldOf(object.value["metadata"], "namespace") || namesakes.length === 0 || namesakes.includes(kindAndKey(ref)))
       return [];
-    const text = `it has no namespace, but the cluster has ${listSome(namesakes, 3)}: state the namespace`;
-    return { ...placeOf(version, ref), text };
+    const text = `it has no namespace, but the cluster has ${formatFirstFew(namesakes, 3)}: state the namespace`;
+    return { ...locateObject(version, ref), text };
   });
 }
 
 /** Notes on the assumptions behind the result. */
-export function notesOn(version: Version, other?: Version): readonly string[] {
+export function assumptionNotes(version: ReviewVersion, other?: ReviewVersion): readonly string[] {
   const { assumed, manifests } = version;
   const names = [...assumed].filter((name) => !name.startsWith("ReferenceGrant ")).toSorted();
   const isSpecial = (name: string) => /^(Gateway|GatewayClass|ListenerSet|Namespace) /.test(name);
@@ -242,7 +264,7 @@ export function notesOn(version: Version, other?: Version): readonly string[] {
     names.filter((name) => name.startsWith(`${kind} `)).map((name) => name.slice(kind.length + 1));
   const hasUnknownData = (name: string) => manifests?.written.get(name)?.unknownData !== undefined;
   const note = (items: readonly string[], say: (list: string) => string) =>
-    items.length > 0 ? [say(listSome(items, 3))] : [];
+    items.length > 0 ? [say(formatFirstFew(items, 3))] : [];
   return [
     ...note(
       [...ofKind("Gateway"), ...ofKind("ListenerSet")],

@@ -1,19 +1,25 @@
 // `diff` and `exposure`: which requests a change affects, and what is open.
-export { type Allowed, readAllowed } from "./allowed.ts";
+export { type AllowListEntry, parseAllowList } from "./allowed.ts";
 export { diff, translateVersions } from "./diff.ts";
-export { exposure, listServed, type Served, tabulate, translateVersion } from "./exposure.ts";
+export {
+  buildExposureTable,
+  computeExposure,
+  type ExposureEntry,
+  listExposureEntries,
+  translateVersion,
+} from "./exposure.ts";
 export { diffAsMarkdown, diffAsText } from "./format-diff.ts";
 export { exposureAsMarkdown, exposureAsText } from "./format-exposure.ts";
 export * from "./results.ts";
-export { readSide, readSides } from "./samples.ts";
-export { adviceOn, unrenderedAmong } from "./unseen/index.ts";
+export { readSource, readSourcePair } from "./samples.ts";
+export { adviceForGaps, unrenderedAmong } from "./unseen/index.ts";
 export {
-  applyTo,
-  type Cluster,
-  fromCluster,
-  fromInputs,
+  applyFilesToCluster,
+  type ClusterObjects,
   ReviewError,
   type ReviewOptions,
-  type Source,
-  type Version,
+  type ReviewSource,
+  type ReviewVersion,
+  sourceFromCluster,
+  sourceFromInputs,
 } from "./versions.ts";

@@ -1,31 +1,34 @@
 // What the edit of a listener means for the routes that the input lacks, such as those of charts or other repositories.
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import type { Ref } from "../overview/index.ts";
-import { accessOf, mapPair, type Pair, type RequestClass } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
-import type { Verdict } from "./classify.ts";
-import { distinct } from "./treatment.ts";
+import type { ObjectFieldRef } from "../overview/index.ts";
+import { mapPair, type Pair, type RequestClass, shareAccess } from "../request-classes/index.ts";
+import { kindAndKey } from "./assumptions.ts";
+import type { ChangeVerdict } from "./classify.ts";
+import { distinct } from "./reported-outcome.ts";
 import { generatorsIn } from "./unseen/index.ts";
-import type { Version } from "./versions.ts";
+import type { ReviewVersion } from "./versions.ts";
 
 /**
  * Returns a function that extends a verdict. Requests that match no rule reach no backend, so normally they cannot lose
  * a guard. But they can if the input lacks routes: if a generator is not rendered (even an accepted one), or if their
  * Gateway has no route at all.
  */
-export function createListenerJudge(versions: Pair<Version>): (verdict: Verdict, of: RequestClass) => Verdict {
+export function createListenerClassifier(
+  versions: Pair<ReviewVersion>,
+): (verdict: ChangeVerdict, of: RequestClass) => ChangeVerdict {
   const [, after] = versions;
   const hasRoutes = (gateway: string | undefined) =>
     versions.some(({ configuration: { attachments } }) =>
       [...attachments.keys()].some((key) => attachments.get(key)?.parents.some((each) => each.gateway === gateway)),
     );
-  return (verdict, { handlings, entrances, isUnusual, site }) => {
-    if (isUnusual || handlings.some(({ rule }) => rule) || entrances[1].chain?.http === undefined) return verdict;
-    const [was, is] = mapPair(handlings, ({ shares }) =>
-      shares.some((share) => share.refusedBy ?? accessOf(share) === "guarded"),
+  return (verdict, { outcomes, selected, isUnusual, listenerHost }) => {
+    if (isUnusual || outcomes.some(({ rule }) => rule) || selected[1].chain?.http === undefined) return verdict;
+    const [was, is] = mapPair(outcomes, ({ shares }) =>
+      shares.some((share) => share.refusedBy ?? shareAccess(share) === "guarded"),
     );
     if (!was || is) return verdict;
-    if (generatorsIn(after).unrendered.length === 0 && (after.isComplete || hasRoutes(site.gateway))) return verdict;
+    if (generatorsIn(after).unrendered.length === 0 && (after.isComplete || hasRoutes(listenerHost.gateway)))
+      return verdict;
     return {
       ...verdict,
       kinds: distinct(["lost-guard", ...verdict.kinds]),
@@ -35,10 +38,13 @@ export function createListenerJudge(versions: Pair<Version>): (verdict: Verdict,
 }
 
 /** Names the listeners that admit other routes than before. */
-export const notesOnAdmission = (versions: Pair<Version>, changed: readonly Ref[]): readonly string[] =>
+export const notesOnAdmission = (
+  versions: Pair<ReviewVersion>,
+  changed: readonly ObjectFieldRef[],
+): readonly string[] =>
   (versions[1].isComplete ? [] : changed).flatMap((ref) => {
     const [before, after] = mapPair(versions, ({ objects }) => {
-      const spec = fieldOf(objects.get(nameOf(ref))?.object, "spec");
+      const spec = fieldOf(objects.get(kindAndKey(ref))?.object, "spec");
       const ofListeners = listOf(fieldOf(spec, "listeners"))
         .map(fieldsOf)
         .map(({ name, allowedRoutes }) => [`allowedRoutes at listener ${textOf(name)}`, allowedRoutes] as const);
@@ -49,6 +55,7 @@ export const notesOnAdmission = (versions: Pair<Version>, changed: readonly Ref[
     return [...after]
       .filter(([field, allowed]) => before.has(field) && !deepEqual(before.get(field), allowed))
       .map(
-        ([field]) => `${nameOf(ref)} has other ${field}, which may attach or detach routes that are not in the input.`,
+        ([field]) =>
+          `${kindAndKey(ref)} has other ${field}, which may attach or detach routes that are not in the input.`,
       );
   });

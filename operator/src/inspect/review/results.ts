@@ -1,8 +1,8 @@
-// The answers of `diff` and `exposure`, as `-o json` prints them. The dashboard's page is compiled against this file,
+// The results of `diff` and `exposure`, as `-o json` prints them. The dashboard's page is compiled against this file,
 // which must import nothing.
 
 /** A class of requests. */
-export type Requests = {
+export type ReportedRequests = {
   /** The host may be a wildcard, and the path a regular expression. */
   readonly url: string;
   /** How the URL's path matches. Absent for TCP, TLS and UDP. */
@@ -18,16 +18,16 @@ export type Requests = {
 };
 
 /** Whether a client without credentials reaches a backend. */
-export type Access = "open" | "guarded" | "cannot-say" | "no-backend";
+export type AccessLevel = "open" | "guarded" | "cannot-say" | "no-backend";
 
-export type Treatment = {
+export type ReportedOutcome = {
   /** In the form `HTTPRoute demo/shop, rule cart`. Empty if no rule takes the requests. */
   readonly rule: string;
   /** Each in the form `Service demo/app:80`. */
   readonly backends: readonly string[];
-  /** The backends with their weights, or what Envoy answers instead. */
+  /** The backends with their weights, or what Envoy returns instead. */
   readonly answer: string;
-  readonly access: Access;
+  readonly access: AccessLevel;
   /** The guards that keep unauthenticated clients out. */
   readonly guards: readonly string[];
   /** The guards that let unauthenticated clients pass, such as rate limits, or that may do so, such as scripts. */
@@ -41,7 +41,7 @@ export type Treatment = {
 };
 
 /** An object, or a field of it. */
-export type Place = {
+export type ObjectLocation = {
   /** In the form `HTTPRoute demo/shop`. */
   readonly object?: string;
   readonly field?: string;
@@ -50,7 +50,7 @@ export type Place = {
 };
 
 /** Something in the input whose effect on requests is not known. */
-export type Gap = Place & {
+export type ReviewGap = ObjectLocation & {
   readonly text: string;
   /** The name by which a user can accept this gap, as with `--accept`. Absent if it cannot be accepted. */
   readonly name?: string;
@@ -73,17 +73,17 @@ export const changeKinds = [
 
 export type ChangeKind = (typeof changeKinds)[number];
 
-export type Difference = { readonly what: string; readonly before: string; readonly after: string };
+export type AspectDifference = { readonly what: string; readonly before: string; readonly after: string };
 
-export type Change = Requests & {
+export type DiffChange = ReportedRequests & {
   readonly kinds: readonly ChangeKind[];
   /** Both are absent if the requests could not be followed, and for a host that `hostOwners` protects less. */
-  readonly before?: Treatment;
-  readonly after?: Treatment;
-  readonly differences: readonly Difference[];
+  readonly before?: ReportedOutcome;
+  readonly after?: ReportedOutcome;
+  readonly differences: readonly AspectDifference[];
   /** Why a guard counts as lost, or what cannot be said. */
   readonly remarks: readonly string[];
-  readonly causes: readonly (Place & { readonly isRemoved?: true })[];
+  readonly causes: readonly (ObjectLocation & { readonly isRemoved?: true })[];
   /** One request of the class. Absent if none could be found. */
   readonly curl?: string;
   /** The address that this request must come from, if it matters. */
@@ -98,8 +98,8 @@ export type Diff = {
   /** The number of classes of each kind, including those left out, but not the minor ones. A gap is `cannot-say`. */
   readonly counts: Partial<Readonly<Record<ChangeKind, number>>>;
   /** The most important first. */
-  readonly changes: readonly Change[];
-  readonly gaps: readonly Gap[];
+  readonly changes: readonly DiffChange[];
+  readonly gaps: readonly ReviewGap[];
   readonly leftOut?: LeftOut & { readonly minor: number };
   readonly notes: readonly string[];
 };
@@ -107,8 +107,8 @@ export type Diff = {
 /** The classes beyond the limit. */
 export type LeftOut = { readonly count: number; readonly hosts: readonly string[] };
 
-export type Line = Requests &
-  Treatment & {
+export type ExposureLine = ReportedRequests &
+  ReportedOutcome & {
     /** What cannot be said, if the requests could not be followed. */
     readonly remark?: string;
     /** Set if some of the requests fail closed: why. */
@@ -118,7 +118,7 @@ export type Line = Requests &
 export type Exposure = {
   readonly v: 1;
   readonly kind: "exposure";
-  readonly lines: readonly Line[];
+  readonly lines: readonly ExposureLine[];
   /** The backends that are reached both with and without a guard, with the URLs for each case. */
   readonly partlyGuarded: readonly {
     readonly backend: string;
@@ -133,8 +133,8 @@ export type Exposure = {
     readonly hasOwner?: true;
   }[];
   /** With a list of what may be open: the lines that are not guarded, and not listed. */
-  readonly notAllowed?: readonly (Line & Place)[];
-  readonly gaps: readonly Gap[];
+  readonly notAllowed?: readonly (ExposureLine & ObjectLocation)[];
+  readonly gaps: readonly ReviewGap[];
   readonly leftOut?: LeftOut;
   readonly notes: readonly string[];
 };

@@ -10,13 +10,13 @@ import {
 } from "@gatewright/crd-types/internal";
 import { check, type Input } from "../check/index.ts";
 import { mapPair, type Pair } from "../request-classes/index.ts";
-import { distinct } from "./treatment.ts";
-import { isTranslated, objectsOf } from "./unseen/entry.ts";
-import { fromInputs, type ReviewOptions, type Source } from "./versions.ts";
+import { distinct } from "./reported-outcome.ts";
+import { inputObjects, isTranslated } from "./unseen/entry.ts";
+import { type ReviewOptions, type ReviewSource, sourceFromInputs } from "./versions.ts";
 
-function samplesFor(sources: readonly Source[], options: ReviewOptions): Values {
+function samplesFor(sources: readonly ReviewSource[], options: ReviewOptions): Values {
   const sides = sources.map((source) =>
-    objectsOf(source)
+    inputObjects(source)
       .filter(isTranslated)
       .map(({ value }, index) => ({ name: String(index), object: value }))
       .filter((each) => usesIn(each).length > 0),
@@ -50,16 +50,16 @@ function samplesFor(sources: readonly Source[], options: ReviewOptions): Values 
 function createSampler(
   sides: readonly (readonly Input[])[],
   options: ReviewOptions,
-): (inputs: readonly Input[]) => Source {
+): (inputs: readonly Input[]) => ReviewSource {
   const { values = {} } = options;
-  const plain = new Map(options.samples ? [] : sides.map((inputs) => [inputs, fromInputs(inputs, { values })]));
+  const plain = new Map(options.samples ? [] : sides.map((inputs) => [inputs, sourceFromInputs(inputs, { values })]));
   const samples = options.samples ?? samplesFor([...plain.values()], options);
   return (inputs) =>
-    (Object.keys(samples).length === 0 && plain.get(inputs)) || fromInputs(inputs, { values, samples });
+    (Object.keys(samples).length === 0 && plain.get(inputs)) || sourceFromInputs(inputs, { values, samples });
 }
 
-export const readSide = (inputs: readonly Input[], options: ReviewOptions): Source =>
+export const readSource = (inputs: readonly Input[], options: ReviewOptions): ReviewSource =>
   createSampler([inputs], options)(inputs);
 
-export const readSides = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<Source> =>
+export const readSourcePair = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<ReviewSource> =>
   mapPair(sides, createSampler(sides, options));

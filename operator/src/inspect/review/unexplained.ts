@@ -4,13 +4,20 @@
 import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
 import { deepEqual, type Fields, fieldOf, type Table } from "../../core/lib/index.ts";
 import { isBackendKind } from "../../core/store/index.ts";
-import { type Ref, referencesOf } from "../overview/index.ts";
-import { type Configuration, type Entrance, mapPair, omit, type Pair, portsOf } from "../request-classes/index.ts";
-import { nameOf } from "./assumptions.ts";
+import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
+import {
+  type Configuration,
+  mapPair,
+  omit,
+  type Pair,
+  pairListeners,
+  type SelectedChain,
+} from "../request-classes/index.ts";
+import { kindAndKey } from "./assumptions.ts";
 import { describeEdits } from "./edits.ts";
-import type { Gap } from "./results.ts";
-import { distinct, placeOf } from "./treatment.ts";
-import type { Version } from "./versions.ts";
+import type { ReviewGap } from "./results.ts";
+import { distinct, locateObject } from "./reported-outcome.ts";
+import type { ReviewVersion } from "./versions.ts";
 
 /** The members that the classes compare, that are only names, or that decide nothing about a request. */
 const explained = {
@@ -27,11 +34,11 @@ const explained = {
   table: "proxy name discovery routeAttributes keyModuleFolder staysWhole sharedCounters http3Authority",
 };
 
-function settingsOfPort({ configuration, listener }: Entrance): Fields {
+function settingsOfPort({ configuration, listener }: SelectedChain): Fields {
   const gateway = gatewayOf(listener?.proxy ?? "");
   const proxy = configuration.ir.proxies.get(gateway);
   const own = configuration.store.objects.Gateway.get(gateway)?.spec.tls?.backend;
-  const secrets = referencesOf({ kind: "Gateway", key: gateway }, { spec: own });
+  const secrets = findReferences({ kind: "Gateway", key: gateway }, { spec: own });
   return {
     "the certificate for backends": secrets.map(({ to }) => [
       to.key,
@@ -47,7 +54,7 @@ function settingsOfPort({ configuration, listener }: Entrance): Fields {
 }
 
 /** The settings of each filter chain, by what it serves. The classes show a chain that only one version has. */
-const settingsOfChains = ({ configuration: { ir }, listener }: Entrance): ReadonlyMap<string, Fields> =>
+const settingsOfChains = ({ configuration: { ir }, listener }: SelectedChain): ReadonlyMap<string, Fields> =>
   new Map(
     (listener?.filterChains ?? []).flatMap((chain) => {
       const { name, serverNames, tls, http, tcp } = chain;
@@ -68,7 +75,7 @@ const settingsOfChains = ({ configuration: { ir }, listener }: Entrance): Readon
 const namesThatDiffer = ([left, right]: Pair<Fields>): readonly string[] =>
   Object.keys({ ...left, ...right }).filter((name) => !deepEqual(left[name], right[name]));
 
-function differencesAt(port: Pair<Entrance>): readonly string[] {
+function differencesAt(port: Pair<SelectedChain>): readonly string[] {
   if (port.some(({ listener }) => listener === undefined)) return [];
   const [earlier, later] = mapPair(port, settingsOfChains);
   const ofChains = [...later].flatMap(([host, own]) => namesThatDiffer([earlier.get(host) ?? own, own]));
@@ -76,27 +83,31 @@ function differencesAt(port: Pair<Entrance>): readonly string[] {
 }
 
 /** Extends a text with the edits of the objects that may have caused it. */
-const withEdits = (text: string, versions: Pair<Version>, refs: readonly Ref[]): string =>
+const withEdits = (text: string, versions: Pair<ReviewVersion>, refs: readonly ObjectFieldRef[]): string =>
   [text, ...refs.slice(0, 2).flatMap((ref) => describeEdits(versions, ref))].join("; ");
 
 /** The changed objects among a Gateway, its class, and what these refer to. */
-function changedBehind({ objects }: Version, gateway: Ref, changed: readonly Ref[]): readonly Ref[] {
-  const withReferences = (ref: Ref) => [
+function changedBehind(
+  { objects }: ReviewVersion,
+  gateway: ObjectFieldRef,
+  changed: readonly ObjectFieldRef[],
+): readonly ObjectFieldRef[] {
+  const withReferences = (ref: ObjectFieldRef) => [
     ref,
-    ...referencesOf(ref, objects.get(nameOf(ref))?.object).map(({ to }) => to),
+    ...findReferences(ref, objects.get(kindAndKey(ref))?.object).map(({ to }) => to),
   ];
-  const names = new Set(withReferences(gateway).flatMap(withReferences).map(nameOf));
-  return changed.filter((ref) => names.has(nameOf(ref)));
+  const names = new Set(withReferences(gateway).flatMap(withReferences).map(kindAndKey));
+  return changed.filter((ref) => names.has(kindAndKey(ref)));
 }
 
 /** The changed settings of whole ports. They can affect any request, but the classes leave them out. */
-function ofPorts(
-  versions: Pair<Version>,
-  changed: readonly Ref[],
+function portGaps(
+  versions: Pair<ReviewVersion>,
+  changed: readonly ObjectFieldRef[],
   renamed: ReadonlyMap<string, string>,
-): readonly Gap[] {
+): readonly ReviewGap[] {
   const [before, after] = versions;
-  const found = portsOf(before.configuration, after.configuration, renamed).flatMap((port) => {
+  const found = pairListeners(before.configuration, after.configuration, renamed).flatMap((port) => {
     const { captures, proxy = "" } = port[1].listener ?? {};
     return differencesAt(port).map((name) => ({ gateway: captures ? "" : proxy, name }));
   });
@@ -105,18 +116,18 @@ function ofPorts(
     const gateway = { kind: "Gateway", key };
     return key === ""
       ? { text: withEdits(`in the mesh, ${text}`, versions, changed.filter(isOfClass)) }
-      : { ...placeOf(after, gateway), text: withEdits(text, versions, changedBehind(after, gateway, changed)) };
+      : { ...locateObject(after, gateway), text: withEdits(text, versions, changedBehind(after, gateway, changed)) };
   });
 }
 
-function ofMtls([before, after]: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
-  const mtlsOf = ({ configuration: { store } }: Version, { kind, key }: Ref) => {
+function mtlsGaps([before, after]: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]): readonly ReviewGap[] {
+  const mtlsOf = ({ configuration: { store } }: ReviewVersion, { kind, key }: ObjectFieldRef) => {
     const spec = kind === "ServicePolicy" ? store.objects.ServicePolicy.get(key)?.spec : undefined;
     return spec?.mtls && [spec.mtls, spec.targetRefs];
   };
   const ofPolicies = changed
     .filter((ref) => !deepEqual(mtlsOf(before, ref), mtlsOf(after, ref)))
-    .map((ref) => ({ ...placeOf(after, ref), text: "its mTLS differs, which the nodes of the pods enforce" }));
+    .map((ref) => ({ ...locateObject(after, ref), text: "its mTLS differs, which the nodes of the pods enforce" }));
   const [earlier, later] = [before.configuration.ir.virtualHosts, after.configuration.ir.virtualHosts];
   const ofReceivers = [...later.keys()]
     .filter((key) => isReceivedTable(key) && earlier.get(key) && !deepEqual(earlier.get(key), later.get(key)))
@@ -126,13 +137,13 @@ function ofMtls([before, after]: Pair<Version>, changed: readonly Ref[]): readon
   return [...ofPolicies, ...ofReceivers];
 }
 
-const isOfClass = ({ kind }: Ref): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
+const isOfClass = ({ kind }: ObjectFieldRef): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
 
 /**
  * What translation asks the operator to fetch, in addition to Envoy's resources. `diff` fetches nothing, so it cannot
  * see the effect of these.
  */
-const orders: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
+const fetchRequests: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
   "how modules are fetched and admitted": ({ extensionPlans }) => extensionPlans,
   "how the keys of providers are fetched": ({ providerOrders }) => providerOrders,
   "which GeoIP databases are fetched": ({ databaseOrders }) => databaseOrders,
@@ -142,13 +153,13 @@ const orders: Readonly<Record<string, (configuration: Configuration) => Table<un
  * The settings of GatewayClasses that do not reach Envoy. Edits of the filters and extensions themselves show in the
  * classes of requests.
  */
-function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
+function classSettingGaps(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]): readonly ReviewGap[] {
   const causes = changed.filter((ref) => isOfClass(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
   const edited = new Set(changed.filter((ref) => !causes.includes(ref)).map(({ key }) => key));
   const [first] = causes;
   if (first === undefined) return [];
   const [before, after] = mapPair(versions, ({ configuration }) => configuration);
-  const differing = Object.entries(orders).flatMap(([what, tableOf]) => {
+  const differing = Object.entries(fetchRequests).flatMap(([what, tableOf]) => {
     const [earlier, later] = [tableOf(before), tableOf(after)];
     const differs = (key: string) =>
       !edited.has(key) && !deepEqual(earlier?.get(key) ?? later?.get(key), later?.get(key));
@@ -159,42 +170,44 @@ function ofClasses(versions: Pair<Version>, changed: readonly Ref[]): readonly G
   );
   if (earlier?.length && later?.length && !deepEqual(earlier, later)) differing.push("how the mesh runs");
   const text = `settings differ for ${differing.join(", and ")}`;
-  return differing.length === 0 ? [] : [{ ...placeOf(versions[1], first), text: withEdits(text, versions, causes) }];
+  return differing.length === 0
+    ? []
+    : [{ ...locateObject(versions[1], first), text: withEdits(text, versions, causes) }];
 }
 
 /**
  * The stand-ins of these kinds depend on their names, so a reference to a different one changes a class of requests or
  * a port.
  */
-const isToldApart = (kind: string): boolean =>
+const hasDistinctStandIns = (kind: string): boolean =>
   isBackendKind(kind) || /^(Secret|ConfigMap|ClusterTrustBundle|HTTPFilter|Gateway|ListenerSet)$/.test(kind);
 
 /** The objects that begin or cease to refer to one that the input lacks, such as a MeshConfig. */
-function ofAssumed(versions: Pair<Version>, changed: readonly Ref[]): readonly Gap[] {
+function assumedObjectGaps(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]): readonly ReviewGap[] {
   return changed.flatMap((ref) => {
-    const objects = mapPair(versions, (version) => version.objects.get(nameOf(ref))?.object);
+    const objects = mapPair(versions, (version) => version.objects.get(kindAndKey(ref))?.object);
     const [before, after] = mapPair(objects, (object) =>
-      referencesOf(ref, object).flatMap(({ to }) => (isToldApart(to.kind) ? [] : nameOf(to))),
+      findReferences(ref, object).flatMap(({ to }) => (hasDistinctStandIns(to.kind) ? [] : kindAndKey(to))),
     );
     const unknown = [...new Set(before).symmetricDifference(new Set(after))].filter((name) =>
       versions[1].assumed.has(name),
     );
     if (objects.includes(undefined) || unknown.length === 0) return [];
     return {
-      ...placeOf(versions[1], ref),
+      ...locateObject(versions[1], ref),
       text: `only one version refers to ${unknown.join(" or ")}, which the input lacks`,
     };
   });
 }
 
-/** The differences that no class of requests shows. `renamed` is as for `portsOf`. */
-export const unexplained = (
-  versions: Pair<Version>,
-  changed: readonly Ref[],
+/** The differences that no class of requests shows. `renamed` is as for `pairListeners`. */
+export const unexplainedDifferences = (
+  versions: Pair<ReviewVersion>,
+  changed: readonly ObjectFieldRef[],
   renamed: ReadonlyMap<string, string>,
-): readonly Gap[] => [
-  ...ofPorts(versions, changed, renamed),
-  ...ofMtls(versions, changed),
-  ...ofClasses(versions, changed),
-  ...ofAssumed(versions, changed),
+): readonly ReviewGap[] => [
+  ...portGaps(versions, changed, renamed),
+  ...mtlsGaps(versions, changed),
+  ...classSettingGaps(versions, changed),
+  ...assumedObjectGaps(versions, changed),
 ];

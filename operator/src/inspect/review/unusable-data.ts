@@ -1,23 +1,23 @@
 // Renderers mask the data of Secrets, and other tools fill them in later. Masked data would make a listener or a guard
 // invalid, and so hide its routes from a review. The review therefore treats such data as encrypted.
 import { fieldsOf, remembering } from "../../core/lib/index.ts";
-import { type Ref, referencesOf } from "../overview/index.ts";
-import { nameOf } from "./assumptions.ts";
-import { createTranslator, type ReviewOptions, type Source, type Version } from "./versions.ts";
+import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
+import { kindAndKey } from "./assumptions.ts";
+import { createTranslator, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
-const isData = ({ kind }: Pick<Ref, "kind">): boolean => kind === "Secret" || kind === "ConfigMap";
+const isData = ({ kind }: Pick<ObjectFieldRef, "kind">): boolean => kind === "Secret" || kind === "ConfigMap";
 
 /** The references of invalid HTTPFilters to Secrets and ConfigMaps, each with the problems of its filter. */
-export const dataOfInvalidFilters = ({ changes, configuration: { filters } }: Version) =>
+export const dataOfInvalidFilters = ({ changes, configuration: { filters } }: ReviewVersion) =>
   changes.flatMap((change) => {
     const view = change.kind === "HTTPFilter" ? filters.get(change.key) : undefined;
     if (view?.kind !== "invalid") return [];
-    return referencesOf(change, change.object)
+    return findReferences(change, change.object)
       .filter(({ to }) => isData(to))
       .map((use) => ({ ...use, problems: view.problems }));
   });
 
-function unusableIn(version: Version): readonly string[] {
+function unusableIn(version: ReviewVersion): readonly string[] {
   const { statuses } = version.configuration;
   const blamed = [...statuses.keys()]
     .flatMap((name) => statuses.get(name)?.problems ?? [])
@@ -27,7 +27,7 @@ function unusableIn(version: Version): readonly string[] {
       ? to
       : [],
   );
-  const broken = new Set([...blamed, ...rejected].map(nameOf));
+  const broken = new Set([...blamed, ...rejected].map(kindAndKey));
   return [...(version.manifests?.written ?? [])].flatMap(([name, each]) =>
     isData(each) && !each.unknownData && (broken.has(name) || !version.objects.has(name)) ? name : [],
   );
@@ -37,17 +37,17 @@ function unusableIn(version: Version): readonly string[] {
  * The Secrets and ConfigMaps whose data are unusable in every version. If one version can use them, the other's data
  * are a real change.
  */
-function unusableData(versions: readonly Version[]): ReadonlySet<string> {
+function unusableData(versions: readonly ReviewVersion[]): ReadonlySet<string> {
   const sides = versions.map((version) => ({ version, unusable: new Set(unusableIn(version)) }));
   const names = new Set(sides.flatMap(({ unusable }) => [...unusable]));
   for (const { version, unusable } of names.size > 0 ? sides : [])
-    for (const { to } of version.changes.flatMap((change) => referencesOf(change, change.object)))
-      if (version.objects.has(nameOf(to)) && !unusable.has(nameOf(to))) names.delete(nameOf(to));
+    for (const { to } of version.changes.flatMap((change) => findReferences(change, change.object)))
+      if (version.objects.has(kindAndKey(to)) && !unusable.has(kindAndKey(to))) names.delete(kindAndKey(to));
   return names;
 }
 
 /** The source as it would be read if the data of these objects were encrypted. */
-function withoutData(source: Source, names: ReadonlySet<string>): Source {
+function withoutData(source: ReviewSource, names: ReadonlySet<string>): ReviewSource {
   const { manifests, changes } = source;
   if (manifests === undefined) return source;
   const hidden = new Set([...names].map((name) => manifests.written.get(name)));
@@ -59,20 +59,22 @@ function withoutData(source: Source, names: ReadonlySet<string>): Source {
   const written = new Map([...manifests.written].map(([name, each]) => [name, hide(each)]));
   return {
     ...source,
-    changes: changes.filter((change) => !written.get(nameOf(change))?.unknownData || !names.has(nameOf(change))),
+    changes: changes.filter(
+      (change) => !written.get(kindAndKey(change))?.unknownData || !names.has(kindAndKey(change)),
+    ),
     manifests: { ...manifests, objects: manifests.objects.map(hide), written },
   };
 }
 
 /** Like `createTranslator`, but unusable data get stand-ins too. Only then is a source translated twice. */
 export function createLenientTranslator(
-  sources: readonly Source[],
+  sources: readonly ReviewSource[],
   options: ReviewOptions,
-): (source: Source) => Version {
+): (source: ReviewSource) => ReviewVersion {
   const asWritten = remembering(createTranslator(sources, options));
   const unusable = unusableData(sources.map((source) => asWritten(source)));
   if (unusable.size === 0) return asWritten;
-  const hide = (source: Source) => withoutData(source, unusable);
+  const hide = (source: ReviewSource) => withoutData(source, unusable);
   const translate = createTranslator(sources.map(hide), options);
   return (source) => translate(hide(source));
 }

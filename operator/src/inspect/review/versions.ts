@@ -3,17 +3,17 @@ import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/int
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { type Input, type LateValues, type Manifests, readManifests, translateOnce } from "../check/index.ts";
-import { type Ref, withDefaultClass } from "../overview/index.ts";
+import { type Input, type Manifests, type PlaceholderValues, readManifests, translateOnce } from "../check/index.ts";
+import { type ObjectFieldRef, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
-import { assumeMissing, nameOf } from "./assumptions.ts";
+import { assumeMissing, kindAndKey } from "./assumptions.ts";
 
 /** The input cannot be reviewed; the message is for the user. */
 export class ReviewError extends Error {
   override readonly name = "ReviewError";
 }
 
-export type ReviewOptions = LateValues & {
+export type ReviewOptions = PlaceholderValues & {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
@@ -27,7 +27,7 @@ export type ReviewOptions = LateValues & {
 };
 
 /** What a user may read of a cluster. */
-export type Cluster = {
+export type ClusterObjects = {
   readonly changes: readonly Change[];
   /** The kinds that the user may not read everywhere. */
   readonly forbidden: readonly string[];
@@ -35,13 +35,13 @@ export type Cluster = {
 };
 
 /** The objects at one time. */
-export type Source = {
+export type ReviewSource = {
   readonly changes: readonly Change[];
   readonly manifests?: Manifests;
-  readonly cluster?: Cluster;
+  readonly cluster?: ClusterObjects;
 };
 
-export type Version = Source & {
+export type ReviewVersion = ReviewSource & {
   readonly configuration: Configuration;
   /** The objects without stand-ins, by `kind key`. */
   readonly objects: ReadonlyMap<string, Change>;
@@ -52,21 +52,21 @@ export type Version = Source & {
   readonly accepted: readonly string[];
 };
 
-export function fromInputs(inputs: readonly Input[], late?: LateValues): Source {
+export function sourceFromInputs(inputs: readonly Input[], late?: PlaceholderValues): ReviewSource {
   const manifests = readManifests(inputs, late);
   const tooMuch = memoryProblem(manifests.changes);
   if (tooMuch !== undefined) throw new ReviewError(tooMuch);
   return { changes: manifests.changes, manifests };
 }
 
-export const fromCluster = (cluster: Cluster): Source => ({ changes: cluster.changes, cluster });
+export const sourceFromCluster = (cluster: ClusterObjects): ReviewSource => ({ changes: cluster.changes, cluster });
 
 /** The cluster after `kubectl apply` of the files. Objects keep their age, which decides between equal matches. */
-export function applyTo(cluster: Cluster, files: Source): Source {
-  const objects = new Map(cluster.changes.map((change) => [nameOf(change), change]));
+export function applyFilesToCluster(cluster: ClusterObjects, files: ReviewSource): ReviewSource {
+  const objects = new Map(cluster.changes.map((change) => [kindAndKey(change), change]));
   const now = new Date().toISOString().replace(/\.\d+/, "");
   for (const change of files.changes) {
-    const existing = objects.get(nameOf(change))?.object;
+    const existing = objects.get(kindAndKey(change))?.object;
     // A class keeps the name of its defaults.
     const name = existing?.metadata.annotations?.[defaultsAnnotation];
     const named = name && { annotations: { [defaultsAnnotation]: name, ...change.object?.metadata.annotations } };
@@ -76,7 +76,7 @@ export function applyTo(cluster: Cluster, files: Source): Source {
       creationTimestamp: existing?.metadata.creationTimestamp ?? now,
     };
     const status = existing && "status" in existing && { status: existing.status };
-    objects.set(nameOf(change), {
+    objects.set(kindAndKey(change), {
       ...change,
       ...Object.fromEntries([["object", { ...change.object, ...status, metadata }]]),
     });
@@ -85,7 +85,10 @@ export function applyTo(cluster: Cluster, files: Source): Source {
 }
 
 /** Returns a function that translates one of these sources, with the same stand-ins for all. */
-export function createTranslator(sources: readonly Source[], options: ReviewOptions): (source: Source) => Version {
+export function createTranslator(
+  sources: readonly ReviewSource[],
+  options: ReviewOptions,
+): (source: ReviewSource) => ReviewVersion {
   const { controllerName, gatewayClass, rootNamespace } = options;
   const cluster = sources.find((source) => source.cluster)?.cluster;
   // The stand-ins for Gateways need a class.
@@ -93,7 +96,7 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
   const fallback = assumesClass ? [withDefaultClass(gatewayClass, controllerName).initial] : [];
   const all = sources.flatMap(({ changes }) => changes);
   const written = new Set([
-    ...[...fallback, ...all].map(nameOf),
+    ...[...fallback, ...all].map(kindAndKey),
     ...sources.flatMap(({ manifests }) => [...(manifests?.written.keys() ?? [])]),
   ]);
   const mayLack = cluster?.isUnread ?? (() => !options.isComplete);
@@ -103,10 +106,10 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
     ),
   );
   const standIns = assumeMissing(all, { ...options, written, withUnknownData, mayLack });
-  const assumed = new Set(standIns.map(nameOf));
+  const assumed = new Set(standIns.map(kindAndKey));
   return (source) => {
     const own = standIns.filter(
-      (each) => !withUnknownData.has(nameOf(each)) || source.manifests?.written.get(nameOf(each))?.unknownData,
+      (each) => !withUnknownData.has(kindAndKey(each)) || source.manifests?.written.get(kindAndKey(each))?.unknownData,
     );
     const translated = translateOnce([...fallback, ...own, ...source.changes], {
       controllerName,
@@ -121,8 +124,8 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
     });
     return {
       ...source,
-      configuration: { ...translated, isAssumed: (ref: Ref) => assumed.has(nameOf(ref)) },
-      objects: new Map(source.changes.map((change) => [nameOf(change), change])),
+      configuration: { ...translated, isAssumed: (ref: ObjectFieldRef) => assumed.has(kindAndKey(ref)) },
+      objects: new Map(source.changes.map((change) => [kindAndKey(change), change])),
       assumed,
       isComplete: options.isComplete || cluster !== undefined,
       accepted: options.accepted ?? [],
@@ -130,8 +133,8 @@ export function createTranslator(sources: readonly Source[], options: ReviewOpti
   };
 }
 
-export function requireGateways(versions: readonly Version[]): void {
-  const isServed = ({ configuration: { gateways, ir } }: Version) => gateways.size() + ir.listeners.size() > 0;
+export function requireGateways(versions: readonly ReviewVersion[]): void {
+  const isServed = ({ configuration: { gateways, ir } }: ReviewVersion) => gateways.size() + ir.listeners.size() > 0;
   if (versions.some(isServed)) return;
   const [error] = versions.flatMap(
     ({ manifests }) => manifests?.findings.filter(({ severity }) => severity === "error") ?? [],

@@ -1,7 +1,7 @@
 import { groupOf } from "@gatewright/crd-types";
 import type { Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";
-import { createDocument, type Input, objectsIn } from "../../../inspect/check/index.ts";
+import { createDocument, type Input, objectsInDocument } from "../../../inspect/check/index.ts";
 import { type Fields, fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import { decode, parseDocument, splitDocuments } from "../../../cluster/source/index.ts";
 
@@ -91,7 +91,7 @@ export function parseInputs(inputs: readonly Input[]): Sources {
         continue;
       }
       const document = createDocument(file, part.text, part.linesBefore);
-      for (const { value, path } of objectsIn(parsed.value)) {
+      for (const { value, path } of objectsInDocument(parsed.value)) {
         const locate = (field: Path) => ({ file, line: document.locate([...path, ...field]).line });
         if (isTemplate(value)) unreadable.push({ ...locate([]), message: renderFirst });
         else if (isFields(value) && !isNamesake(value)) objects.push({ ...sourceObject(value), locate });

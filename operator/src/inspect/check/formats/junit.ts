@@ -2,16 +2,16 @@ import { compareText, printable, sumOf } from "../../../core/lib/index.ts";
 import type { CheckResult } from "../check.ts";
 import { type Finding, formatIdentity, withHint } from "../finding.ts";
 
-type Case = { readonly name: string; readonly className: string; readonly findings: Finding[] };
+type JunitCase = { readonly name: string; readonly className: string; readonly findings: Finding[] };
 
 /**
  * Formats a result as JUnit XML: a suite for each file, a case for each object. Warnings fail a case only if
  * `isStrict`.
  */
 export function formatJunit({ findings, objects }: CheckResult, isStrict: boolean): string {
-  const files = new Map<string, Map<string, Case>>();
-  const caseOf = (file: string, name: string, className: string): Case => {
-    const cases = files.get(file) ?? new Map<string, Case>();
+  const files = new Map<string, Map<string, JunitCase>>();
+  const caseOf = (file: string, name: string, className: string): JunitCase => {
+    const cases = files.get(file) ?? new Map<string, JunitCase>();
     files.set(file, cases);
     const known = cases.get(name) ?? { name, className, findings: [] };
     cases.set(name, known);
@@ -26,7 +26,7 @@ export function formatJunit({ findings, objects }: CheckResult, isStrict: boolea
     .map(([file, cases]) => {
       const all = [...cases.values()];
       const failed = all.filter((one) => one.findings.some(fails)).length;
-      const name = escape(file === "" ? "gatewright" : file);
+      const name = escapeXml(file === "" ? "gatewright" : file);
       const body = all.map((one) => formatCase(one, fails)).join("");
       return {
         all,
@@ -40,21 +40,21 @@ export function formatJunit({ findings, objects }: CheckResult, isStrict: boolea
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="gatewright check" tests="${total}" failures="${failures}" errors="0">\n${text}</testsuites>\n`;
 }
 
-function formatCase({ name, className, findings }: Case, fails: (finding: Finding) => boolean): string {
-  const head = `    <testcase classname="${escape(className)}" name="${escape(name)}"`;
+function formatCase({ name, className, findings }: JunitCase, fails: (finding: Finding) => boolean): string {
+  const head = `    <testcase classname="${escapeXml(className)}" name="${escapeXml(name)}"`;
   if (findings.length === 0) return `${head}/>\n`;
   const failed = findings.filter(fails);
   const others = findings.filter((finding) => !fails(finding));
-  const lines = (some: readonly Finding[]) => some.map((finding) => escape(lineOf(finding))).join("\n");
+  const lines = (some: readonly Finding[]) => some.map((finding) => escapeXml(formatFindingLine(finding))).join("\n");
   const failure =
     failed.length === 0
       ? ""
-      : `      <failure type="${escape(failed[0]?.rule ?? "")}" message="${escape(failed[0]?.message ?? "")}">${lines(failed)}</failure>\n`;
+      : `      <failure type="${escapeXml(failed[0]?.rule ?? "")}" message="${escapeXml(failed[0]?.message ?? "")}">${lines(failed)}</failure>\n`;
   const output = others.length === 0 ? "" : `      <system-out>${lines(others)}</system-out>\n`;
   return `${head}>\n${failure}${output}    </testcase>\n`;
 }
 
-const lineOf = (finding: Finding): string => {
+const formatFindingLine = (finding: Finding): string => {
   const { file, line, column, severity, field, rule } = finding;
   return `${file}:${line}:${column}: ${severity}: ${field === "" ? "" : `${field}: `}${withHint(finding)} [${rule}]`;
 };
@@ -68,7 +68,7 @@ const entities: Readonly<Record<string, string>> = {
 };
 
 /** Escapes text for XML, which cannot represent most control characters, lone surrogates, U+FFFE and U+FFFF. */
-const escape = (text: string): string =>
+const escapeXml = (text: string): string =>
   printable(text)
     .replaceAll(/[\uFFFE\uFFFF]/g, "\uFFFD")
     .replaceAll(/[<>&"']/g, (char) => entities[char] ?? char);

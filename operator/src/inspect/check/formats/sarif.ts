@@ -19,14 +19,14 @@ export function formatSarif(findings: readonly Finding[], version: string): stri
           },
         },
         columnKind: "utf16CodeUnits",
-        results: findings.map((finding) => resultOf(finding, ids.indexOf(finding.rule))),
+        results: findings.map((finding) => toSarifResult(finding, ids.indexOf(finding.rule))),
       },
     ],
   };
   return `${JSON.stringify(log, undefined, 2)}\n`;
 }
 
-function resultOf(finding: Finding, ruleIndex: number): object {
+function toSarifResult(finding: Finding, ruleIndex: number): object {
   const { severity, file, line, column, rule, field } = finding;
   const about = formatIdentity(finding);
   const name = [about, field].filter((part) => part !== "").join(" ");

@@ -11,10 +11,10 @@ export function formatText(findings: readonly Finding[], isColoured: boolean): s
   return findings
     .map((finding) => {
       const { severity, file, line, column, field, rule, message, hint } = finding;
-      const place = paint("bold", `${printable(file)}:${line}:${column}:`);
+      const location = paint("bold", `${printable(file)}:${line}:${column}:`);
       const level = paint(severity === "error" ? "red" : "yellow", `${severity}:`);
       const about = [formatIdentity(finding), field].filter((part) => part !== "").join(" ");
-      const first = `${place} ${level} ${about === "" ? "" : `${printable(about)}: `}${printable(message)} ${paint("dim", `[${rule}]`)}\n`;
+      const first = `${location} ${level} ${about === "" ? "" : `${printable(about)}: `}${printable(message)} ${paint("dim", `[${rule}]`)}\n`;
       return hint === undefined
         ? first
         : `${first}  ${paint("dim", `hint: ${hint.split("\n").map(printable).join("\n    ")}`)}\n`;
@@ -23,7 +23,7 @@ export function formatText(findings: readonly Finding[], isColoured: boolean): s
 }
 
 /** The summary line. */
-export function summarize({ findings, objects, files, passedOver, skipped = 0 }: CheckResult): string {
+export function formatCheckSummary({ findings, objects, files, passedOver, skipped = 0 }: CheckResult): string {
   const errors = findings.filter(({ severity }) => severity === "error").length;
   const warnings = findings.length - errors;
   const parts = [

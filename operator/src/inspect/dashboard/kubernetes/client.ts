@@ -13,11 +13,11 @@ import {
   retryWhenBusy,
 } from "../../../cluster/kubernetes/index.ts";
 import { fieldOf, listOf, messageOf, textOf, trustAnchorsOf } from "../../../core/lib/index.ts";
-import { bearerToken, type Handler, HttpError } from "../http.ts";
+import { bearerToken, type DashboardHandler, HttpError } from "../http.ts";
 import type { EnvoyItem } from "../items.ts";
-import { audience, authorityConfigMap, serverNameOf, viewerAccount } from "./contract.ts";
+import { authorityConfigMap, operatorServerName, tokenAudience, viewerAccount } from "./contract.ts";
 import { forwardPort, type PodPort } from "./port-forward.ts";
-import { readBody, responseTo } from "./responses.ts";
+import { awaitResponse, readBody } from "./responses.ts";
 
 export type DashboardClientOptions = ConnectOptions & {
   /** The operator's namespace. */
@@ -34,7 +34,7 @@ export type DashboardClient = {
   readonly explain: (question: Question) => Promise<Explanation>;
   readonly envoys: () => Promise<readonly EnvoyItem[]>;
   /** Passes a browser's request on to the operator. The browser never gets the token. */
-  readonly relay: Handler;
+  readonly relay: DashboardHandler;
   readonly close: () => void;
 };
 
@@ -43,9 +43,9 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
   const { namespace } = options;
   const cluster = retryWhenBusy(await connectToCluster(options));
   const token = createTokenSource(cluster, options);
-  const servername = serverNameOf(namespace);
+  const servername = operatorServerName(namespace);
   const closing = new AbortController();
-  let target: Promise<Target> | undefined;
+  let target: Promise<OperatorEndpoint> | undefined;
 
   async function send(path: string, method = "GET"): Promise<IncomingMessage> {
     try {
@@ -58,7 +58,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
       const createConnection = () => connect({ socket, ca: trustAnchorsOf(ca), servername });
       const request = get({ method, path, headers, createConnection, signal: closing.signal });
       request.setTimeout(30_000, () => request.destroy(new Error(`pod ${pod.name} does not answer`)));
-      return await responseTo(request.on("close", () => socket.destroy()));
+      return await awaitResponse(request.on("close", () => socket.destroy()));
     } catch (error) {
       // The target is looked up again, because the pod or the CA may have been replaced.
       target = undefined;
@@ -66,7 +66,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
     }
   }
 
-  async function ask(path: string): Promise<string> {
+  async function getJson(path: string): Promise<string> {
     try {
       return await readBody(await send(path));
     } catch (error) {
@@ -79,7 +79,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
     cluster.api.close();
   }
 
-  const session: unknown = await ask("/api/session").then(JSON.parse, (error: unknown) => {
+  const session: unknown = await getJson("/api/session").then(JSON.parse, (error: unknown) => {
     close();
     throw error;
   });
@@ -87,26 +87,26 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
     user: textOf(fieldOf(session, "user")),
     version: textOf(fieldOf(session, "version")),
     explain: (question) =>
-      ask(`/api/explain?question=${encodeURIComponent(JSON.stringify(question))}`).then(JSON.parse),
-    envoys: () => ask("/api/envoys").then(JSON.parse),
+      getJson(`/api/explain?question=${encodeURIComponent(JSON.stringify(question))}`).then(JSON.parse),
+    envoys: () => getJson("/api/envoys").then(JSON.parse),
     relay: async ({ method }, response, { pathname, search }) => {
-      const answer = await send(pathname + search, method).catch((error: unknown) => {
+      const reply = await send(pathname + search, method).catch((error: unknown) => {
         throw new HttpError(502, messageOf(error));
       });
-      response.writeHead(answer.statusCode ?? 502, { "content-type": answer.headers["content-type"] ?? "text/plain" });
+      response.writeHead(reply.statusCode ?? 502, { "content-type": reply.headers["content-type"] ?? "text/plain" });
       // The page reconnects when either side hangs up.
-      await pipeline(answer, response).catch(() => answer.destroy());
+      await pipeline(reply, response).catch(() => reply.destroy());
     },
     close,
   };
 }
 
-type Target = { readonly pod: PodPort; readonly ca: string };
+type OperatorEndpoint = { readonly pod: PodPort; readonly ca: string };
 
 const core = { group: "", version: "v1" } as const;
-const at = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
+const fieldAt = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
 
-async function findTarget({ api }: Cluster, namespace: string): Promise<Target> {
+async function findTarget({ api }: Cluster, namespace: string): Promise<OperatorEndpoint> {
   async function read(path: string, query = {}): Promise<unknown> {
     const response = await api.request({ method: "GET", path, query });
     if (isSuccess(response)) return response.body;
@@ -115,27 +115,31 @@ async function findTarget({ api }: Cluster, namespace: string): Promise<Target> 
   }
   const labelSelector = "app.kubernetes.io/name=gatewright,app.kubernetes.io/component=operator";
   const pods = await read(resourcePath({ ...core, plural: "pods", namespace }), { labelSelector });
-  const ready = listOf(at(pods, "items")).filter(isReady);
+  const ready = listOf(fieldAt(pods, "items")).filter(isReady);
   if (ready.length === 0) throw new ClusterError(`no operator is ready in namespace ${namespace}`);
   const pod = ready
-    .map((each) => ({ namespace, name: textOf(at(each, "metadata", "name")), port: dashboardPortOf(each) }))
+    .map((each) => ({ namespace, name: textOf(fieldAt(each, "metadata", "name")), port: dashboardPortOf(each) }))
     .find(({ port }) => port > 0);
   if (pod === undefined)
     throw new ClusterError(
       `the dashboard of the operator in ${namespace} is off: install it with the value dashboard: true`,
     );
   const authority = await read(resourcePath({ ...core, plural: "configmaps", namespace, name: authorityConfigMap }));
-  const ca = textOf(at(authority, "data", "ca.crt"));
+  const ca = textOf(fieldAt(authority, "data", "ca.crt"));
   if (ca === "") throw new ClusterError(`ConfigMap ${namespace}/${authorityConfigMap} has no ca.crt`);
   return { pod, ca };
 }
 
 const isReady = (pod: unknown): boolean =>
-  at(pod, "metadata", "deletionTimestamp") === undefined &&
-  listOf(at(pod, "status", "conditions")).some((each) => at(each, "type") === "Ready" && at(each, "status") === "True");
+  fieldAt(pod, "metadata", "deletionTimestamp") === undefined &&
+  listOf(fieldAt(pod, "status", "conditions")).some(
+    (each) => fieldAt(each, "type") === "Ready" && fieldAt(each, "status") === "True",
+  );
 
 function dashboardPortOf(pod: unknown): number {
-  const args = listOf(at(pod, "spec", "containers")).flatMap((container) => listOf(at(container, "args")).map(textOf));
+  const args = listOf(fieldAt(pod, "spec", "containers")).flatMap((container) =>
+    listOf(fieldAt(container, "args")).map(textOf),
+  );
   return Number(/--dashboard-port[= ](\d+)/.exec(args.join(" "))?.[1] ?? 0);
 }
 
@@ -153,7 +157,7 @@ function createTokenSource({ api, credentials }: Cluster, { namespace, asViewer 
     const own = asViewer === true || "impersonate-user" in headers ? "" : bearerToken(headers["authorization"]);
     if (own !== "") return own;
     if (Date.now() < issued.renewAtMs) return issued.token;
-    const spec = { audiences: [audience], expirationSeconds: tokenSeconds };
+    const spec = { audiences: [tokenAudience], expirationSeconds: tokenSeconds };
     const response = await api.request({
       method: "POST",
       path: resourcePath({ ...core, plural: "serviceaccounts", namespace, name: viewerAccount, subresource: "token" }),
@@ -163,7 +167,10 @@ function createTokenSource({ api, credentials }: Cluster, { namespace, asViewer 
       throw new ClusterError(
         `the dashboard needs a token in the kubeconfig, or one of ServiceAccount ${namespace}/${viewerAccount}: ${apiFailure(response)}`,
       );
-    issued = { token: textOf(at(response.body, "status", "token")), renewAtMs: Date.now() + (tokenSeconds * 1000) / 2 };
+    issued = {
+      token: textOf(fieldAt(response.body, "status", "token")),
+      renewAtMs: Date.now() + (tokenSeconds * 1000) / 2,
+    };
     return issued.token;
   };
 }

@@ -7,9 +7,9 @@ export const authorityConfigMap = "gatewright-dashboard";
 export const viewerAccount = "gatewright-viewer";
 
 /** The audience of tokens for the dashboard. Such a token is useless at the API server. */
-export const audience = "gatewright.dev/dashboard";
+export const tokenAudience = "gatewright.dev/dashboard";
 
 export const operatorService = "gatewright";
 
 /** The TLS server name with which clients verify a replica. The certificate of every replica has it. */
-export const serverNameOf = (namespace: string): string => `${operatorService}.${namespace}.svc`;
+export const operatorServerName = (namespace: string): string => `${operatorService}.${namespace}.svc`;

@@ -3,9 +3,9 @@ import { networkInterfaces } from "node:os";
 import type { Identity } from "../../../cluster/identity/index.ts";
 import { fieldOf, type Logger, messageOf, parseJson, trustAnchorsOf } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
-import type { Report } from "../model/report.ts";
-import { operatorService, serverNameOf } from "./contract.ts";
-import { readBody, responseTo } from "./responses.ts";
+import type { ReplicaReport } from "../model/report.ts";
+import { operatorServerName, operatorService } from "./contract.ts";
+import { awaitResponse, readBody } from "./responses.ts";
 
 export const reportPath = "/replica/report";
 
@@ -17,17 +17,20 @@ export type ReplicaOptions = {
   readonly logger: Logger;
 };
 
-/** Asks the other replicas for their reports, over mTLS. Undefined stands for one that does not answer. */
-export function askReplicas(store: Store, options: ReplicaOptions): readonly Promise<Report | undefined>[] {
+/** Fetches the reports of the other replicas over mTLS. One that does not respond gives undefined. */
+export function fetchReplicaReports(
+  store: Store,
+  options: ReplicaOptions,
+): readonly Promise<ReplicaReport | undefined>[] {
   const { namespace, port, identity, logger } = options;
-  const servername = serverNameOf(namespace);
+  const servername = operatorServerName(namespace);
   return otherReplicas(store, namespace).map(async (host) => {
     try {
       const { certificate, privateKey } = await identity.replicaCertificate();
       const tls = { ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal(), servername };
       const signal = AbortSignal.timeout(8_000);
       const request = get({ host, port, path: reportPath, headers: { host: servername }, signal, ...tls });
-      const report = parseJson(await readBody(await responseTo(request)));
+      const report = parseJson(await readBody(await awaitResponse(request)));
       return isReport(report) ? report : undefined;
     } catch (error) {
       logger.debug({ replica: host, failure: messageOf(error) }, "a replica did not report its Envoys");
@@ -36,7 +39,7 @@ export function askReplicas(store: Store, options: ReplicaOptions): readonly Pro
   });
 }
 
-const isReport = (value: unknown): value is Report =>
+const isReport = (value: unknown): value is ReplicaReport =>
   Array.isArray(fieldOf(value, "clients")) && Array.isArray(fieldOf(value, "traffic"));
 
 /** One address of each other pod of the operator's Service. */

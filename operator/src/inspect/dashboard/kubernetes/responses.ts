@@ -3,7 +3,7 @@ import type { ClientRequest, IncomingMessage } from "node:http";
 /** The largest response that we read: twice the size of a replica's report on the traffic of 10,000 busy routes. */
 const maxBytes = 64 * 1024 * 1024;
 
-export const responseTo = (request: ClientRequest): Promise<IncomingMessage> =>
+export const awaitResponse = (request: ClientRequest): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => request.on("response", resolve).on("error", reject));
 
 /** Reads the body of a response. Rejects with the body unless the status is 200. */

@@ -6,17 +6,17 @@ import { isStoredKind } from "../../../core/store/index.ts";
 import { HttpError } from "../http.ts";
 import { inParallel } from "../in-parallel.ts";
 import type { Authenticate, Viewer } from "../viewer.ts";
-import { audience } from "./contract.ts";
+import { tokenAudience } from "./contract.ts";
 
-const keptMs = 60_000;
+const cacheTtlMs = 60_000;
 /** The maximum number of pending TokenReviews. It needs a limit, since anyone who reaches the port can cause one. */
 const maxPendingReviews = 16;
 const maxViewers = 1_000;
 
-type Api = Pick<ApiServer, "request">;
+type ReviewApi = Pick<ApiServer, "request">;
 
-/** Asks the API server who has a token and what they may list, and keeps its answers for a minute. */
-export function createAuthenticator(api: Api, nowMs: () => number = () => performance.now()): Authenticate {
+/** Asks the API server who has a token and what they may list, and caches the results for a minute. */
+export function createAuthenticator(api: ReviewApi, nowMs: () => number = () => performance.now()): Authenticate {
   const known = new Map<string, { readonly viewer: Viewer; readonly untilMs: number }>();
   let pending = 0;
   return async (token) => {
@@ -27,10 +27,10 @@ export function createAuthenticator(api: Api, nowMs: () => number = () => perfor
     if (found !== undefined) return found.viewer;
     if (pending >= maxPendingReviews) throw new HttpError(429, "too many tokens are being checked: try again");
     pending++;
-    const user = await userOf(api, token).finally(() => pending--);
+    const user = await reviewToken(api, token).finally(() => pending--);
     if (user === undefined) return undefined;
     const viewer = createViewer(api, user);
-    known.set(key, { viewer, untilMs: nowMs() + keptMs });
+    known.set(key, { viewer, untilMs: nowMs() + cacheTtlMs });
     return viewer;
   };
 }
@@ -39,21 +39,21 @@ export function createAuthenticator(api: Api, nowMs: () => number = () => perfor
  * Asks the API server whose token this is:
  * https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/
  */
-async function userOf(api: Api, token: string): Promise<Fields | undefined> {
+async function reviewToken(api: ReviewApi, token: string): Promise<Fields | undefined> {
   const ask = (spec: Fields) => review(api, "authentication.k8s.io", "TokenReview", spec);
   const usual = await ask({ token });
   if (usual["authenticated"] === true) return fieldsOf(usual["user"]);
-  const own = await ask({ token, audiences: [audience] });
-  return own["authenticated"] === true && listOf(own["audiences"]).includes(audience)
+  const own = await ask({ token, audiences: [tokenAudience] });
+  return own["authenticated"] === true && listOf(own["audiences"]).includes(tokenAudience)
     ? fieldsOf(own["user"])
     : undefined;
 }
 
-function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewer {
+function createViewer(api: ReviewApi, { username, uid, groups, extra }: Fields): Viewer {
   /** Whether the user may list a kind, by `kind namespace`. The empty namespace stands for all namespaces. */
   const rights = new Map<string, boolean>();
 
-  async function learn(right: string): Promise<void> {
+  async function fetchRight(right: string): Promise<void> {
     const [kind = "", namespace = ""] = right.split(" ");
     if (!isStoredKind(kind)) return void rights.set(right, false);
     const resourceAttributes = { verb: "list", group: kinds[kind].group, resource: kinds[kind].plural, namespace };
@@ -63,24 +63,24 @@ function createViewer(api: Api, { username, uid, groups, extra }: Fields): Viewe
 
   return {
     user: textOf(username),
-    see: async (look) => {
+    see: async (render) => {
       for (;;) {
         const unknown = new Set<string>();
-        const seen = await look((kind, namespace) => {
+        const seen = await render((kind, namespace) => {
           // Ask first for all namespaces, which needs only one review. If that is denied, ask for this namespace.
           const right = rights.get(`${kind} `) === false ? `${kind} ${namespace}` : `${kind} `;
           if (!rights.has(right)) unknown.add(right);
           return rights.get(right) === true;
         });
         if (unknown.size === 0) return seen;
-        await inParallel(unknown, learn);
+        await inParallel(unknown, fetchRight);
       }
     },
   };
 }
 
 /** Asks the API server for a review of a token or of a user's rights, and resolves to the review's status. */
-async function review(api: Api, group: string, kind: string, spec: Fields): Promise<Fields> {
+async function review(api: ReviewApi, group: string, kind: string, spec: Fields): Promise<Fields> {
   const fail = (why: string) => new HttpError(503, `the operator cannot create a ${kind}: ${why}`);
   const body = { apiVersion: `${group}/v1`, kind, spec };
   const response = await api

@@ -2,19 +2,22 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
-import { trustAnchorsOf } from "../../../core/lib/index.ts";
+import { type Identity, isProxy, isReplica } from "../../../cluster/identity/index.ts";
+import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
+import { parseRouteTableKey } from "../../../core/ir/index.ts";
+import { controllerAnnotation, type Logger, messageOf, trustAnchorsOf } from "../../../core/lib/index.ts";
+import { objectKey, type Store } from "../../../core/store/index.ts";
+import type { Translation } from "../../../gatewayapi/index.ts";
 import type { AdsClient, LogService } from "../../../serve/ads/index.ts";
-import { isReplica } from "../../../cluster/identity/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { createDashboard } from "../dashboard.ts";
-import { checkedListener, HttpError, maxHeaderSize, sendJson } from "../http.ts";
+import { HttpError, maxHeaderSize, sameOriginListener, sendJson } from "../http.ts";
 import type { ModelOptions } from "../model/model.ts";
-import { createReporting, type ReportOptions } from "../model/report.ts";
-import { type AuthorityOptions, publishAuthority } from "./authority.ts";
-import { serverNameOf } from "./contract.ts";
-import { askReplicas, type ReplicaOptions, reportPath } from "./replicas.ts";
-import { receiveRequests } from "./requests.ts";
-import { readBody, responseTo } from "./responses.ts";
+import { createReplicaReporter, type ReportOptions } from "../model/report.ts";
+import { createRecentRequests, type RecentRequests } from "../model/requests.ts";
+import { authorityConfigMap as name, operatorServerName } from "./contract.ts";
+import { fetchReplicaReports, type ReplicaOptions, reportPath } from "./replicas.ts";
+import { awaitResponse, readBody } from "./responses.ts";
 import { createAuthenticator } from "./reviews.ts";
 
 export type DashboardServerOptions = AuthorityOptions &
@@ -35,7 +38,7 @@ export type DashboardServer = { readonly listen: () => Promise<void>; readonly c
 export async function createDashboardServer(options: DashboardServerOptions): Promise<DashboardServer> {
   const { api, namespace, identity, reconciler, logger } = options;
   const requests = receiveRequests(options.logs, reconciler.translation);
-  const measure = createReporting({
+  const measure = createReplicaReporter({
     cuts: requests.cuts,
     ...options,
     scrape: (client, path) => scrape(client, options.envoyMetricsPort, path),
@@ -44,7 +47,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
   const { handle } = await createDashboard({
     ...options,
     authenticate: createAuthenticator(api),
-    reports: () => Promise.all([report(), ...askReplicas(reconciler.store, options)]),
+    reports: () => Promise.all([report(), ...fetchReplicaReports(reconciler.store, options)]),
     reportIntervalMs: 2_000,
   });
   const context = () => {
@@ -67,7 +70,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
       headersTimeout: 10_000,
       maxHeaderSize,
     },
-    checkedListener([serverNameOf(namespace)], logger, async (request, response, url) => {
+    sameOriginListener([operatorServerName(namespace)], logger, async (request, response, url) => {
       if (url.pathname !== reportPath) return handle(request, response, url);
       if (!isFromReplica(request)) throw new HttpError(403, "only for replicas of the operator");
       sendJson(response, await report());
@@ -79,8 +82,8 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
   return {
     listen: async () => {
       await once(server.listen(options.port), "listening");
-      publishing = setInterval(() => void publishAuthority(reconciler.store, options), 10_000).unref();
-      await publishAuthority(reconciler.store, options);
+      publishing = setInterval(() => void publishCaBundle(reconciler.store, options), 10_000).unref();
+      await publishCaBundle(reconciler.store, options);
       logger.info({ port: options.port }, "serving the dashboard");
     },
     close: () => {
@@ -100,7 +103,52 @@ const isFromReplica = ({ socket }: IncomingMessage): boolean =>
  */
 function scrape({ address }: AdsClient, port: number, path: string): Promise<string | undefined> {
   const host = address.slice(0, address.lastIndexOf(":")).replace(/^::ffff:/, "");
-  return responseTo(get({ host, port, path, signal: AbortSignal.timeout(5_000) }))
+  return awaitResponse(get({ host, port, path, signal: AbortSignal.timeout(5_000) }))
     .then(readBody)
     .catch(() => undefined);
+}
+
+type AuthorityOptions = {
+  readonly api: ApiServer;
+  readonly namespace: string;
+  readonly controllerName: string;
+  readonly identity: Identity;
+  readonly logger: Logger;
+};
+
+/**
+ * Writes the CA certificates to a ConfigMap, unless it already has them. The dashboard's clients need them to verify
+ * the operator, and have no right to read the CA's Secret.
+ */
+async function publishCaBundle({ objects }: Store, options: AuthorityOptions): Promise<void> {
+  const { api, namespace, controllerName, identity, logger } = options;
+  const bundle = identity.bundle();
+  if (objects.ConfigMap.get(objectKey(namespace, name))?.data?.["ca.crt"] === bundle) return;
+  const labels = { "app.kubernetes.io/managed-by": "gatewright" };
+  const metadata = { name, namespace, labels, annotations: { [controllerAnnotation]: controllerName } };
+  const failure = await api
+    .request({
+      method: "PATCH",
+      path: resourcePath({ group: "", version: "v1", plural: "configmaps", namespace, name }),
+      query: { fieldManager: "gatewright", force: true },
+      contentType: "application/apply-patch+yaml",
+      body: { apiVersion: "v1", kind: "ConfigMap", metadata, data: { "ca.crt": bundle } },
+    })
+    .then((response) => (isSuccess(response) ? undefined : apiFailure(response)), messageOf);
+  if (failure !== undefined) logger.warn({ configMap: name, failure }, "the dashboard's CA cannot be published");
+}
+
+/**
+ * Keeps the requests that Envoys log to this replica. An Envoy can log only for the Gateway that its certificate names.
+ */
+export function receiveRequests(
+  logs: Pick<LogService, "onRecords"> | undefined,
+  translation: Translation,
+): RecentRequests {
+  const requests = createRecentRequests(translation);
+  logs?.onRecords((records, { certificate }) => {
+    for (const record of records)
+      if (isProxy(parseRouteTableKey(record["table"] ?? "").proxy, certificate?.subjectaltname)) requests.add(record);
+  });
+  return requests;
 }

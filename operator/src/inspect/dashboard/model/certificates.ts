@@ -2,11 +2,11 @@ import { X509Certificate } from "node:crypto";
 import type { Translation } from "../../../gatewayapi/index.ts";
 import { parseUseKey, type TlsCertificate } from "../../../core/ir/index.ts";
 import type { CertificateItem } from "../items.ts";
-import { opaqueId, parseName } from "./names.ts";
+import { opaqueId, parseObjectName } from "./names.ts";
 
-type Facts = Pick<CertificateItem, "hostnames" | "expiresMs">;
+type CertificateSummary = Pick<CertificateItem, "hostnames" | "expiresMs">;
 
-const parsed = new WeakMap<TlsCertificate, Facts>();
+const parsed = new WeakMap<TlsCertificate, CertificateSummary>();
 
 /** The certificates that Envoys are sent, once for each Gateway or ListenerSet that uses them. */
 export function* certificateItems({ listenerGroups, ir }: Translation): Generator<CertificateItem> {
@@ -14,7 +14,14 @@ export function* certificateItems({ listenerGroups, ir }: Translation): Generato
     const certificate = ir.secrets.get(secret);
     if (certificate === undefined) return;
     const id = opaqueId(parent, secret, ...listeners);
-    yield { type: "certificate", id, object: parseName(parent), secret, listeners, ...factsOf(certificate) };
+    yield {
+      type: "certificate",
+      id,
+      object: parseObjectName(parent),
+      secret,
+      listeners,
+      ...summarizeCertificate(certificate),
+    };
   }
   for (const parent of listenerGroups.keys()) {
     const listeners = listenerGroups.get(parent)?.listeners.filter(({ isCopy }) => !isCopy) ?? [];
@@ -37,17 +44,19 @@ export function uncoveredHosts(
 ): readonly string[] {
   const certificates = secrets.flatMap((secret) => ir.secrets.get(secret) ?? []);
   if (certificates.length === 0) return [];
-  const names = certificates.flatMap((certificate) => factsOf(certificate).hostnames.map((name) => name.toLowerCase()));
+  const names = certificates.flatMap((certificate) =>
+    summarizeCertificate(certificate).hostnames.map((name) => name.toLowerCase()),
+  );
   return hosts.filter((host) => host !== "*" && !names.includes(host) && !names.includes(host.replace(/^[^.]+/, "*")));
 }
 
-function factsOf(certificate: TlsCertificate): Facts {
+function summarizeCertificate(certificate: TlsCertificate): CertificateSummary {
   const facts = parsed.get(certificate) ?? readChain(certificate.certificateChain);
   parsed.set(certificate, facts);
   return facts;
 }
 
-function readChain(pem: string): Facts {
+function readChain(pem: string): CertificateSummary {
   const chain = pem.split(/(?=-----BEGIN CERTIFICATE-----)/).map((text) => new X509Certificate(text));
   const names = chain[0]?.subjectAltName?.split(", ") ?? [];
   return {

@@ -5,7 +5,7 @@ import type { BackendItem } from "../items.ts";
 type Failing = NonNullable<BackendItem["failing"]>;
 
 /** An Envoy's counts for one cluster: failed connections, and requests that got a connection (`upstream_rq_total`). */
-type Attempts = { failed: number; served: number };
+type ConnectionCounts = { failed: number; served: number };
 
 /** The failing clusters, by the name that a cluster has in statistics. */
 export type FailingClusters = readonly (readonly [cluster: string, failing: Failing])[];
@@ -14,8 +14,8 @@ const series =
   /^envoy_cluster_upstream_(cx_connect_fail|rq_total)\{envoy_cluster_name="([^"]{1,1000})"\} (\d{1,15})$/gm;
 
 /** Reads the counts of one Envoy, in Prometheus' text format. */
-export function parseAttempts(text: string): ReadonlyMap<string, Attempts> {
-  const table = new Map<string, Attempts>();
+export function parseConnectionCounts(text: string): ReadonlyMap<string, ConnectionCounts> {
+  const table = new Map<string, ConnectionCounts>();
   for (const [, counter, cluster = "", value] of text.matchAll(series)) {
     const attempts = table.get(cluster) ?? { failed: 0, served: 0 };
     attempts[counter === "rq_total" ? "served" : "failed"] = Number(value);
@@ -28,11 +28,13 @@ export function parseAttempts(text: string): ReadonlyMap<string, Attempts> {
  * Returns a function that takes the latest counts of each Envoy, and returns the clusters whose connections fail. A
  * cluster stays failing until it serves requests between two calls without a failed connection.
  */
-export function createFailureMeter(): (envoys: ReadonlyMap<string, ReadonlyMap<string, Attempts>>) => FailingClusters {
-  let last: ReadonlyMap<string, ReadonlyMap<string, Attempts>> = new Map();
+export function createFailureMeter(): (
+  envoys: ReadonlyMap<string, ReadonlyMap<string, ConnectionCounts>>,
+) => FailingClusters {
+  let last: ReadonlyMap<string, ReadonlyMap<string, ConnectionCounts>> = new Map();
   const failing = new Map<string, Failing>();
   return (envoys) => {
-    const grown = new Map<string, Attempts>();
+    const grown = new Map<string, ConnectionCounts>();
     for (const [envoy, table] of envoys)
       for (const [cluster, now] of table) {
         const seen = last.get(envoy)?.get(cluster);

@@ -3,10 +3,10 @@ import { configurationKey, nodesConfiguration, parseConfigurationKey } from "../
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { isStoredKind, keyOf } from "../../../core/store/index.ts";
-import { selectedBy } from "../../overview/index.ts";
-import type { EnvoyItem, Rejection, Traffic, TrafficItem } from "../items.ts";
-import { nameOf, parseName } from "./names.ts";
-import type { Report } from "./report.ts";
+import { selectorReferences } from "../../overview/index.ts";
+import type { EnvoyItem, EnvoyRejection, Traffic, TrafficItem } from "../items.ts";
+import { parseObjectName, toObjectName } from "./names.ts";
+import type { ReplicaReport } from "./report.ts";
 import { addTraffic } from "./traffic.ts";
 
 /** An Envoy that lacks the current configuration. `lag` says since when, and why. */
@@ -15,7 +15,7 @@ export type EnvoyLag = { readonly proxy: string; readonly nodeId: string; readon
 /** The Envoys of all replicas, those that are behind, and an entry for each Gateway that has none. */
 export function* envoyItems(
   reconciler: Reconciler,
-  reports: readonly Report[],
+  reports: readonly ReplicaReport[],
   behind: readonly EnvoyLag[],
 ): Generator<EnvoyItem> {
   const { quarantined, ir } = reconciler;
@@ -24,16 +24,16 @@ export function* envoyItems(
     const what = `${kind} ${key}`;
     return {
       gateways: new Set(proxy === undefined ? gatewaysUsing(what, reconciler) : [proxy]),
-      rejection: { what, object: parseName(what), message: quarantined.get(suspect)?.message ?? "" },
+      rejection: { what, object: parseObjectName(what), message: quarantined.get(suspect)?.message ?? "" },
     };
   });
-  const unattended = new Set(ir.proxies.keys());
+  const withoutEnvoy = new Set(ir.proxies.keys());
   const unlisted = new Map(behind.map((each) => [`${each.proxy} ${each.nodeId}`, each]));
   for (const { replica, clients } of reports)
     for (const { proxy, nodeId, isCurrent, rejected: resources } of clients) {
-      unattended.delete(proxy);
+      withoutEnvoy.delete(proxy);
       const object = parseConfigurationKey(proxy);
-      const rejected: readonly Rejection[] = [
+      const rejected: readonly EnvoyRejection[] = [
         ...leftOut.filter(({ gateways }) => gateways.has(proxy)).map(({ rejection }) => rejection),
         ...resources.map(({ type, name, message }) => ({
           what: `${type} ${name}`,
@@ -48,15 +48,15 @@ export function* envoyItems(
       yield { type: "envoy", id, object, name: nodeId, replica, state, rejected, ...(lag !== undefined && { lag }) };
     }
   for (const [id, { proxy, nodeId: name, lag }] of unlisted) {
-    unattended.delete(proxy);
+    withoutEnvoy.delete(proxy);
     const object = parseConfigurationKey(proxy);
     yield { type: "envoy", id, object, name, replica: "", state: "disconnected", rejected: [], lag };
   }
-  for (const id of unattended)
+  for (const id of withoutEnvoy)
     yield {
       type: "envoy",
       id,
-      object: nameOf("Gateway", id),
+      object: toObjectName("Gateway", id),
       name: "",
       replica: "",
       state: "disconnected",
@@ -68,15 +68,19 @@ export function* envoyItems(
 function* gatewaysUsing(object: string, { translation, store }: Reconciler): Generator<string> {
   const { rules, attachments, listenerGroups, statuses } = translation;
   const { kind, key } = parseQuarantineKey(object);
-  const sites = Array.from(translation.sitesSelectedBy(kind, key), parseName);
-  if (sites.length > 0)
-    return yield* sites.map((site) => (site.kind === "Gateway" ? configurationKey(site) : nodesConfiguration));
-  const { namespace } = parseName(object);
+  const attachmentPoints = Array.from(translation.sitesSelectedBy(kind, key), parseObjectName);
+  if (attachmentPoints.length > 0)
+    return yield* attachmentPoints.map((point) =>
+      point.kind === "Gateway" ? configurationKey(point) : nodesConfiguration,
+    );
+  const { namespace } = parseObjectName(object);
   const spec = isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
   const targets = listOf(fieldOf(spec, "targetRefs")).map(
     (ref) => `${textOf(fieldOf(ref, "kind"))} ${namespace}/${textOf(fieldOf(ref, "name"))}`,
   );
-  const selected = (kind === "HTTPFilter" ? selectedBy(store, key) : []).map(({ to }) => `${to.kind} ${to.key}`);
+  const selected = (kind === "HTTPFilter" ? selectorReferences(store, key) : []).map(
+    ({ to }) => `${to.kind} ${to.key}`,
+  );
   const affected = new Set([object, ...targets, ...selected]);
   const refers = (problems: readonly Problem[] = []) =>
     problems.some(({ subject }) => subject?.kind === kind && subject.key === key);
@@ -104,7 +108,7 @@ function meshConfigOf(gateway: string, { classes, gateways }: Translation): stri
 }
 
 /** The traffic of all replicas. Envoys keep the counters of deleted routes, which are left out here. */
-export function* trafficItems({ store }: Reconciler, reports: readonly Report[]): Generator<TrafficItem> {
+export function* trafficItems({ store }: Reconciler, reports: readonly ReplicaReport[]): Generator<TrafficItem> {
   const total = new Map<string, Traffic>();
   for (const [id, traffic] of reports.flatMap((report) => report.traffic)) {
     const others = total.get(id);

@@ -18,7 +18,7 @@ import {
 import { siteOf } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { FilterUse } from "../items.ts";
-import { nameOf } from "./names.ts";
+import { toObjectName } from "./names.ts";
 
 function describeFilter(filter: RequestFilter): FilterUse {
   const traits = traitsOf(filter);
@@ -37,11 +37,11 @@ function describeFilter(filter: RequestFilter): FilterUse {
  * The TrafficExtensions that run for all routes, by their Gateway or Service and its port: `Gateway infra/web 443`. Those
  * that a Gateway runs for a Service are among the filters of its rules.
  */
-export function extensionsBySite(
+export function extensionsByPort(
   { listeners }: Ir,
   statuses: Reconciler["statuses"],
 ): ReadonlyMap<string, readonly FilterUse[]> {
-  const bySite = new Map<string, readonly FilterUse[]>();
+  const byPort = new Map<string, readonly FilterUse[]>();
   for (const key of listeners.keys()) {
     const running =
       listeners.get(key)?.extensions?.filter(({ code, ofService }) => code.kind !== "allow" && !ofService) ?? [];
@@ -59,19 +59,19 @@ export function extensionsBySite(
         object: { kind, namespace, name },
       };
     });
-    bySite.set(`${site} ${port}`, uses);
+    byPort.set(`${site} ${port}`, uses);
   }
-  return bySite;
+  return byPort;
 }
 
 /** Describes the filters that users wrote. It omits `keptHeaders` and `extensionGate`, which Gatewright adds. */
-export const describeStated = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
+export const describeUserFilters = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name && filter !== extensionGate.name).map(describeFilter);
 
 const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly FilterUse[] => [
-  { name: "mTLS", role: "guard", object: nameOf("ServicePolicy", policy) },
+  { name: "mTLS", role: "guard", object: toObjectName("ServicePolicy", policy) },
   ...filters.map(({ key, isGuard }): FilterUse => {
-    const object = nameOf("HTTPFilter", key);
+    const object = toObjectName("HTTPFilter", key);
     return { name: `${object.name} at the pod's node`, role: isGuard ? "guard" : "other", object };
   }),
 ];
@@ -88,7 +88,7 @@ export function describeFilters(route: Route): readonly FilterUse[] {
     headers: route.requestHeaders ?? route.responseHeaders,
   };
   const uses = [
-    ...describeStated(filtersOfRoute(route)),
+    ...describeUserFilters(filtersOfRoute(route)),
     ...(forward?.backends ?? []).flatMap(({ receiver }) => (receiver ? describeReceiver(receiver) : [])),
     ...Object.entries(plain).flatMap(([name, stated]): FilterUse[] => (stated ? [{ name, role: "other" }] : [])),
   ];
@@ -99,5 +99,5 @@ export function describeFilters(route: Route): readonly FilterUse[] {
  * Selects the filters that may have refused a request, given Envoy's RESPONSE_CODE_DETAILS for it. There can be
  * several, since the details name only the kind of filter.
  */
-export const refusers = (filters: readonly FilterUse[], details: string): readonly FilterUse[] =>
+export const possibleRefusingFilters = (filters: readonly FilterUse[], details: string): readonly FilterUse[] =>
   filters.filter(({ name }) => refusesWith(name, details));

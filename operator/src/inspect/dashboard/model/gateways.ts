@@ -2,7 +2,7 @@ import type { Translation } from "../../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
 import type { GatewayItem, ListenerItem } from "../items.ts";
 import { uncoveredHosts } from "./certificates.ts";
-import { listenerId, nameOf, parseName } from "./names.ts";
+import { listenerId, parseObjectName, toObjectName } from "./names.ts";
 
 /** Gateways and their listeners, in the states that their statuses report. */
 export function* gatewayItems(translation: Translation): Generator<GatewayItem | ListenerItem> {
@@ -11,7 +11,7 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
   const accountsAt = Map.groupBy(accounts, ({ gateway }) => gateway);
   for (const parent of listenerGroups.keys()) {
     const { gateway = "", listeners = [] } = listenerGroups.get(parent) ?? {};
-    const object = parseName(parent);
+    const object = parseObjectName(parent);
     const status = statuses.get(parent)?.status;
     if (object.kind === "Gateway") {
       const addresses = listOf(status?.["addresses"]).map((address) => textOf(fieldOf(address, "value")));
@@ -36,7 +36,7 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
         ...(hostname !== undefined && { hostname }),
         attachedRoutes: Number(fieldOf(own, "attachedRoutes") ?? 0),
         ...(attached && {
-          filters: attached.flatMap(({ key, problem }) => (problem ? [] : nameOf("HTTPFilter", key))),
+          filters: attached.flatMap(({ key, problem }) => (problem ? [] : toObjectName("HTTPFilter", key))),
         }),
         ...(uncoveredHosts(exact, certificates, translation).length > 0 && { isUncovered: true }),
         ...failureOf(own),

@@ -1,21 +1,23 @@
-import type { ServedFiles } from "../../check/index.ts";
 import { deepEqual, type Logger } from "../../../core/lib/index.ts";
+import { watchChanges } from "../../../core/store/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import type { EnvoyItem, Item } from "../items.ts";
+import { checkRunning, type ServedFiles } from "../../check/index.ts";
+import { createDanglingReferences } from "../../overview/index.ts";
+import type { DashboardItem, EnvoyItem, ProblemItem } from "../items.ts";
 import { certificateItems } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
 import { envoyItems, type EnvoyLag, trafficItems } from "./envoys.ts";
 import { gatewayItems } from "./gateways.ts";
-import { trackProblems } from "./problems.ts";
-import type { Report } from "./report.ts";
+import { opaqueId } from "./names.ts";
+import type { ReplicaReport } from "./report.ts";
 import type { RecentRequests } from "./requests.ts";
 import { backendItems, routeItems } from "./routes.ts";
 
 export type ModelOptions = {
   readonly reconciler: Reconciler;
   readonly controllerName: string;
-  /** The reports of all replicas; undefined for one that does not answer. */
-  readonly reports: () => Promise<readonly (Report | undefined)[]>;
+  /** The reports of all replicas; undefined for one that does not respond. */
+  readonly reports: () => Promise<readonly (ReplicaReport | undefined)[]>;
   /** The Envoys that statuses report as behind. Default: none. */
   readonly behind?: () => readonly EnvoyLag[];
   /** How often to ask for the replicas' reports while a page is open. */
@@ -25,21 +27,21 @@ export type ModelOptions = {
   readonly logger: Logger;
 };
 
-export type Snapshot = {
+export type DashboardSnapshot = {
   /** The items, in sections. A section stays the same array until it is computed again. */
-  readonly sections: readonly (readonly Item[])[];
+  readonly sections: readonly (readonly DashboardItem[])[];
   readonly gaps: readonly string[];
 };
 
-export type Model = {
-  readonly snapshot: () => Promise<Snapshot>;
+export type DashboardModel = {
+  readonly snapshot: () => Promise<DashboardSnapshot>;
   readonly envoys: () => Promise<readonly EnvoyItem[]>;
   /** Call it when objects have moved in their files, or problems of files have changed. */
   readonly filesChanged: () => void;
 };
 
 /** Computes items on demand, and once for all viewers. */
-export function createModel(options: ModelOptions): Model {
+export function createDashboardModel(options: ModelOptions): DashboardModel {
   const { reconciler, requests, reportIntervalMs, logger } = options;
   const { translation, ir } = reconciler;
   const map = createSection(() => [
@@ -59,14 +61,18 @@ export function createModel(options: ModelOptions): Model {
     backends.outdate();
     problems.outdate();
   });
-  let observed = { items: [] as readonly Item[], gaps: [] as readonly string[], atMs: Number.NEGATIVE_INFINITY };
-  let pauseMs = reportIntervalMs;
+  let observed = {
+    items: [] as readonly DashboardItem[],
+    gaps: [] as readonly string[],
+    atMs: Number.NEGATIVE_INFINITY,
+  };
+  let delayMs = reportIntervalMs;
   let observing: Promise<void> | undefined;
 
   async function collect(): Promise<void> {
     const startMs = performance.now();
-    const answers = await options.reports();
-    const reports = answers.filter((report) => report !== undefined);
+    const replies = await options.reports();
+    const reports = replies.filter((report) => report !== undefined);
     const items = await reconciler.read(() => [
       ...envoyItems(reconciler, reports, options.behind?.() ?? []),
       ...trafficItems(reconciler, reports),
@@ -78,7 +84,7 @@ export function createModel(options: ModelOptions): Model {
     if (!deepEqual(failing, failingNow)) backends.outdate();
     failing = failingNow;
     const gaps = [
-      ...(reports.length < answers.length
+      ...(reports.length < replies.length
         ? ["A replica of the operator does not answer: its Envoys are missing."]
         : []),
       ...(reports.some(({ unread }) => unread > 0)
@@ -86,8 +92,8 @@ export function createModel(options: ModelOptions): Model {
         : []),
     ];
     observed = { items, gaps, atMs: performance.now() };
-    // Reports on many busy routes are slow to collect, so pause four times as long as this took, within bounds.
-    pauseMs = Math.max(reportIntervalMs, Math.min(4 * (observed.atMs - startMs), maxPauseMs));
+    // Reports on many busy routes are slow to collect, so wait four times as long as this took, within bounds.
+    delayMs = Math.max(reportIntervalMs, Math.min(4 * (observed.atMs - startMs), maxDelayMs));
   }
 
   const observe = () => (observing ??= collect().finally(() => (observing = undefined)));
@@ -96,7 +102,7 @@ export function createModel(options: ModelOptions): Model {
     snapshot: async () => {
       const ageMs = performance.now() - observed.atMs;
       // Not awaited: a slow Envoy must not delay the other items. A later snapshot has the result.
-      if (ageMs >= pauseMs)
+      if (ageMs >= delayMs)
         observe().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
       const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : observed;
       const sections = await reconciler.read(() => [
@@ -115,7 +121,7 @@ export function createModel(options: ModelOptions): Model {
   };
 }
 
-const maxPauseMs = 5_000;
+const maxDelayMs = 5_000;
 
 /**
  * Reports older than this are not shown. They are collected only while a page is open, so they are from an earlier
@@ -127,21 +133,52 @@ const maxReportAgeMs = 30_000;
  * Caches one section of the dashboard's items. After each computation, it waits nine times as long as that took before
  * it computes again. So a section takes at most a tenth of the operator's time.
  */
-function createSection(compute: () => readonly Item[]) {
-  let items: readonly Item[] = [];
+function createSection(compute: () => readonly DashboardItem[]) {
+  let items: readonly DashboardItem[] = [];
   let isOutdated = true;
-  let restsUntilMs = 0;
+  let nextRunMs = 0;
   return {
     outdate: () => {
       isOutdated = true;
     },
     get: () => {
       const startMs = performance.now();
-      if (!isOutdated || startMs < restsUntilMs) return items;
+      if (!isOutdated || startMs < nextRunMs) return items;
       items = compute();
       isOutdated = false;
-      restsUntilMs = startMs + 10 * (performance.now() - startMs);
+      nextRunMs = startMs + 10 * (performance.now() - startMs);
       return items;
     },
   };
+}
+
+/**
+ * Returns a function that lists the current problems. Call `trackProblems` before the reconciler's first round, so that
+ * it sees all objects.
+ */
+function trackProblems(
+  { translation, store, xds, onRound }: Reconciler,
+  controllerName: string,
+  files: ServedFiles | undefined,
+): () => readonly ProblemItem[] {
+  const dangling = createDanglingReferences(controllerName, () => undefined);
+  const takeChanges = watchChanges(store);
+  onRound(() => dangling.apply(takeChanges()));
+  // Problems of EndpointSlices are shown only for files. In a cluster, a controller writes the slices, and it is normal
+  // that those of a Service without pods lack its ports.
+  const danglingProblems = () =>
+    dangling.problems().filter(({ object }) => files || !object?.startsWith("EndpointSlice "));
+  return () =>
+    checkRunning({ ...translation, store, xds }, danglingProblems(), files).map(
+      ({ kind, namespace, name, severity, field, message, hint, file, line }) => ({
+        type: "problem",
+        id: opaqueId(file, line, kind, namespace, name, field, message),
+        object: { kind, namespace, name },
+        severity,
+        field,
+        message,
+        ...(hint !== undefined && { hint }),
+        ...(file !== "" && { place: `${file}:${line}` }),
+      }),
+    );
 }

@@ -1,15 +1,15 @@
 import { hash, randomUUID } from "node:crypto";
 import type { ObjectName } from "../items.ts";
 
-export function nameOf(kind: string, key: string): ObjectName {
+export function toObjectName(kind: string, key: string): ObjectName {
   const slash = key.indexOf("/");
   return { kind, namespace: key.slice(0, Math.max(slash, 0)), name: key.slice(slash + 1) };
 }
 
 /** Reads `HTTPRoute shop/cart`, and ignores what follows it. */
-export function parseName(text: string): ObjectName {
+export function parseObjectName(text: string): ObjectName {
   const [kind = "", key = ""] = text.split(" ");
-  return nameOf(kind, key);
+  return toObjectName(kind, key);
 }
 
 /** The id of a listener. `parent` is a `parentKey`. */

@@ -2,11 +2,11 @@ import type { AdsClient } from "../../../serve/ads/index.ts";
 import { configurationTraits } from "../../../core/ir/index.ts";
 import { inParallel } from "../in-parallel.ts";
 import type { RequestItem, Traffic } from "../items.ts";
-import { createFailureMeter, type FailingClusters, parseAttempts } from "./connections.ts";
-import { type CountTable, createMeter, countersPath, countsOfCuts, parseCounters } from "./traffic.ts";
+import { createFailureMeter, type FailingClusters, parseConnectionCounts } from "./connections.ts";
+import { countersPath, countsOfCuts, type CountTable, createTrafficMeter, parseCounters } from "./traffic.ts";
 
 /** What a replica knows of the Envoys that are connected to it. */
-export type Report = {
+export type ReplicaReport = {
   readonly replica: string;
   readonly clients: readonly AdsClient[];
   readonly traffic: readonly (readonly [id: string, traffic: Traffic])[];
@@ -29,14 +29,14 @@ export type ReportOptions = {
 };
 
 /** Returns a function that makes this replica's report. Concurrent callers share one. */
-export function createReporting({ replica, clients, scrape, cuts }: ReportOptions): () => Promise<Report> {
-  const meter = createMeter();
+export function createReplicaReporter({ replica, clients, scrape, cuts }: ReportOptions): () => Promise<ReplicaReport> {
+  const meter = createTrafficMeter();
   const failureMeter = createFailureMeter();
-  let running: Promise<Report> | undefined;
+  let running: Promise<ReplicaReport> | undefined;
 
-  async function report(): Promise<Report> {
+  async function report(): Promise<ReplicaReport> {
     const tables = new Map<string, CountTable>([["", countsOfCuts(cuts)]]);
-    const attempts = new Map<string, ReturnType<typeof parseAttempts>>();
+    const attempts = new Map<string, ReturnType<typeof parseConnectionCounts>>();
     let unread = 0;
     const counting = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);
     await inParallel(counting, async (client) => {
@@ -45,7 +45,7 @@ export function createReporting({ replica, clients, scrape, cuts }: ReportOption
       if (text === undefined) unread++;
       else {
         tables.set(envoy, parseCounters(text, client.proxy));
-        attempts.set(envoy, parseAttempts(text));
+        attempts.set(envoy, parseConnectionCounts(text));
       }
     });
     return {

@@ -10,9 +10,9 @@ import {
 import { answersForRule, refusesWith } from "../../../filters/index.ts";
 import { findReason } from "../../explain/index.ts";
 import type { FilterUse, RequestItem } from "../items.ts";
-import { describeFilters, describeStated, refusers } from "./filters.ts";
-import { backendId, nameOf } from "./names.ts";
-import { faultOf, ruleOf } from "./traffic.ts";
+import { describeFilters, describeUserFilters, possibleRefusingFilters } from "./filters.ts";
+import { backendId, toObjectName } from "./names.ts";
+import { classifyError, ruleIdOfRouteName } from "./traffic.ts";
 
 const maxRequests = 200;
 /** The names of rules come from Envoys, so we limit how many we keep. */
@@ -34,7 +34,7 @@ export type RecentRequests = {
  */
 export function createRecentRequests(translation?: Translation): RecentRequests {
   /** The kept requests, grouped by route and status. The group that has gone longest without a request comes first. */
-  const groups = new Map<string, { readonly id: number; readonly line: Line; item?: RequestItem }[]>();
+  const groups = new Map<string, { readonly id: number; readonly line: LoggedFields; item?: RequestItem }[]>();
   const cuts = new Map<string, number>();
   let count = 0;
   return {
@@ -43,7 +43,7 @@ export function createRecentRequests(translation?: Translation): RecentRequests 
       const line = readLine(fieldsOf(typeof text === "string" ? parseJson(text) : text));
       // Skips a malformed request, or lines of two Envoys that ran into each other.
       if (line.host === "" || line.path === "") return;
-      const cutRule = isCut(line) ? ruleOf(line.route) : undefined;
+      const cutRule = isCut(line) ? ruleIdOfRouteName(line.route) : undefined;
       if (cutRule !== undefined && (cuts.has(cutRule) || cuts.size < maxCutRules))
         cuts.set(cutRule, (cuts.get(cutRule) ?? 0) + 1);
       const key = `${line.route} ${line.status} ${line.grpcStatus} ${cutRule}`;
@@ -60,7 +60,7 @@ export function createRecentRequests(translation?: Translation): RecentRequests 
   };
 }
 
-type Line = ReturnType<typeof readLine>;
+type LoggedFields = ReturnType<typeof readLine>;
 
 function readLine(fields: Readonly<Record<string, unknown>>) {
   const text = (name: string) => {
@@ -88,11 +88,11 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
 }
 
 /** Whether a response has failed although its HTTP status and gRPC status both look fine. */
-const isCut = (line: Line): boolean =>
-  faultOf(line.status, line.grpcStatus) === undefined && findReason(line)?.isCut === true;
+const isCut = (line: LoggedFields): boolean =>
+  classifyError(line.status, line.grpcStatus) === undefined && findReason(line)?.isCut === true;
 
-function endingOf(line: Line, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
-  const fault = faultOf(line.status, line.grpcStatus);
+function describeEnding(line: LoggedFields, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
+  const fault = classifyError(line.status, line.grpcStatus);
   const states = ({ name }: FilterUse) =>
     line.details === "direct_response" ? answersForRule(name) : refusesWith(name, line.details);
   const reason = findReason({
@@ -108,19 +108,19 @@ function endingOf(line: Line, filters: readonly FilterUse[] | undefined): Partia
   };
 }
 
-function requestItem(id: string, line: Line, translation: Translation | undefined): RequestItem {
+function requestItem(id: string, line: LoggedFields, translation: Translation | undefined): RequestItem {
   const { time, method, host, path, status, grpcStatus, route, durationMs, client, endpoint } = line;
   // Cuts the details off at a bracket or `?`, since what follows may be confidential: brackets may hold a policy's
   // name or parts of a token, and an Envoy that still has an earlier release's configuration also logs query strings.
   const details = line.details.replace(/[[{?].*/, "");
   const { proxy, port, httpsListener } = parseRouteTableKey(line.table);
-  const { owner, filters } = translation ? placeOf(line, translation) : {};
-  const refusedBy = refusers(filters ?? [], details);
+  const { owner, filters } = translation ? findRouteAndFilters(line, translation) : {};
+  const refusedBy = possibleRefusingFilters(filters ?? [], details);
   const backend = line.cluster === "" || refusedBy.length > 0 ? undefined : backendOfCluster(line.cluster);
   return {
     type: "request",
     id,
-    object: nameOf("Gateway", proxy),
+    object: toObjectName("Gateway", proxy),
     time,
     method,
     url: `${httpsListener === undefined ? "http" : "https"}://${host}:${port}${path}`,
@@ -129,7 +129,7 @@ function requestItem(id: string, line: Line, translation: Translation | undefine
     durationMs,
     client,
     details,
-    ...endingOf(line, filters),
+    ...describeEnding(line, filters),
     ...(grpcStatus !== "" && { grpcStatus }),
     ...(owner && { owner }),
     ...(backend && { backend: backendId(formatBackendName(backend), backend.port), endpoint }),
@@ -138,7 +138,7 @@ function requestItem(id: string, line: Line, translation: Translation | undefine
 }
 
 /** The route of a request, and the filters of its listener and its rule. */
-function placeOf({ route: name, host, table }: Line, { rules, ir }: Translation) {
+function findRouteAndFilters({ route: name, host, table }: LoggedFields, { rules, ir }: Translation) {
   const virtualHost = [host.toLowerCase(), ...widerHostnames(host.toLowerCase())]
     .map((each) => ir.virtualHosts.get(virtualHostKey(table, each)))
     .find((each) => each !== undefined);
@@ -150,7 +150,7 @@ function placeOf({ route: name, host, table }: Line, { rules, ir }: Translation)
       .find(({ route }) => route.name === name)?.route;
   const route = routeIn("HTTPRoute") ?? routeIn("GRPCRoute");
   return {
-    owner: key === undefined ? undefined : nameOf(route?.origin.kind ?? "HTTPRoute", key),
-    filters: [...describeStated(virtualHost?.filters ?? []), ...(route ? describeFilters(route) : [])],
+    owner: key === undefined ? undefined : toObjectName(route?.origin.kind ?? "HTTPRoute", key),
+    filters: [...describeUserFilters(virtualHost?.filters ?? []), ...(route ? describeFilters(route) : [])],
   };
 }

@@ -21,33 +21,33 @@ import {
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import type { Attachment, BackendItem, ListenerItem, RouteItem, Rule, RuleBackend } from "../items.ts";
-import { createAnswers } from "./answers.ts";
+import type { BackendItem, ListenerItem, RouteAttachment, RouteItem, RuleBackend, RuleItem } from "../items.ts";
+import { createLocalReplyFinder } from "./local-replies.ts";
 import { uncoveredHosts } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
-import { describeFilters, describeStated, extensionsBySite } from "./filters.ts";
-import { backendId, listenerId, nameOf, parseName } from "./names.ts";
+import { describeFilters, describeUserFilters, extensionsByPort } from "./filters.ts";
+import { backendId, listenerId, parseObjectName, toObjectName } from "./names.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
 type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 
 /** Caches descriptions by a route's `spec`, so that only the rules of changed routes are described again. */
-const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly Rule[] }>();
+const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly RuleItem[] }>();
 
 /** Routes with a parent of ours, and the ports of Services that are their parents in the mesh. */
 export function* routeItems({ translation, store, xds, statuses }: Reconciler): Generator<RouteItem | ListenerItem> {
-  const answerOf = createAnswers({ ...translation, store, xds });
+  const localReplyOf = createLocalReplyFinder({ ...translation, store, xds });
   const { rules, attachments, listenerGroups } = translation;
-  const extensions = extensionsBySite(translation.ir, statuses);
+  const extensions = extensionsByPort(translation.ir, statuses);
   for (const id of rules.keys()) {
     const view = rules.get(id);
     const { kind, key } = parseRouteKey(id);
     const route = store.objects[kind].get(key);
     // The mesh also has rules that come from no route.
     if (view === undefined || route === undefined) continue;
-    const object = nameOf(kind, key);
+    const object = toObjectName(kind, key);
     const parents = attachments.get(id)?.parents ?? [];
-    const attached: Attachment[] = [];
+    const attached: RouteAttachment[] = [];
     for (const { parent, gateway, listeners } of parents) {
       const group = listenerGroups.get(parent);
       for (const { listener: name, port, hosts } of listeners) {
@@ -55,7 +55,7 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
         const found = group?.listeners.find((each) => each.name === name);
         const protocol = found?.protocol ?? "HTTP";
         if (group === undefined) {
-          const service = parseName(parent);
+          const service = parseObjectName(parent);
           yield {
             type: "listener",
             id: listener,
@@ -78,13 +78,17 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
       last?.view === view ? last.rules : stated.map((rule, index) => describeRule(rule, index, view, object.namespace));
     described.set(route.spec, { view, rules: own });
     const failure = attached.length === 0 && { failure: whyUnattached(parents) };
-    const answering = own.map((rule, index) => {
-      const answers = answerOf(view.rules[index]?.routes.map(({ route: each }) => each) ?? [], rule.sample, parents);
+    const replying = own.map((rule, index) => {
+      const answers = localReplyOf(
+        view.rules[index]?.routes.map(({ route: each }) => each) ?? [],
+        rule.sample,
+        parents,
+      );
       const causes = causesOfRule(translation, id, index);
       if (answers === undefined && causes.length === 0) return rule;
       return { ...rule, ...(answers !== undefined && { answers }), ...(causes.length > 0 && { causes }) };
     });
-    yield { type: "route", id, object, attachments: attached, rules: answering, ...failure };
+    yield { type: "route", id, object, attachments: attached, rules: replying, ...failure };
   }
 }
 
@@ -94,12 +98,12 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
  */
 function effectsOf(
   listener: ListenerView | undefined,
-  extensions: Attachment["filters"],
+  extensions: RouteAttachment["filters"],
   hosts: readonly string[],
   translation: Translation,
 ) {
   const uncovered = listener ? uncoveredHosts(hosts, listener.certificates, translation) : [];
-  const filters = [...describeStated(listener?.filters ?? []), ...(extensions ?? [])];
+  const filters = [...describeUserFilters(listener?.filters ?? []), ...(extensions ?? [])];
   return { ...(uncovered.length > 0 && { uncovered }), ...(filters.length > 0 && { filters }) };
 }
 
@@ -111,7 +115,12 @@ function causesOfRule({ closedRules }: Translation, route: string, index: number
 const whyUnattached = (parents: AttachmentView["parents"]): string =>
   parents.find(({ accepted }) => accepted.status !== "True")?.accepted.reason ?? "its listeners do not serve its hosts";
 
-function describeRule({ name, backendRefs = [] }: StatedRule, index: number, view: RulesView, namespace: string): Rule {
+function describeRule(
+  { name, backendRefs = [] }: StatedRule,
+  index: number,
+  view: RulesView,
+  namespace: string,
+): RuleItem {
   const routes = view.rules[index]?.routes.flatMap(({ route }) => (route.skips ? [] : route)) ?? [];
   const [sample] = routes.flatMap(({ match }) => sampleOf(match) ?? []);
   const total = sumOf(backendRefs, ({ weight = 1 }) => weight);
@@ -178,7 +187,7 @@ const describeMatch = ({ method, path, headers, queryParams }: RouteMatch): stri
     ...headers.map(({ name, kind, value }) => `${name}${kind === "exact" ? ":" : " ~"} ${value}`),
   ].join(" ");
 
-function sampleOf({ method, path, headers, queryParams }: RouteMatch): Rule["sample"] {
+function sampleOf({ method, path, headers, queryParams }: RouteMatch): RuleItem["sample"] {
   if ([path, ...headers, ...queryParams].some(({ kind }) => kind === "regex")) return undefined;
   const query = queryParams.map(({ name, value }) => `${name}=${value}`.replaceAll(" ", "%20")).join("&");
   return {
@@ -205,7 +214,7 @@ export function backendItems({ clusters, endpoints }: Ir, failingClusters: Faili
     items.set(id, {
       type: "backend",
       id,
-      object: nameOf(backend.kind, backend.key),
+      object: toObjectName(backend.kind, backend.key),
       ...(cluster.endpoints.kind !== "dns" && { endpoints: ready }),
       ...(failing && { failing }),
     });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { quantileMs } from "../counts.ts";
-import { createMeter, parseCounters } from "./traffic.ts";
+import { createTrafficMeter, parseCounters } from "./traffic.ts";
 
 const counted = (envoys: Readonly<Record<string, number>>) =>
   new Map(
@@ -19,7 +19,7 @@ describe("traffic rates", () => {
   } as const;
   for (const [title, [envoys, atMs, perSecond]] of Object.entries(cases))
     it(title, () => {
-      const meter = createMeter();
+      const meter = createTrafficMeter();
       meter(counted({ one: 100, two: 100 }), 0);
       assert.equal(meter(counted(envoys), atMs).get("a/b.c/0")?.perSecond, perSecond);
     });
@@ -57,7 +57,7 @@ describe("traffic of a rule", () => {
   });
 
   it("forgets errors after a minute", () => {
-    const meter = createMeter();
+    const meter = createTrafficMeter();
     const read = (errors: number, atMs: number) =>
       meter(new Map([["one", parseCounters(counter(500, "-", errors), "a/gw")]]), atMs).get("a/b/0")?.recent
         ?.serverErrors;

@@ -1,5 +1,5 @@
-import { addCounts, boundsMs, noCounts } from "../counts.ts";
-import type { Counts, Traffic } from "../items.ts";
+import { addCounts, bucketBoundsMs, noCounts } from "../counts.ts";
+import type { RequestCounts, Traffic } from "../items.ts";
 
 /**
  * Matches the names of the Envoy statistics that we read: requests and latencies by route (`xds/request-logs.ts`), and
@@ -13,7 +13,7 @@ export const countersPath = `/stats/prometheus?usedonly&filter=${encodeURICompon
 const windowsMs = { rate: 10_000, recent: 60_000 };
 
 /** The counts, by `namespace/route/rule`, and by the key of a Gateway for requests without a route. */
-export type CountTable = ReadonlyMap<string, Counts>;
+export type CountTable = ReadonlyMap<string, RequestCounts>;
 
 export const addTraffic = (left: Traffic, right: Traffic): Traffic => ({
   ...addCounts(left, right),
@@ -31,14 +31,14 @@ const serverFault = /^(UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILA
  * Whether a failed response is the client's or the server's error. A gRPC call that fails still has the HTTP status
  * 200.
  */
-export function faultOf(status: number, grpcStatus = ""): "client" | "server" | undefined {
+export function classifyError(status: number, grpcStatus = ""): "client" | "server" | undefined {
   if (status >= 400) return status >= 500 ? "server" : "client";
   if (["", "-", "OK"].includes(grpcStatus)) return undefined;
   return serverFault.test(grpcStatus) ? "server" : "client";
 }
 
 /** The rule in Envoy's name of a route, as `namespace/route/rule`. */
-export const ruleOf = (route = ""): string | undefined => /^([^/]+\/[^/]+\/[^/]+)\//.exec(route)?.[1];
+export const ruleIdOfRouteName = (route = ""): string | undefined => /^([^/]+\/[^/]+\/[^/]+)\//.exec(route)?.[1];
 
 const series = /^envoy_gatewright_request(?:s|_duration_milliseconds_bucket)\{(.{0,1000})\} (\d{1,15})$/gm;
 
@@ -55,15 +55,18 @@ export function parseCounters(text: string, gateway: string): CountTable {
     const requests = Number(value) - (bound === undefined ? 0 : below);
     below = bound === undefined || bound === "+Inf" ? 0 : Number(value);
     if (requests === 0) continue;
-    const id = ruleOf(/\broute="([^"]*)/.exec(labels)?.[1]) ?? gateway;
+    const id = ruleIdOfRouteName(/\broute="([^"]*)/.exec(labels)?.[1]) ?? gateway;
     const counts = table.get(id) ?? { ...noCounts, durations: [] };
     table.set(id, counts);
     if (bound === undefined) {
-      const fault = faultOf(Number(/\bcode="(\d+)/.exec(labels)?.[1]), /\bgrpc_status="([^"]*)/.exec(labels)?.[1]);
+      const fault = classifyError(
+        Number(/\bcode="(\d+)/.exec(labels)?.[1]),
+        /\bgrpc_status="([^"]*)/.exec(labels)?.[1],
+      );
       counts.requests += requests;
       if (fault !== undefined) counts[`${fault}Errors`] += requests;
     } else {
-      const bucket = boundsMs.findLastIndex((ms) => !(Number(bound) <= ms)) + 1;
+      const bucket = bucketBoundsMs.findLastIndex((ms) => !(Number(bound) <= ms)) + 1;
       while (counts.durations.length <= bucket) counts.durations.push(0);
       counts.durations[bucket] = (counts.durations[bucket] ?? 0) + requests;
     }
@@ -76,44 +79,45 @@ export const countsOfCuts = (cuts: ReadonlyMap<string, number> = new Map()): Cou
   new Map(Array.from(cuts, ([id, serverErrors]) => [id, { ...noCounts, serverErrors }]));
 
 /** The count of cut-off responses can outlive the Envoys that counted those requests, so it is capped. */
-const capped = (counts: Counts): Counts => ({
+const capped = (counts: RequestCounts): RequestCounts => ({
   ...counts,
   serverErrors: Math.min(counts.serverErrors, counts.requests),
 });
 
-type Reading = { readonly atMs: number; readonly seen: CountTable };
+type CounterSample = { readonly atMs: number; readonly seen: CountTable };
 
 /**
  * Returns a function that takes the counts of each Envoy, keyed by the Envoy's name, and sums them up. It compares them
  * with those of its earlier calls to get the current rate and the counts of the last minute.
  */
-export function createMeter(): (
+export function createTrafficMeter(): (
   envoys: ReadonlyMap<string, CountTable>,
   nowMs: number,
 ) => ReadonlyMap<string, Traffic> {
   let last: ReadonlyMap<string, CountTable> = new Map();
-  /** The readings of the last minute. Each has the counts that have accumulated since the meter started. */
-  let readings: readonly Reading[] = [];
+  /** The samples of the last minute. Each has the counts that have accumulated since the meter started. */
+  let samples: readonly CounterSample[] = [];
   return (envoys, nowMs) => {
-    readings = readings.filter(({ atMs }) => atMs >= nowMs - windowsMs.recent);
-    const total = new Map<string, Counts>();
-    const seen = new Map(readings.at(-1)?.seen);
+    samples = samples.filter(({ atMs }) => atMs >= nowMs - windowsMs.recent);
+    const total = new Map<string, RequestCounts>();
+    const seen = new Map(samples.at(-1)?.seen);
     for (const [envoy, table] of envoys) {
       const before = last.get(envoy);
       for (const [id, counts] of table) {
         total.set(id, addCounts(total.get(id) ?? noCounts, counts));
-        // An Envoy's first reading does not count as recent, because what it counted before may be of any age.
-        if (before !== undefined) seen.set(id, addCounts(seen.get(id) ?? noCounts, growth(before.get(id), counts)));
+        // An Envoy's first sample does not count as recent, because what it counted before may be of any age.
+        if (before !== undefined)
+          seen.set(id, addCounts(seen.get(id) ?? noCounts, counterDelta(before.get(id), counts)));
       }
     }
     last = new Map(envoys);
     const now = { atMs: nowMs, seen };
-    const [oldest = now] = readings;
-    const rateFrom = readings.find(({ atMs }) => atMs >= nowMs - windowsMs.rate) ?? now;
-    readings = [...readings, now];
+    const [oldest = now] = samples;
+    const rateFrom = samples.find(({ atMs }) => atMs >= nowMs - windowsMs.rate) ?? now;
+    samples = [...samples, now];
     const seconds = Math.max(1, (nowMs - rateFrom.atMs) / 1000);
-    const since = (reading: Reading, id: string) =>
-      addCounts(seen.get(id) ?? noCounts, reading.seen.get(id) ?? noCounts, -1);
+    const since = (sample: CounterSample, id: string) =>
+      addCounts(seen.get(id) ?? noCounts, sample.seen.get(id) ?? noCounts, -1);
     return new Map(
       Array.from(total, ([id, counts]) => [
         id,
@@ -124,7 +128,7 @@ export function createMeter(): (
 }
 
 /** How much the counts have grown. If one has fallen, the Envoy has restarted, so all of `now` is new. */
-function growth(before: Counts | undefined, now: Counts): Counts {
+function counterDelta(before: RequestCounts | undefined, now: RequestCounts): RequestCounts {
   const more = addCounts(now, before ?? noCounts, -1);
   const all = [more.requests, more.clientErrors, more.serverErrors, ...(more.durations ?? [])];
   return all.some((count) => count < 0) ? now : more;

@@ -4,7 +4,7 @@ import { belowIntermediate, opensslAuthority, secretDataOf } from "../../../../.
 import type { SecretData } from "../../../cluster/identity/index.ts";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { examine } from "../examine.ts";
+import { runDoctorChecks } from "../examine.ts";
 
 const controllerName = "gatewright.dev/gateway-controller";
 const containers = [{ name: "operator", args: ["--mesh-namespace=mesh"] }];
@@ -27,7 +27,7 @@ async function says(data: SecretData, name = "gatewright-ca"): Promise<string> {
     },
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: Date.now() };
-  return (await examine(api, options)).results
+  return (await runDoctorChecks(api, options)).results
     .filter(({ check }) => check === "authorities")
     .map(({ verdict, message }) => `${verdict} ${message}`)
     .join("\n");

@@ -5,21 +5,21 @@ import { parseTrust, proxyUri, type Subject, type Trust, tryAuthority } from "..
 import { nodeId, nodesConfiguration } from "../../../core/ir/index.ts";
 import { certificatesIn, isIssuedBy, termOf } from "../../../core/lib/index.ts";
 import { defaultTrustDomain, titleOf, warningMs } from "../../../gatewayapi/index.ts";
-import { settingsOf } from "../class-settings.ts";
-import type { Check, ClusterFacts } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, orOk, type Result, warning } from "../result.ts";
+import { readClassSettings } from "../class-settings.ts";
+import type { ClusterFacts, DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
-/** What a CA is for: its Secret's name, typical holders of its certificates, and whom a forged one could pose as. */
-type Purpose = { readonly name: string; readonly server: Subject; readonly client: Subject; readonly holder: string };
+/** A CA's Secret, a typical server and client that it signs for, and whom a forged certificate could impersonate. */
+type CaPurpose = { readonly name: string; readonly server: Subject; readonly client: Subject; readonly holder: string };
 
 /** Checks the CAs with which the operator signs. No status has them. */
-export const checkAuthorities: Check = async (cluster) => {
+export const checkAuthorities: DoctorCheck = async (cluster) => {
   const { reader, namespace, nowMs } = cluster;
   const results = await Promise.all(
-    (await purposesOf(cluster)).map(async (purpose) => {
-      const secret = await reader.get<Secret>(pathOf(kinds.Secret, namespace, purpose.name));
-      return secret && (await problemsOf(secret, purpose, nowMs));
+    (await expectedAuthorities(cluster)).map(async (purpose) => {
+      const secret = await reader.get<Secret>(resourcePathOf(kinds.Secret, namespace, purpose.name));
+      return secret && (await diagnoseAuthority(secret, purpose, nowMs));
     }),
   );
   const found = results.filter((each) => each !== undefined);
@@ -27,11 +27,11 @@ export const checkAuthorities: Check = async (cluster) => {
   return orOk(found.flat(), "the operator's CAs can sign, and are valid for more than 14 days");
 };
 
-async function purposesOf(cluster: ClusterFacts): Promise<readonly Purpose[]> {
+async function expectedAuthorities(cluster: ClusterFacts): Promise<readonly CaPurpose[]> {
   const { flag } = (await cluster.installation()) ?? {};
   if (flag === undefined) return [];
   const commonName = "gatewright";
-  const ofOperator: Purpose = {
+  const ofOperator: CaPurpose = {
     name: flag("--identity-secret")[0] ?? "gatewright-ca",
     server: { commonName, dnsNames: [...flag("--ads-name"), `gatewright.${cluster.namespace}.svc`], use: "server" },
     client: { commonName, uris: [proxyUri(nodesConfiguration)], use: "client" },
@@ -39,32 +39,32 @@ async function purposesOf(cluster: ClusterFacts): Promise<readonly Purpose[]> {
   };
   if (flag("--mesh-namespace").length === 0) return [ofOperator];
   const { classes = [] } = (await cluster.served()) ?? {};
-  const settings = await Promise.all(classes.map((each) => settingsOf(each, cluster)));
+  const settings = await Promise.all(classes.map((each) => readClassSettings(each, cluster)));
   const domain = settings.find(({ mesh }) => mesh?.enabled)?.mesh?.identity?.trustDomain ?? defaultTrustDomain;
   const peer: Subject = { commonName, uris: [nodeId(domain, "test")], use: "both" };
   return [ofOperator, { name: "gatewright-mesh-ca", server: peer, client: peer, holder: "any workload of the mesh" }];
 }
 
-async function problemsOf(
+async function diagnoseAuthority(
   { metadata, data = {} }: Secret,
-  purpose: Purpose,
+  purpose: CaPurpose,
   nowMs: number,
-): Promise<readonly Result[]> {
+): Promise<readonly DoctorResult[]> {
   const what = `the CA in the Secret ${metadata.namespace}/${metadata.name}`;
   const isOurs = metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
   const advice = (action: string) =>
     isOurs
       ? "the operator renews it by itself, so read its log and check its clock"
       : `${action} it: the operator never writes a Secret that you have created`;
-  const reading = parseTrust(data);
-  if (reading.kind === "unusable") return [error(`${what} cannot be used: ${reading.message}`, advice("replace"))];
-  const { trust } = reading;
+  const parsed = parseTrust(data);
+  if (parsed.kind === "unusable") return [error(`${what} cannot be used: ${parsed.message}`, advice("replace"))];
+  const { trust } = parsed;
   const { fromMs, untilMs } = termOf(trust.authority.certificate);
   const [from, until] = [fromMs, untilMs].map((ms) => new Date(ms).toISOString());
   if (nowMs < fromMs) return [error(`${what} is not valid before ${from}`, advice("renew"))];
   if (nowMs >= untilMs) return [error(`${what} expired at ${until}`, advice("renew"))];
 
-  const problems: Result[] = [];
+  const problems: DoctorResult[] = [];
   const failure = await tryAuthority(trust, purpose.server, purpose.client);
   if (failure !== undefined) {
     const names = [...(purpose.server.dnsNames ?? []), ...(purpose.client.uris ?? [])].join(" and ");
@@ -83,7 +83,7 @@ async function problemsOf(
   return problems;
 }
 
-/** The name of a trusted CA above the signing one. A copy of the signing CA, with the same key, is none. */
+/** The name of a trusted CA above the signing one. A copy of the signing CA, with the same key, does not count. */
 function trustedIssuerOf({ authority, bundle }: Trust, chain: string): string | undefined {
   const { publicKey } = new X509Certificate(authority.certificate);
   const issuer = certificatesIn(bundle).find(

@@ -1,17 +1,18 @@
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { Check } from "../cluster-facts.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
 import { ok, warning } from "../result.ts";
 
 const advice =
   "read the statuses of these routes; make them smaller, or change spec.namespaceBudget.configuration in the class's MeshConfig";
 
-export const costsAt = ({ status }: Gateway) => status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
+export const budgetMessageOf = ({ status }: Gateway) =>
+  status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
 
 /** Repeats what the statuses of Gateways say about the namespaces whose routes cost Envoy the most. */
-export const checkBudgets: Check = async ({ served }) =>
+export const checkBudgets: DoctorCheck = async ({ served }) =>
   ((await served())?.gateways ?? []).flatMap((gateway) => {
     const { namespace, name } = gateway.metadata;
-    const costly = costsAt(gateway);
+    const costly = budgetMessageOf(gateway);
     if (costly === undefined) return [];
     const message = `Gateway ${namespace}/${name}: ${costly.message}`;
     return costly.reason === "OverBudget" ? warning(message, advice) : ok(message);

@@ -1,12 +1,12 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Condition, ObjectMeta } from "@gatewright/crd-types/meta/v1";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { orOk, type Result, warning } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, orOk, warning } from "../result.ts";
 
 type Conditions = { readonly name?: string; readonly conditions?: readonly Condition[] };
 
-type Reported = {
+type ObjectWithConditions = {
   readonly metadata: ObjectMeta;
   readonly status?: Conditions & Partial<Record<"listeners" | "ancestors" | "parents", readonly Conditions[]>>;
 };
@@ -15,19 +15,24 @@ type Reported = {
  * Repeats what statuses say of certificates, CAs and revocation lists. A warning that one expires is easy to miss,
  * because its condition is still true.
  */
-export const checkCertificates: Check = async ({ reader, served }) => {
+export const checkCertificates: DoctorCheck = async ({ reader, served }) => {
   const { gateways = [] } = (await served()) ?? {};
   if (gateways.length === 0) return [];
   const others = await Promise.all(
     (["ListenerSet", "BackendTLSPolicy", "XBackend"] as const).map(async (kind) =>
-      (await reader.list<Reported>(pathOf(kinds[kind]))).flatMap((object) => problemsOf(kind, object)),
+      (await reader.list<ObjectWithConditions>(resourcePathOf(kinds[kind]))).flatMap((object) =>
+        diagnoseCertificates(kind, object),
+      ),
     ),
   );
-  const problems = [...gateways.flatMap((gateway) => problemsOf("Gateway", gateway)), ...others.flat()];
+  const problems = [...gateways.flatMap((gateway) => diagnoseCertificates("Gateway", gateway)), ...others.flat()];
   return orOk(problems, "no status warns of a certificate, a CA or a revocation list");
 };
 
-function problemsOf(kind: string, { metadata: { namespace, name }, status = {} }: Reported): readonly Result[] {
+function diagnoseCertificates(
+  kind: string,
+  { metadata: { namespace, name }, status = {} }: ObjectWithConditions,
+): readonly DoctorResult[] {
   const { listeners = [], ancestors = [], parents = [] } = status;
   const messages = [status, ...listeners, ...ancestors, ...parents].flatMap(({ name: listener, conditions = [] }) =>
     conditions

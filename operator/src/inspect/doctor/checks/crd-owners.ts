@@ -1,37 +1,37 @@
 import { kinds, supportedReleases } from "@gatewright/crd-types";
 import {
-  type Check,
   type ClusterFacts,
   crdKind,
   type CrdMetadata,
   crdNameOf,
+  type DoctorCheck,
   isOfGatewayApi,
 } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { ok, type Result, warning } from "../result.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, ok, warning } from "../result.ts";
 import { rightsTo } from "../rights.ts";
 
 const gateways = crdNameOf(kinds.Gateway);
-const ofIstio = new Set([kinds.EnvoyFilter, kinds.TrafficExtension].map(crdNameOf));
-const leaveThem = "install with the Helm value sharedCrds=false, or without gateway-api-crds.yaml";
+const istioCrds = new Set([kinds.EnvoyFilter, kinds.TrafficExtension].map(crdNameOf));
+const skipCrdsAdvice = "install with the Helm value sharedCrds=false, or without gateway-api-crds.yaml";
 
 /**
  * Checks who owns the CRDs that Gatewright shares with others, since an installation must not replace another owner's.
  */
-export const checkCrdOwners: Check = async (cluster) => {
+export const checkCrdOwners: DoctorCheck = async (cluster) => {
   const crds = await cluster.crds();
-  const [shared, istio] = [crds.filter(isOfGatewayApi), crds.filter(({ name }) => ofIstio.has(name))];
+  const [shared, istio] = [crds.filter(isOfGatewayApi), crds.filter(({ name }) => istioCrds.has(name))];
   const isInstalled = (await cluster.installation()) !== undefined;
-  const unlessInstalled = (message: string, advice: string): Result =>
+  const unlessInstalled = (message: string, advice: string): DoctorResult =>
     isInstalled ? ok(message) : warning(message, advice);
-  const managed = await platformsClaim(cluster, shared);
+  const managed = await detectPlatformOwnership(cluster, shared);
   const keep = (file: string) => `keep them: give Helm 4 --server-side=false, and do not apply ${file}`;
   const owned = (what: string, own: readonly CrdMetadata[], file: string) =>
     own.length === 0 ? [] : [unlessInstalled(`the CRDs of ${what} were written by ${ownersOf(own)}`, keep(file))];
   const results = [
     ...(managed === undefined
       ? owned("the Gateway API", shared, "gateway-api-crds.yaml")
-      : [unlessInstalled(`the platform manages the CRDs of the Gateway API: ${managed}`, leaveThem)]),
+      : [unlessInstalled(`the platform manages the CRDs of the Gateway API: ${managed}`, skipCrdsAdvice)]),
     ...owned("EnvoyFilter and TrafficExtension", istio, "extension-crds.yaml"),
   ];
   return results.length > 0
@@ -40,9 +40,9 @@ export const checkCrdOwners: Check = async (cluster) => {
 };
 
 const ownersOf = (crds: readonly CrdMetadata[]): string =>
-  [...new Set(crds.flatMap(writersOf))].join(", ") || "an unknown tool";
+  [...new Set(crds.flatMap(fieldManagersOf))].join(", ") || "an unknown tool";
 
-function writersOf({ annotations, managedFields = [] }: CrdMetadata): readonly string[] {
+function fieldManagersOf({ annotations, managedFields = [] }: CrdMetadata): readonly string[] {
   const release = annotations?.["meta.helm.sh/release-name"];
   if (release !== undefined) return [`the Helm release ${release}`];
   return managedFields.flatMap(({ manager, subresource }) => (subresource === undefined ? (manager ?? []) : []));
@@ -52,13 +52,16 @@ function writersOf({ annotations, managedFields = [] }: CrdMetadata): readonly s
  * Finds out whether the platform manages the shared CRDs. An add-on manager undoes changes, as on GKE. An admission
  * policy rejects them, as on OpenShift, which a dry run reveals.
  */
-async function platformsClaim({ reader }: ClusterFacts, shared: readonly CrdMetadata[]): Promise<string | undefined> {
+async function detectPlatformOwnership(
+  { reader }: ClusterFacts,
+  shared: readonly CrdMetadata[],
+): Promise<string | undefined> {
   if (shared.some(({ labels }) => labels?.["addonmanager.kubernetes.io/mode"] === "Reconcile"))
     return "the platform's add-on manager reverts changes to them";
   // Without these rights the dry run would fail anyway, and the check of the installer's rights reports them.
   if ((await reader.lacking(rightsTo(["create", "patch"], [crdKind]))).length > 0) return undefined;
   const rejection = shared.some(({ name }) => name === gateways)
-    ? await reader.dryRun("PATCH", pathOf(crdKind, undefined, gateways), {
+    ? await reader.dryRun("PATCH", resourcePathOf(crdKind, undefined, gateways), {
         metadata: { annotations: { "gatewright.dev/doctor": "" } },
       })
     : await reader.dryRun("POST", crdKind, smallestCrd);

@@ -1,18 +1,21 @@
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { fieldAt, removedFields } from "../../../core/lib/index.ts";
 import { budgetOf } from "../../../gatewayapi/index.ts";
-import { settingsOf } from "../class-settings.ts";
-import type { Check } from "../cluster-facts.ts";
+import { readClassSettings } from "../class-settings.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
 import { ok, warning } from "../result.ts";
-import { costsAt } from "./budgets.ts";
+import { budgetMessageOf } from "./budgets.ts";
 
 /** Says what the latest defaults would change for an older class. Keeping older defaults is not an error. */
-export const checkDefaults: Check = async (cluster) => {
+export const checkDefaults: DoctorCheck = async (cluster) => {
   const { classes = [], gateways = [] } = (await cluster.served()) ?? {};
   const older = classes.filter(({ metadata }) => metadata.annotations?.[defaultsAnnotation] !== latestDefaults);
   return await Promise.all(
     older.map(async (each) => {
-      const [now, next] = [await settingsOf(each, cluster), await settingsOf(each, cluster, latestDefaults)];
+      const [now, next] = [
+        await readClassSettings(each, cluster),
+        await readClassSettings(each, cluster, latestDefaults),
+      ];
       const added = removedFields(next, now).map(
         (path) => `${path.join(".")}: ${JSON.stringify(fieldAt(next, ...path))}`,
       );
@@ -21,7 +24,9 @@ export const checkDefaults: Check = async (cluster) => {
       const lack = `GatewayClass ${name} does not have the defaults ${latestDefaults}`;
       const command = `kubectl annotate gatewayclass ${name} ${defaultsAnnotation}=${latestDefaults} --overwrite`;
       const overBudget = gateways
-        .filter((gateway) => gateway.spec.gatewayClassName === name && costsAt(gateway)?.reason === "OverBudget")
+        .filter(
+          (gateway) => gateway.spec.gatewayClassName === name && budgetMessageOf(gateway)?.reason === "OverBudget",
+        )
         .map(({ metadata }) => `Gateway ${metadata.namespace}/${metadata.name}`);
       if (overBudget.length === 0 || budgetOf(next, "configuration") === undefined)
         return { ...ok(`${lack}, which ${effect}`), advice: `to get them, run ${command}` };

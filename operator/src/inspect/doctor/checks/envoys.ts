@@ -2,22 +2,22 @@ import { kinds } from "@gatewright/crd-types";
 import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { oldestEnvoy } from "../../../core/lib/index.ts";
 import { type BehindReason, type EnvoyFaults, envoyFaultsIn } from "../../../gatewayapi/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, orOk, type Result } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, orOk } from "../result.ts";
 
 /** Repeats what the statuses of Gateways and of the XMesh say about Envoys that are behind or do not start. */
-export const checkEnvoys: Check = async ({ served, installedMesh, reader }) => {
+export const checkEnvoys: DoctorCheck = async ({ served, installedMesh, reader }) => {
   const { gateways = [], controller } = (await served()) ?? {};
   const mesh = await installedMesh();
-  const meshes = mesh === undefined ? [] : await reader.list<XMesh>(pathOf(kinds.XMesh));
+  const meshes = mesh === undefined ? [] : await reader.list<XMesh>(resourcePathOf(kinds.XMesh));
   const problems = [
     ...gateways.flatMap(({ metadata: { namespace = "", name }, status }) =>
-      problemsOf(`Gateway ${namespace}/${name}`, namespace, envoyFaultsIn(status?.conditions)),
+      diagnoseEnvoys(`Gateway ${namespace}/${name}`, namespace, envoyFaultsIn(status?.conditions)),
     ),
     ...meshes
       .filter(({ spec }) => spec.controllerName === controller)
-      .flatMap(({ status }) => problemsOf("the mesh", mesh?.namespace ?? "", envoyFaultsIn(status?.conditions))),
+      .flatMap(({ status }) => diagnoseEnvoys("the mesh", mesh?.namespace ?? "", envoyFaultsIn(status?.conditions))),
   ];
   return gateways.length === 0
     ? problems
@@ -31,9 +31,9 @@ const remedies: Readonly<Record<string, string>> = {
   EnvoyTooOld: `remove proxy.image or meshEnvoyImage, or set it to an image of Envoy ${oldestEnvoy} or newer`,
 } satisfies Record<BehindReason, string>;
 
-function problemsOf(owner: string, namespace: string, { behind, stuck }: EnvoyFaults): readonly Result[] {
+function diagnoseEnvoys(owner: string, namespace: string, { behind, stuck }: EnvoyFaults): readonly DoctorResult[] {
   const describe = `kubectl -n ${namespace} describe pods`;
-  // An Envoy that is too old for its bootstrap exits before it can tell us its version.
+  // An Envoy that is too old for its bootstrap exits before it can report its version.
   const ifOld = `; if Envoy's log says "Unknown Overload Manager Action", ${remedies["EnvoyTooOld"]}`;
   const howToStart = `${describe}${stuck?.reason === "ContainerFailed" ? ifOld : ""}`;
   return [

@@ -1,27 +1,28 @@
 import { compareReleases, kinds, supportedReleases } from "@gatewright/crd-types";
 import { listed } from "../../../gatewayapi/index.ts";
-import { type Check, type CrdMetadata, crdNameOf, isOfGatewayApi } from "../cluster-facts.ts";
-import { error, ok, orOk, type Result, warning } from "../result.ts";
+import { type CrdMetadata, crdNameOf, type DoctorCheck, isOfGatewayApi } from "../cluster-facts.ts";
+import { type DoctorResult, error, ok, orOk, warning } from "../result.ts";
 
 const { oldest, newest } = supportedReleases.gatewayApi;
 const required = [kinds.GatewayClass, kinds.Gateway, kinds.HTTPRoute].map(crdNameOf);
-const apply = "apply gateway-api-crds.yaml or gateway-api-experimental-crds.yaml of Gatewright's release";
+const applyAdvice = "apply gateway-api-crds.yaml or gateway-api-experimental-crds.yaml of Gatewright's release";
 
 const versionOf = ({ annotations }: CrdMetadata) => annotations?.["gateway.networking.k8s.io/bundle-version"] ?? "";
 const channelOf = ({ annotations }: CrdMetadata) => annotations?.["gateway.networking.k8s.io/channel"] ?? "unknown";
-const namesOf = (crds: readonly CrdMetadata[]) => listed(crds.map(({ name }) => name.split(".", 1).join("")));
+const formatCrdNames = (crds: readonly CrdMetadata[]) => listed(crds.map(({ name }) => name.split(".", 1).join("")));
 
-export const checkGatewayApi: Check = async (cluster) => {
+export const checkGatewayApi: DoctorCheck = async (cluster) => {
   const crds = (await cluster.crds()).filter(isOfGatewayApi);
   const has = (name: string) => crds.some((each) => each.name === name);
   const isInstalled = (await cluster.installation()) !== undefined;
   if (crds.length === 0 && !isInstalled)
     return [ok(`the cluster has no CRDs of the Gateway API; Gatewright brings ${newest}`)];
   const missing = required.filter((name) => !has(name));
-  if (missing.length > 0 && isInstalled) return [error(`the cluster lacks the CRDs ${missing.join(", ")}`, apply)];
+  if (missing.length > 0 && isInstalled)
+    return [error(`the cluster lacks the CRDs ${missing.join(", ")}`, applyAdvice)];
 
   const byVersion = [...Map.groupBy(crds, versionOf)];
-  const problems = byVersion.flatMap(([version, own]) => problemOf(version, namesOf(own)) ?? []);
+  const problems = byVersion.flatMap(([version, own]) => diagnoseVersion(version, formatCrdNames(own)) ?? []);
   const absent = Object.values(kinds).filter(
     (kind) => "channel" in kind && kind.channel === "standard" && !has(crdNameOf(kind)),
   );
@@ -33,10 +34,11 @@ export const checkGatewayApi: Check = async (cluster) => {
   );
 };
 
-function problemOf(version: string, names: string): Result | undefined {
-  if (Number.isNaN(compareReleases(version, oldest))) return warning(`the CRDs of ${names} name no release`, apply);
+function diagnoseVersion(version: string, names: string): DoctorResult | undefined {
+  if (Number.isNaN(compareReleases(version, oldest)))
+    return warning(`the CRDs of ${names} name no release`, applyAdvice);
   if (compareReleases(version, oldest) < 0)
-    return error(`the CRDs of ${names} are of ${version}, older than ${oldest}`, apply);
+    return error(`the CRDs of ${names} are of ${version}, older than ${oldest}`, applyAdvice);
   return compareReleases(version, newest) > 0
     ? warning(
         `the CRDs of ${names} are of ${version}, newer than ${newest}: objects with new fields fail closed`,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { examine } from "../examine.ts";
+import { runDoctorChecks } from "../examine.ts";
 
 const controllerName = "gatewright.dev/gateway-controller";
 const condition = (type: string, status: string, message = "") => ({ type, status, message });
@@ -48,7 +48,7 @@ async function diagnose(
     },
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
-  return (await examine(api, options)).results
+  return (await runDoctorChecks(api, options)).results
     .filter(({ check }) => checks.includes(check))
     .map((result) => `${result.verdict} ${result[shows]}`);
 }

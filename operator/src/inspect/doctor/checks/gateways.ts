@@ -1,17 +1,17 @@
-import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import type { Check } from "../cluster-facts.ts";
-import { error, orOk, type Result, warning } from "../result.ts";
+import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
 /**
  * Checks that Gateways and their listeners are programmed. Gateways without an address are left to `gateway-addresses`.
  */
-export const checkGateways: Check = async ({ served }) => {
+export const checkGateways: DoctorCheck = async ({ served }) => {
   const gateways = ((await served())?.gateways ?? []).filter(({ status }) => status?.addresses?.length);
   if (gateways.length === 0) return [];
-  return orOk(gateways.flatMap(problemsOf), `each Gateway with an address is programmed (${gateways.length})`);
+  return orOk(gateways.flatMap(diagnoseGateway), `each Gateway with an address is programmed (${gateways.length})`);
 };
 
-function problemsOf({ metadata: { namespace, name }, status }: Gateway): readonly Result[] {
+function diagnoseGateway({ metadata: { namespace, name }, status }: Gateway): readonly DoctorResult[] {
   const [gateway, describe] = [`Gateway ${namespace}/${name}`, `kubectl -n ${namespace} describe gateway ${name}`];
   const cause = ["Accepted", "Programmed"]
     .map((wanted) => status?.conditions?.find(({ type }) => type === wanted))
@@ -29,3 +29,29 @@ const lacks: Readonly<Record<string, string>> = {
   HTTP3: "serves no HTTP/3",
   SplitRouteTable: "is slow to change",
 };
+
+export const checkGatewayClasses: DoctorCheck = async ({ served }) => {
+  const { classes = [] } = (await served()) ?? {};
+  if (classes.length === 0) return [];
+  return orOk(classes.flatMap(diagnoseClass), `each GatewayClass is accepted (${classes.length})`);
+};
+
+function diagnoseClass({ metadata: { name }, spec, status }: GatewayClass): readonly DoctorResult[] {
+  const accepted = status?.conditions?.find(({ type }) => type === "Accepted");
+  const describe = `kubectl describe gatewayclass ${name}`;
+  if (accepted === undefined || accepted.status === "Unknown")
+    return [
+      error(`GatewayClass ${name} waits for its controller`, "see whether the operator is ready, and read its log"),
+    ];
+  if (accepted.status === "False") {
+    const { parametersRef: ref } = spec;
+    const advice =
+      ref === undefined || accepted.message.startsWith("metadata.")
+        ? describe
+        : `create or correct ${ref.kind} ${ref.name}, or the class's spec.parametersRef`;
+    return [error(`GatewayClass ${name} is not accepted: ${accepted.message}`, advice)];
+  }
+  return (status?.conditions ?? [])
+    .filter((each) => each.status === "False")
+    .map(({ type, message }) => warning(`GatewayClass ${name} has ${type}: False: ${message}`, describe));
+}

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { controllerAnnotation } from "../../../core/lib/index.ts";
 import { routeKey } from "../../../gatewayapi/index.ts";
-import { clusterFacts } from "../cluster-facts.ts";
-import { createReader } from "../reader.ts";
+import { createClusterFacts } from "../cluster-facts.ts";
+import { createClusterReader } from "../reader.ts";
 import { checkGuards } from "./guards.ts";
 
 const login = { kind: "HTTPFilter", metadata: { namespace: "shop", name: "login" } };
@@ -11,8 +11,8 @@ const login = { kind: "HTTPFilter", metadata: { namespace: "shop", name: "login"
 async function diagnose(topic: string, saved: object, controller = "ours"): Promise<string> {
   const metadata = { name: `gatewright-${topic}-1`, annotations: { [controllerAnnotation]: controller } };
   const body = { items: [{ metadata, data: { 0: JSON.stringify(saved) } }] };
-  const reader = createReader({ ...createFakeApiServer(), request: async () => ({ status: 200, body }) });
-  const facts = clusterFacts(reader, {
+  const reader = createClusterReader({ ...createFakeApiServer(), request: async () => ({ status: 200, body }) });
+  const facts = createClusterFacts(reader, {
     namespace: "system",
     mesh: false,
     kubernetesVersion: "",

@@ -3,26 +3,29 @@ import type { ConfigMap } from "@gatewright/crd-types/core/v1";
 import { controllerAnnotation, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
 import { prunedFieldsOf } from "../../../core/store/index.ts";
 import { describePruned, parseRouteKey, prunedAdvice, publicLabel } from "../../../gatewayapi/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, orOk, type Result } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, orOk } from "../result.ts";
 
 /**
  * Finds routes that have lost their guards, and guards that stay in force although their object is gone. Only the
  * operator's saved state shows these.
  */
-export const checkGuards: Check = async ({ reader, served, namespace }) => {
+export const checkGuards: DoctorCheck = async ({ reader, served, namespace }) => {
   const { controller } = (await served()) ?? {};
   if (controller === undefined) return [];
   const query = { labelSelector: `${ownLabels.managedBy}=gatewright` };
-  const all = await reader.list<ConfigMap>(pathOf(kinds.ConfigMap, namespace), { query });
+  const all = await reader.list<ConfigMap>(resourcePathOf(kinds.ConfigMap, namespace), { query });
   const saved = all.filter(
     ({ metadata }) => metadata.annotations?.[controllerAnnotation] === controller && !metadata.ownerReferences,
   );
-  return orOk(saved.flatMap(resultsOf), "no route has lost its last guard, and no guard was deleted with its CRD");
+  return orOk(
+    saved.flatMap(diagnoseSavedGuards),
+    "no route has lost its last guard, and no guard was deleted with its CRD",
+  );
 };
 
-function resultsOf({ metadata: copy, data = {} }: ConfigMap): readonly Result[] {
+function diagnoseSavedGuards({ metadata: copy, data = {} }: ConfigMap): readonly DoctorResult[] {
   const [, topic] = /^gatewright-(losses|guards|specs)-/.exec(copy.name ?? "") ?? [];
   if (topic === undefined) return [];
   const saved = fieldsOf(parseJson(Object.values(data).join("")));

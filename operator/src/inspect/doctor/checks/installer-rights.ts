@@ -1,20 +1,20 @@
 import { kinds } from "@gatewright/crd-types";
-import { type Check, crdKind } from "../cluster-facts.ts";
+import { crdKind, type DoctorCheck } from "../cluster-facts.ts";
 import { UnreadableError } from "../reader.ts";
 import { error, ok, warning } from "../result.ts";
 import { describeRights, rightsTo } from "../rights.ts";
 
-const of = (group: string, ...plurals: readonly string[]) => plurals.map((plural) => ({ group, plural }));
+const resourcesOf = (group: string, ...plurals: readonly string[]) => plurals.map((plural) => ({ group, plural }));
 const rbac = "rbac.authorization.k8s.io";
 const admission = [
   "validatingwebhookconfigurations",
   "validatingadmissionpolicies",
   "validatingadmissionpolicybindings",
 ];
-const write = ["create", "patch"];
+const writeVerbs = ["create", "patch"];
 
 /** Checks that the user may create the objects of a default installation. */
-export const checkInstallerRights: Check = async ({ reader, namespace, mesh, installation }) => {
+export const checkInstallerRights: DoctorCheck = async ({ reader, namespace, mesh, installation }) => {
   const { Namespace, GatewayClass, ServiceAccount, Service, Deployment, PodDisruptionBudget, DaemonSet } = kinds;
   // A user who may not read the operator's Deployment should still learn which rights they lack, so we go on as if it
   // were not installed.
@@ -24,14 +24,19 @@ export const checkInstallerRights: Check = async ({ reader, namespace, mesh, ins
   });
   const hasMesh = mesh || (installed?.flag("--mesh-namespace") ?? []).length > 0;
   const lacking = await reader.lacking([
-    ...rightsTo(write, [crdKind, Namespace, GatewayClass, ...of(rbac, "clusterroles", "clusterrolebindings")]),
-    ...rightsTo(write, of("admissionregistration.k8s.io", ...admission)),
+    ...rightsTo(writeVerbs, [
+      crdKind,
+      Namespace,
+      GatewayClass,
+      ...resourcesOf(rbac, "clusterroles", "clusterrolebindings"),
+    ]),
+    ...rightsTo(writeVerbs, resourcesOf("admissionregistration.k8s.io", ...admission)),
     ...rightsTo(
-      write,
-      [ServiceAccount, Service, Deployment, PodDisruptionBudget, ...of(rbac, "roles", "rolebindings")],
+      writeVerbs,
+      [ServiceAccount, Service, Deployment, PodDisruptionBudget, ...resourcesOf(rbac, "roles", "rolebindings")],
       namespace,
     ),
-    ...rightsTo(write, hasMesh ? [DaemonSet, Service] : [], `${namespace}-mesh`),
+    ...rightsTo(writeVerbs, hasMesh ? [DaemonSet, Service] : [], `${namespace}-mesh`),
   ]);
   const isInstalled = installed !== undefined;
   const task = isInstalled ? "upgrade" : "install";
@@ -41,7 +46,7 @@ export const checkInstallerRights: Check = async ({ reader, namespace, mesh, ins
       (isInstalled ? warning : error)(`you cannot ${task} Gatewright: you may not ${describeRights(lacking)}`, advice),
     ];
   // https://kubernetes.io/docs/reference/access-authn-authz/rbac/#privilege-escalation-prevention-and-bootstrapping
-  return (await reader.lacking(rightsTo(["escalate", "bind"], of(rbac, "clusterroles")))).length > 0
+  return (await reader.lacking(rightsTo(["escalate", "bind"], resourcesOf(rbac, "clusterroles")))).length > 0
     ? [
         warning(
           "you may not escalate and bind clusterroles, so you need every permission that the operator gets",

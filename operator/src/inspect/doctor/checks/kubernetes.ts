@@ -1,12 +1,13 @@
 import { compareReleases, supportedReleases } from "@gatewright/crd-types";
-import type { Check } from "../cluster-facts.ts";
-import { error, ok, type Result, warning } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { type DoctorResult, error, ok, warning } from "../result.ts";
 
 const { oldest, oldestForExperimental, newest } = supportedReleases.kubernetes;
 
-export const checkKubernetes: Check = ({ kubernetesVersion }) => Promise.resolve([resultOf(kubernetesVersion)]);
+export const checkKubernetes: DoctorCheck = ({ kubernetesVersion }) =>
+  Promise.resolve([diagnoseVersion(kubernetesVersion)]);
 
-function resultOf(version: string): Result {
+function diagnoseVersion(version: string): DoctorResult {
   const name = `Kubernetes ${version}`;
   if (Number.isNaN(compareReleases(version, oldest)))
     return { verdict: "unknown", message: `the API server reports the version "${version}"` };

@@ -1,4 +1,4 @@
-import type { Check } from "../cluster-facts.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
 import { checkAuthorities } from "./authorities.ts";
 import { checkBudgets } from "./budgets.ts";
 import { checkCertificates } from "./certificates.ts";
@@ -7,7 +7,7 @@ import { checkDefaults } from "./defaults.ts";
 import { checkEnvoys } from "./envoys.ts";
 import { checkGatewayAddresses } from "./gateway-addresses.ts";
 import { checkGatewayApi } from "./gateway-api.ts";
-import { checkGatewayClasses } from "./gateway-classes.ts";
+import { checkGatewayClasses } from "./gateways.ts";
 import { checkGateways } from "./gateways.ts";
 import { checkGuards } from "./guards.ts";
 import { checkInstallerRights } from "./installer-rights.ts";
@@ -31,7 +31,7 @@ import { checkSignatures } from "./signatures.ts";
 import { checkWebhook } from "./webhook.ts";
 
 /** All checks, by the name that the output shows. The output lists them in this order. */
-export const checks: Readonly<Record<string, Check>> = {
+export const doctorChecks: Readonly<Record<string, DoctorCheck>> = {
   kubernetes: checkKubernetes,
   "gateway-api": checkGatewayApi,
   "crd-owners": checkCrdOwners,

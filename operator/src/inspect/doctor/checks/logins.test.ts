@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type OidcProvider, startOidcProvider } from "../../../../../test/support/oidc-provider.ts";
 import { startStrictProvider } from "../../../../../test/support/strict-provider.ts";
-import { clusterFacts } from "../cluster-facts.ts";
-import type { Reader } from "../reader.ts";
+import { createClusterFacts } from "../cluster-facts.ts";
+import type { ClusterReader } from "../reader.ts";
 import { checkLogins } from "./logins.ts";
 
 const accepted = [{ type: "Accepted", status: "True", observedGeneration: 1 }];
@@ -51,10 +51,10 @@ describe("doctor: logins", () => {
         read.push(namespace);
         return objects[plural];
       },
-    } as unknown as Reader;
+    } as unknown as ClusterReader;
     const options = { namespace: "root", mesh: false, kubernetesVersion: "", controllerName: "", nowMs: 0 };
     const results = await checkLogins(
-      clusterFacts(reader, { ...options, skipsProviders: given.skipsProviders ?? false }),
+      createClusterFacts(reader, { ...options, skipsProviders: given.skipsProviders ?? false }),
     );
     return results.map(({ verdict, message, advice = "" }) => `${verdict} ${message} | ${advice}`).join("\n");
   }

@@ -6,60 +6,60 @@ import { fieldOf, messageOf, Sensitive } from "../../../core/lib/index.ts";
 import { keyOf, objectKey } from "../../../core/store/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
 import { ModuleFault } from "../../../modules/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { originsOf, type Routing, type Site, sitesOf } from "../logins/sites.ts";
-import { type Login, tryProvider } from "../logins/try-provider.ts";
-import { pathOf, type Reader, UnreadableError } from "../reader.ts";
-import { error, type Result, warning } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { browserOrigins, findLoginHosts, type LoginHost, type RoutesAndParents } from "../logins/hosts.ts";
+import { type LoginSettings, tryProvider } from "../logins/try-provider.ts";
+import { type ClusterReader, resourcePathOf, UnreadableError } from "../reader.ts";
+import { type DoctorResult, error, warning } from "../result.ts";
 
 /** How many hosts of an OIDC filter are tested. Each costs the provider a request or two. */
 const maxHosts = 10;
-const loginsAtOnce = 8;
+const maxConcurrentLogins = 8;
 
-export const checkLogins: Check = async ({ reader, namespace, skipsProviders }) => {
-  const filters = (await reader.list<HTTPFilter>(pathOf(kinds.HTTPFilter))).filter(({ spec }) => spec.oidc);
+export const checkLogins: DoctorCheck = async ({ reader, namespace, skipsProviders }) => {
+  const filters = (await reader.list<HTTPFilter>(resourcePathOf(kinds.HTTPFilter))).filter(({ spec }) => spec.oidc);
   if (filters.length === 0) return [];
   const [routing, envoys, configs] = await Promise.all([
     readRouting(reader),
     countEnvoys(reader),
-    reader.list<MeshConfig>(pathOf(kinds.MeshConfig, namespace)),
+    reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace)),
   ]);
   const policies = configs.flatMap(({ spec }) => spec?.modules?.fetch ?? []);
 
-  async function examine(filter: HTTPFilter): Promise<readonly Result[]> {
+  async function examine(filter: HTTPFilter): Promise<readonly DoctorResult[]> {
     const { oidc } = filter.spec;
     if (oidc === undefined) return [];
-    const sites = sitesOf(filter, routing);
+    const hosts = findLoginHosts(filter, routing);
     const path = oidc.callbackPath ?? `/oauth2/${filter.metadata.name}/callback`;
-    const callbacks = originsOf(sites)
+    const callbacks = browserOrigins(hosts)
       .slice(0, maxHosts)
       .map((origins) => origins.map((origin) => origin + path));
     const tried = skipsProviders ? [] : await tryLogin(reader, filter, { oidc, policies, callbacks });
-    return [...tried, ...doubleRefresh(filter, oidc, sites, envoys)].map((result) =>
+    return [...tried, ...diagnoseDoubleRefresh(filter, oidc, hosts, envoys)].map((result) =>
       Object.assign({}, result, { message: `HTTPFilter ${keyOf(filter)}: ${result.message}` }),
     );
   }
 
-  const results: Result[] = [];
-  for (let at = 0; at < filters.length; at += loginsAtOnce)
-    results.push(...(await Promise.all(filters.slice(at, at + loginsAtOnce).map(examine))).flat());
+  const results: DoctorResult[] = [];
+  for (let at = 0; at < filters.length; at += maxConcurrentLogins)
+    results.push(...(await Promise.all(filters.slice(at, at + maxConcurrentLogins).map(examine))).flat());
   return results;
 };
 
-async function readRouting(reader: Reader): Promise<Routing> {
+async function readRouting(reader: ClusterReader): Promise<RoutesAndParents> {
   const [routes, gateways, sets] = await Promise.all([
-    reader.list<HTTPRoute>(pathOf(kinds.HTTPRoute)),
-    reader.list<Gateway>(pathOf(kinds.Gateway)),
-    reader.list<ListenerSet>(pathOf(kinds.ListenerSet)),
+    reader.list<HTTPRoute>(resourcePathOf(kinds.HTTPRoute)),
+    reader.list<Gateway>(resourcePathOf(kinds.Gateway)),
+    reader.list<ListenerSet>(resourcePathOf(kinds.ListenerSet)),
   ]);
   return { routes, parents: [...gateways, ...sets] };
 }
 
 /** Counts the Envoys, by the key of their Gateway. */
-async function countEnvoys(reader: Reader): Promise<ReadonlyMap<string, number>> {
+async function countEnvoys(reader: ClusterReader): Promise<ReadonlyMap<string, number>> {
   const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright,app.kubernetes.io/component=proxy" };
-  const deployments = await reader.list<Deployment>(pathOf(kinds.Deployment), { query });
-  const daemonSets = await reader.list<DaemonSet>(pathOf(kinds.DaemonSet), { query });
+  const deployments = await reader.list<Deployment>(resourcePathOf(kinds.Deployment), { query });
+  const daemonSets = await reader.list<DaemonSet>(resourcePathOf(kinds.DaemonSet), { query });
   const gatewayOf = ({ metadata }: Deployment | DaemonSet) =>
     objectKey(metadata?.namespace ?? "", metadata?.ownerReferences?.[0]?.name ?? "");
   return new Map([
@@ -69,10 +69,10 @@ async function countEnvoys(reader: Reader): Promise<ReadonlyMap<string, number>>
 }
 
 async function tryLogin(
-  reader: Reader,
+  reader: ClusterReader,
   filter: HTTPFilter,
-  login: Pick<Login, "policies" | "callbacks"> & { readonly oidc: OIDC },
-): Promise<readonly Result[]> {
+  login: Pick<LoginSettings, "policies" | "callbacks"> & { readonly oidc: OIDC },
+): Promise<readonly DoctorResult[]> {
   const stated: Partial<OIDC> = login.oidc;
   const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = stated;
   const { namespace: own = "", generation } = filter.metadata;
@@ -93,12 +93,12 @@ async function tryLogin(
     kind: "Secret" | "ConfigMap",
     { namespace = own, name, key }: { namespace?: string; name: string; key: string },
   ) {
-    const value = fieldOf(fieldOf(await reader.get(pathOf(kinds[kind], namespace, name)), "data"), key);
+    const value = fieldOf(fieldOf(await reader.get(resourcePathOf(kinds[kind], namespace, name)), "data"), key);
     if (typeof value !== "string") throw new MissingError(`${kind} ${namespace}/${name} has no entry ${key}`);
     return kind === "Secret" ? Buffer.from(value, "base64").toString() : value;
   }
 
-  let values: Pick<Login, "oidc" | "secret" | "authorities">;
+  let values: Pick<LoginSettings, "oidc" | "secret" | "authorities">;
   try {
     const secret = clientSecretFrom && (await read("Secret", { key: "client-secret", ...clientSecretFrom })).trim();
     const authorities = caFrom && (await read(caFrom.kind === "Secret" ? "Secret" : "ConfigMap", caFrom));
@@ -110,10 +110,10 @@ async function tryLogin(
     throw failure;
   }
   return await tryProvider({ ...login, ...values }).catch((failure: unknown) => {
-    const isOutOfReach =
+    const isUnreachable =
       backendRef !== undefined || (isAccepted && (failure instanceof ModuleFault || failure instanceof DOMException));
     const message = messageOf(failure);
-    return isOutOfReach
+    return isUnreachable
       ? [{ verdict: "unknown", message: `its provider cannot be tested from here: ${message}` }]
       : [error(message, "correct issuer or keysURL, or give the provider's CA in caFrom")];
   });
@@ -124,26 +124,26 @@ class MissingError extends Error {}
 const acknowledgement = "gatewright.dev/refresh-tokens";
 
 /** Matches the issuers that keep a refresh token valid after it is redeemed. */
-const reusing = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
+const issuersWithReusableTokens = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
 
 /**
  * Warns if several Envoys may redeem the same refresh token. Parallel requests to one Envoy share a single refresh, but
  * two Envoys each make their own. Providers do not publish whether a token can be used twice, so we warn unless the
  * issuer is known to allow it, or the filter's annotation says so.
  */
-function doubleRefresh(
+function diagnoseDoubleRefresh(
   { metadata }: HTTPFilter,
   oidc: OIDC,
-  sites: readonly Site[],
+  hosts: readonly LoginHost[],
   envoys: ReadonlyMap<string, number>,
-): readonly Result[] {
+): readonly DoctorResult[] {
   if (
     oidc.useRefreshToken === false ||
-    reusing.test(oidc.issuer) ||
+    issuersWithReusableTokens.test(oidc.issuer) ||
     metadata.annotations?.[acknowledgement] === "reusable"
   )
     return [];
-  const several = [...new Set(sites.map(({ gateway }) => gateway))].filter((key) => (envoys.get(key) ?? 0) > 1);
+  const several = [...new Set(hosts.map(({ gateway }) => gateway))].filter((key) => (envoys.get(key) ?? 0) > 1);
   if (several.length === 0) return [];
   const most = Math.max(...several.map((key) => envoys.get(key) ?? 0));
   return [

@@ -4,15 +4,15 @@ import type { Node } from "@gatewright/crd-types/core/v1";
 import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { meshPodOf, type NodeState } from "../../../cluster/discovery/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
-import type { Check, ClusterFacts, Mesh } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, orOk, type Result, warning } from "../result.ts";
+import type { ClusterFacts, DoctorCheck, InstalledMesh } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
-export const checkMeshNodes: Check = async (cluster) => {
+export const checkMeshNodes: DoctorCheck = async (cluster) => {
   const mesh = await cluster.installedMesh();
   if (mesh === undefined) return await checkUnused(cluster);
   const query = { labelSelector: "kubernetes.io/os=linux" };
-  const all = (await cluster.reader.list<Node>(pathOf(kinds.Node), { query })).map(
+  const all = (await cluster.reader.list<Node>(resourcePathOf(kinds.Node), { query })).map(
     ({ metadata }) => metadata?.name ?? "",
   );
   const states = new Map(mesh.nodes.map(({ node, state }) => [node, state]));
@@ -37,9 +37,9 @@ export const checkMeshNodes: Check = async (cluster) => {
 
 async function failureOn(
   nodes: readonly string[],
-  { namespace, pods }: Mesh,
+  { namespace, pods }: InstalledMesh,
   { reader }: ClusterFacts,
-): Promise<Result> {
+): Promise<DoctorResult> {
   const pod =
     pods.find((each) => meshPodOf(each).role === "test" && meshPodOf(each).node === nodes[0])?.metadata?.name ?? "";
   const logged = await reader.lastLogLine(namespace, pod);
@@ -54,12 +54,12 @@ async function failureOn(
 /**
  * Reports a mesh that is enabled but runs on no node, as the operator says in the status of its MeshConfig or XMesh.
  */
-async function checkUnused({ reader, namespace, installation }: ClusterFacts): Promise<readonly Result[]> {
+async function checkUnused({ reader, namespace, installation }: ClusterFacts): Promise<readonly DoctorResult[]> {
   const installed = await installation();
   if (installed === undefined) return [];
-  const meshes = await reader.list<XMesh>(pathOf(kinds.XMesh));
+  const meshes = await reader.list<XMesh>(resourcePathOf(kinds.XMesh));
   const objects = [
-    ...(await reader.list<MeshConfig>(pathOf(kinds.MeshConfig, namespace))),
+    ...(await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace))),
     ...meshes.filter(({ spec }) => installed.flag("--controller-name").includes(spec.controllerName)),
   ];
   return objects.some(({ status }) => status?.conditions?.some(({ reason }) => reason === "MeshNotRunning"))

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { examine } from "../examine.ts";
+import { runDoctorChecks } from "../examine.ts";
 
 const policy = (name: string, mtls: object | undefined, status: string, reason: string) => ({
   metadata: { namespace: "shop", name },
@@ -18,7 +18,7 @@ async function diagnose(...items: readonly object[]): Promise<readonly string[]>
     },
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName: "ours", nowMs: 0 };
-  const { results } = await examine(api, options);
+  const { results } = await runDoctorChecks(api, options);
   return results
     .filter(({ check, verdict }) => check === "mtls" || (check === "notes" && verdict !== "ok"))
     .map(({ verdict, message }) => `${verdict} ${message}`);

@@ -1,18 +1,18 @@
 import { kinds } from "@gatewright/crd-types";
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { keyOf } from "../../../core/store/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, orOk, type Result, warning } from "../result.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
-export const checkMtls: Check = async ({ reader, installation }) => {
+export const checkMtls: DoctorCheck = async ({ reader, installation }) => {
   if ((await installation()) === undefined) return [];
-  const policies = (await reader.list<ServicePolicy>(pathOf(kinds.ServicePolicy))).filter(
+  const policies = (await reader.list<ServicePolicy>(resourcePathOf(kinds.ServicePolicy))).filter(
     ({ spec, status }) => spec.mtls ?? status?.conditions?.some(({ reason }) => reason === "Leaving"),
   );
   return policies.length === 0
     ? []
-    : orOk(policies.flatMap(resultsOf), `the nodes enforce each ServicePolicy with mtls (${policies.length})`);
+    : orOk(policies.flatMap(diagnosePolicy), `the nodes enforce each ServicePolicy with mtls (${policies.length})`);
 };
 
 const advice: Readonly<Record<string, string>> = {
@@ -23,7 +23,7 @@ const advice: Readonly<Record<string, string>> = {
     "NetworkPolicies must let the operator reach port 15020 of the testing pod, and that pod its node",
 };
 
-function resultsOf(policy: ServicePolicy): readonly Result[] {
+function diagnosePolicy(policy: ServicePolicy): readonly DoctorResult[] {
   const { metadata, spec, status } = policy;
   const title = `ServicePolicy ${keyOf(policy)}`;
   const describe = `kubectl -n ${metadata.namespace} describe servicepolicy ${metadata.name}`;

@@ -1,16 +1,16 @@
 import { kinds } from "@gatewright/crd-types";
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf, type Reader } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { type ClusterReader, resourcePathOf } from "../reader.ts";
 import { error, ok } from "../result.ts";
 
-type Plugin = {
+type CniPlugin = {
   readonly name: string;
   /** The name of its DaemonSet. */
   readonly agent: string;
   /** Whether the plugin translates the addresses of Services before netfilter sees them. By default it always does. */
-  readonly translates?: (reader: Reader, agent: DaemonSet) => Promise<boolean>;
+  readonly translates?: (reader: ClusterReader, agent: DaemonSet) => Promise<boolean>;
   /** How to make the plugin leave Services to kube-proxy. */
   readonly remedy?: string;
 };
@@ -18,7 +18,7 @@ type Plugin = {
 const felix = { group: "crd.projectcalico.org", version: "v1", plural: "felixconfigurations" };
 const containersOf = (workload: DaemonSet | Deployment | undefined) => workload?.spec?.template.spec?.containers ?? [];
 
-const plugins: readonly Plugin[] = [
+const plugins: readonly CniPlugin[] = [
   // Cilium always translates: even with socket load balancing off and kube-proxy running, it does so for each packet
   // (ENABLE_PER_PACKET_LB in its bpf/bpf_lxc.c).
   { name: "Cilium", agent: "cilium" },
@@ -30,7 +30,7 @@ const plugins: readonly Plugin[] = [
     remedy: "run kube-ovn-controller with --enable-lb=false",
     translates: async (reader, { metadata }) => {
       const controller = await reader.get<Deployment>(
-        pathOf(kinds.Deployment, metadata?.namespace, "kube-ovn-controller"),
+        resourcePathOf(kinds.Deployment, metadata?.namespace, "kube-ovn-controller"),
       );
       return !containersOf(controller).some(({ args }) => args?.includes("--enable-lb=false"));
     },
@@ -40,7 +40,7 @@ const plugins: readonly Plugin[] = [
     agent: "antrea-agent",
     remedy: "set antreaProxy.enable to false",
     translates: async (reader, { metadata }) => {
-      const config = await reader.get<ConfigMap>(pathOf(kinds.ConfigMap, metadata?.namespace, "antrea-config"));
+      const config = await reader.get<ConfigMap>(resourcePathOf(kinds.ConfigMap, metadata?.namespace, "antrea-config"));
       const isOff = /^ +AntreaProxy: false|^antreaProxy:\n(?:(?:[ #].*)?\n)*? +enable: false/m;
       return !isOff.test(config?.data?.["antrea-agent.conf"] ?? "");
     },
@@ -56,9 +56,9 @@ const plugins: readonly Plugin[] = [
   },
 ];
 
-export const checkNetworkPlugin: Check = async ({ reader, mesh, installedMesh }) => {
+export const checkNetworkPlugin: DoctorCheck = async ({ reader, mesh, installedMesh }) => {
   // Ignore DaemonSets that select no node: some platforms install those of plugins that are not in use.
-  const agents = (await reader.list<DaemonSet>(pathOf(kinds.DaemonSet))).filter(
+  const agents = (await reader.list<DaemonSet>(resourcePathOf(kinds.DaemonSet))).filter(
     ({ status }) => status?.desiredNumberScheduled,
   );
   const installed = await installedMesh();

@@ -1,6 +1,6 @@
 import { keyOf } from "../../../core/store/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf, type Reader } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { type ClusterReader, resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
 type NetworkPolicy = {
@@ -8,14 +8,14 @@ type NetworkPolicy = {
   readonly spec?: { readonly policyTypes?: readonly string[] };
 };
 
-export const networkPoliciesIn = (reader: Reader, namespace?: string): Promise<readonly NetworkPolicy[]> =>
-  reader.list(pathOf({ group: "networking.k8s.io", version: "v1", plural: "networkpolicies" }, namespace));
+export const networkPoliciesIn = (reader: ClusterReader, namespace?: string): Promise<readonly NetworkPolicy[]> =>
+  reader.list(resourcePathOf({ group: "networking.k8s.io", version: "v1", plural: "networkpolicies" }, namespace));
 
 /**
  * Checks the effect of the mesh on NetworkPolicies. A captured connection ends at the client's node, and Envoy's
  * connection to the backend begins there.
  */
-export const checkNetworkPolicies: Check = async ({ reader, namespace, mesh, installedMesh }) => {
+export const checkNetworkPolicies: DoctorCheck = async ({ reader, namespace, mesh, installedMesh }) => {
   const installed = await installedMesh();
   if (!mesh && installed === undefined) return [];
   const ours = [namespace, installed?.namespace];

@@ -1,12 +1,12 @@
 import { certificateOf, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
-import type { Check } from "../cluster-facts.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
 import { error, orOk, warning } from "../result.ts";
 import { describeRights, operatorSubject, rightsTo } from "../rights.ts";
 
 const reinstall = "apply the manifests of this release, or upgrade the Helm release again";
 
-export const checkNodeIdentity: Check = async ({ reader, namespace, installation, installedMesh }) => {
+export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, installation, installedMesh }) => {
   const [installed, mesh] = [await installation(), await installedMesh()];
   if (installed === undefined || mesh === undefined) return [];
   const nodesWith = (certificate: ReturnType<typeof certificateOf>) => [

@@ -2,20 +2,19 @@ import { kinds } from "@gatewright/crd-types";
 import type { HTTPFilter, ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { keyOf } from "../../../core/store/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { orOk, warning } from "../result.ts";
 
 /**
- * Finds the filters and policies that are not accepted, such as a guard whose target is gone. It also finds those, and
- * the Gateways, that are accepted with a message. That message is a warning, and is easy to miss because the condition
- * is true.
+ * Reports filters and policies that are not accepted, such as a guard whose target is gone. Also reports the filters,
+ * policies and Gateways whose Accepted condition is true but has a message: that is a warning, and easy to miss.
  */
-export const checkNotes: Check = async ({ reader, installation, served }) => {
+export const checkNotes: DoctorCheck = async ({ reader, installation, served }) => {
   if ((await installation()) === undefined) return [];
   const lists = await Promise.all(
     (["HTTPFilter", "ServicePolicy"] as const).map(async (kind) =>
-      (await reader.list<HTTPFilter | ServicePolicy>(pathOf(kinds[kind]))).map((object) => ({ kind, object })),
+      (await reader.list<HTTPFilter | ServicePolicy>(resourcePathOf(kinds[kind]))).map((object) => ({ kind, object })),
     ),
   );
   // The check `gateways` reports those that are not accepted.

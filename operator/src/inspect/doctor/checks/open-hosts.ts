@@ -2,9 +2,9 @@ import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { covers } from "../../../gatewayapi/index.ts";
-import { type Result, warning } from "../result.ts";
+import { type DoctorResult, warning } from "../result.ts";
 
-type Admitted = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
+type AllowedNamespaces = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
 
 const nameLabel = "kubernetes.io/metadata.name";
 
@@ -12,7 +12,10 @@ const nameLabel = "kubernetes.io/metadata.name";
 const maxNamed = 3;
 
 /** A selector admits only one namespace if it asks for its name. */
-const admitsSeveral = ({ from, selector: { matchLabels = {}, matchExpressions = [] } = {} }: Admitted = {}): boolean =>
+const admitsSeveral = ({
+  from,
+  selector: { matchLabels = {}, matchExpressions = [] } = {},
+}: AllowedNamespaces = {}): boolean =>
   from === "All" ||
   (from === "Selector" &&
     !(nameLabel in matchLabels) &&
@@ -21,11 +24,11 @@ const admitsSeveral = ({ from, selector: { matchLabels = {}, matchExpressions = 
     ));
 
 /** Warns where several namespaces may use any host of a Gateway. `entries` are those of its class and its own. */
-export function openHosts(
+export function diagnoseUnownedHosts(
   { metadata, spec }: Gateway,
   sets: readonly ListenerSet[],
   entries: readonly HostOwner[],
-): readonly Result[] {
+): readonly DoctorResult[] {
   const owned = entries.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
   const isOpen = (host = "*") => !owned.some(({ hostname }) => covers(hostname, host) || covers(host, hostname));
   const openAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
@@ -42,14 +45,14 @@ export function openHosts(
     .flatMap(({ metadata: { namespace, name }, spec: { listeners } }) =>
       openAmong(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
     );
-  const places = openAmong(spec.listeners);
-  if (admitsSeveral(spec.allowedListeners?.namespaces) && isOpen()) places.push("allowedListeners");
-  places.push(...ofSets.slice(0, maxNamed));
-  if (ofSets.length > maxNamed) places.push(`and ${ofSets.length - maxNamed} more`);
-  if (places.length === 0) return [];
+  const listenerNames = openAmong(spec.listeners);
+  if (admitsSeveral(spec.allowedListeners?.namespaces) && isOpen()) listenerNames.push("allowedListeners");
+  listenerNames.push(...ofSets.slice(0, maxNamed));
+  if (ofSets.length > maxNamed) listenerNames.push(`and ${ofSets.length - maxNamed} more`);
+  if (listenerNames.length === 0) return [];
   return [
     warning(
-      `several namespaces may use any host of Gateway ${metadata.namespace}/${metadata.name} (${places.join(", ")}), so one can take the requests of another`,
+      `several namespaces may use any host of Gateway ${metadata.namespace}/${metadata.name} (${listenerNames.join(", ")}), so one can take the requests of another`,
       "name the owner of each host in spec.hostOwners of the MeshConfig",
     ),
   ];

@@ -1,10 +1,10 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import { storedKinds } from "../../../core/store/index.ts";
-import { type Check, type ClusterFacts, crdKind, type Installation } from "../cluster-facts.ts";
-import { pathOf, type Right } from "../reader.ts";
+import { type ClusterFacts, crdKind, type DoctorCheck, type OperatorInstallation } from "../cluster-facts.ts";
+import { resourcePathOf, type Right } from "../reader.ts";
 import { error, ok } from "../result.ts";
-import { accountOf, describeRights, operatorSubject, rightsTo } from "../rights.ts";
+import { describeRights, operatorSubject, rightsTo, serviceAccountOf } from "../rights.ts";
 
 const {
   ConfigMap,
@@ -16,7 +16,7 @@ const {
   Service,
   ServiceAccount,
 } = kinds;
-const made = [
+const managedResources = [
   ConfigMap,
   DaemonSet,
   Deployment,
@@ -27,32 +27,32 @@ const made = [
   ServiceAccount,
 ];
 const stored = Object.values(kinds).filter(({ id }) => Object.hasOwn(storedKinds, id));
-const watch = ["list", "watch"];
+const watchVerbs = ["list", "watch"];
 
 /** The rights that the operator needs for the kinds that it translates. */
 function rightsOfScope(scope: string, namespace?: string): readonly Right[] {
   const read = stored.filter((kind) => kind.scope === scope);
   const reported = read.filter(({ hasStatus, source }) => hasStatus && source !== "kubernetes");
   const statuses = reported.map(({ group, plural }) => ({ group, plural, subresource: "status" }));
-  return [...rightsTo(watch, read, namespace), ...rightsTo(["patch"], statuses, namespace)];
+  return [...rightsTo(watchVerbs, read, namespace), ...rightsTo(["patch"], statuses, namespace)];
 }
 
 const namespacedRights = (namespace?: string): readonly Right[] => [
   ...rightsOfScope("Namespaced", namespace),
-  ...rightsTo(watch, [kinds.Pod], namespace),
-  ...rightsTo([...watch, "create", "patch", "delete"], made, namespace),
+  ...rightsTo(watchVerbs, [kinds.Pod], namespace),
+  ...rightsTo([...watchVerbs, "create", "patch", "delete"], managedResources, namespace),
   ...rightsTo(["create"], [{ group: "events.k8s.io", plural: "events" }], namespace),
 ];
 
-export const checkOperatorRights: Check = async (cluster) => {
+export const checkOperatorRights: DoctorCheck = async (cluster) => {
   const { reader, namespace } = cluster;
   const installation = await cluster.installation();
   if (installation === undefined) return [];
-  const account = accountOf(installation);
+  const account = serviceAccountOf(installation);
   const watched = await watchedNamespaces(cluster, installation);
   const rights = [
     ...rightsOfScope("Cluster"),
-    ...rightsTo(watch, [crdKind, kinds.Node]),
+    ...rightsTo(watchVerbs, [crdKind, kinds.Node]),
     ...rightsTo(["create", "get", "update"], [kinds.Lease], namespace),
     ...rightsTo(["update"], [Secret], namespace),
     ...namespacedRights(watched && namespace),
@@ -74,13 +74,13 @@ export const checkOperatorRights: Check = async (cluster) => {
 /** The namespaces that the operator watches besides its own. Undefined: it watches all. */
 async function watchedNamespaces(
   { reader }: ClusterFacts,
-  { flag }: Installation,
+  { flag }: OperatorInstallation,
 ): Promise<readonly string[] | undefined> {
   const named = flag("--watch-namespaces").flatMap((each) => each.split(","));
   const [labelSelector] = flag("--watch-namespace-label");
   if (named.length === 0 && labelSelector === undefined) return undefined;
   const labelled = labelSelector
-    ? await reader.list<Namespace>(pathOf(kinds.Namespace), { query: { labelSelector } })
+    ? await reader.list<Namespace>(resourcePathOf(kinds.Namespace), { query: { labelSelector } })
     : [];
   return [
     ...new Set([...named, ...flag("--mesh-namespace"), ...labelled.flatMap(({ metadata }) => metadata?.name ?? [])]),

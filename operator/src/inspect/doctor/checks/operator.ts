@@ -1,11 +1,11 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
 import { controllerAnnotation, counted } from "../../../core/lib/index.ts";
-import { type Check, type ClusterFacts, readServed } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { error, ok, type Result, warning } from "../result.ts";
+import { type ClusterFacts, type DoctorCheck, readServedGateways } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, error, ok, warning } from "../result.ts";
 
-export const checkOperator: Check = async (cluster) => {
+export const checkOperator: DoctorCheck = async (cluster) => {
   const { installation, namespace } = cluster;
   const { deployment } = (await installation()) ?? {};
   if (deployment === undefined) return [await withoutOperator(cluster)];
@@ -28,9 +28,9 @@ export const checkOperator: Check = async (cluster) => {
 const leaseAgeMs = 60_000;
 
 /** Only the leader writes statuses. Without a leader, as when etcd is full, statuses keep their last content. */
-export const checkLeader: Check = async ({ reader, installation, namespace, nowMs }) => {
+export const checkLeader: DoctorCheck = async ({ reader, installation, namespace, nowMs }) => {
   if (!(await installation())?.deployment.status?.readyReplicas) return [];
-  const lease = await reader.get<Lease>(pathOf(kinds.Lease, namespace, "gatewright"));
+  const lease = await reader.get<Lease>(resourcePathOf(kinds.Lease, namespace, "gatewright"));
   const ageMs = nowMs - Date.parse(lease?.spec?.renewTime ?? "");
   if (Number.isNaN(ageMs)) return [];
   if (ageMs < leaseAgeMs) return [ok("a replica has renewed the Lease within the last minute")];
@@ -43,12 +43,12 @@ export const checkLeader: Check = async ({ reader, installation, namespace, nowM
 };
 
 /** A missing operator is normal before the installation, but not while Gateways depend on it. */
-async function withoutOperator({ reader, namespace, controllerName, nowMs }: ClusterFacts): Promise<Result> {
+async function withoutOperator({ reader, namespace, controllerName, nowMs }: ClusterFacts): Promise<DoctorResult> {
   const absent = `Gatewright is not installed in namespace ${namespace}`;
-  const { gateways } = await readServed(reader, controllerName);
+  const { gateways } = await readServedGateways(reader, controllerName);
   if (gateways.length === 0) return ok(`${absent}; --namespace names another`);
   const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright" };
-  const leader = (await reader.list<Lease>(pathOf(kinds.Lease), { query })).find(
+  const leader = (await reader.list<Lease>(resourcePathOf(kinds.Lease), { query })).find(
     ({ metadata, spec }) =>
       (metadata.annotations?.[controllerAnnotation] ?? controllerName) === controllerName &&
       (spec?.holderIdentity ?? "") !== "" &&

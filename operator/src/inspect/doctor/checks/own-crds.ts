@@ -2,8 +2,8 @@ import { kinds } from "@gatewright/crd-types";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { listed } from "../../../gatewayapi/index.ts";
-import { type Check, crdKind, crdNameOf } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import { crdKind, crdNameOf, type DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { error, orOk, warning } from "../result.ts";
 
 type Crd = {
@@ -14,11 +14,11 @@ type Crd = {
 
 const advice = "apply base.yaml of Gatewright's release; helm upgrade changes no CRD";
 
-export const checkOwnCrds: Check = async ({ reader, installation }) => {
+export const checkOwnCrds: DoctorCheck = async ({ reader, installation }) => {
   const isInstalled = (await installation()) !== undefined;
   const problems = await Promise.all(
     (["HTTPFilter", "MeshConfig", "ServicePolicy"] as const).map(async (kind) => {
-      const crd = await reader.get<Crd>(pathOf(crdKind, undefined, crdNameOf(kinds[kind])));
+      const crd = await reader.get<Crd>(resourcePathOf(crdKind, undefined, crdNameOf(kinds[kind])));
       if (crd === undefined) return isInstalled ? [error(`the cluster lacks the CRD of ${kind}`, advice)] : [];
       const stored = crd.spec.versions.find(({ name }) => name === kinds[kind].version)?.schema?.openAPIV3Schema;
       const lacking = lackingFields(schemas[kind], stored ?? {}, []);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { clusterFacts } from "../cluster-facts.ts";
-import { createReader } from "../reader.ts";
+import { createClusterFacts } from "../cluster-facts.ts";
+import { createClusterReader } from "../reader.ts";
 import { checkDefaults } from "./defaults.ts";
 import { checkNetworkPolicies } from "./network-policies.ts";
 import { checkProduction } from "./production.ts";
@@ -50,7 +50,7 @@ async function diagnose(
     },
   };
   const options = { namespace: "system", mesh: true, kubernetesVersion: "v1.37.2", controllerName, nowMs: 0 };
-  const results = await check(clusterFacts(createReader(api), { ...options, isProduction }));
+  const results = await check(createClusterFacts(createClusterReader(api), { ...options, isProduction }));
   return results.map(({ verdict, message }) => `${verdict} ${message}`).join("\n");
 }
 

@@ -5,23 +5,23 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Gateway, GatewayClass, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
-import { settingsOf } from "../class-settings.ts";
-import type { Check, ClusterFacts } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
-import { orOk, type Result, warning } from "../result.ts";
+import { readClassSettings } from "../class-settings.ts";
+import type { ClusterFacts, DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
+import { type DoctorResult, orOk, warning } from "../result.ts";
 import { networkPoliciesIn } from "./network-policies.ts";
-import { openHosts } from "./open-hosts.ts";
+import { diagnoseUnownedHosts } from "./open-hosts.ts";
 
 const prometheusRule = { group: "monitoring.coreos.com", version: "v1", plural: "prometheusrules" };
-const ours = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
+const managedByUs = { query: { labelSelector: "app.kubernetes.io/managed-by=gatewright" } };
 
 /** A test cluster does not need any of this, so the check runs only if the user asks for it. */
-export const checkProduction: Check = async (cluster) => {
+export const checkProduction: DoctorCheck = async (cluster) => {
   if (cluster.isProduction !== true) return [];
   const [installation, served] = [await cluster.installation(), await cluster.served()];
   if (installation === undefined || served === undefined)
     return [warning("there is no installation to check", "install Gatewright, or name its namespace with --namespace")];
-  const problems: Result[] = [];
+  const problems: DoctorResult[] = [];
   if ((installation.deployment.spec?.replicas ?? 1) < 2)
     problems.push(warning("the operator has fewer than two replicas", "install it with the value replicas: 2"));
   if (!(await hasAlerts(cluster)))
@@ -31,12 +31,12 @@ export const checkProduction: Check = async (cluster) => {
         "install with the value monitoring: true, unless you alert in another way",
       ),
     );
-  const sets = await cluster.reader.list<ListenerSet>(pathOf(kinds.ListenerSet));
+  const sets = await cluster.reader.list<ListenerSet>(resourcePathOf(kinds.ListenerSet));
   for (const gateway of served.gateways) {
-    const ofClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
+    const gatewayClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
     problems.push(
-      ...(await problemsOf(gateway, ofClass, sets, cluster)),
-      ...(await openEgress(gateway, ofClass, cluster)),
+      ...(await diagnoseGateway(gateway, gatewayClass, sets, cluster)),
+      ...(await diagnoseOpenEgress(gateway, gatewayClass, cluster)),
     );
   }
   return orOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
@@ -44,28 +44,28 @@ export const checkProduction: Check = async (cluster) => {
 
 async function hasAlerts({ reader, namespace }: ClusterFacts): Promise<boolean> {
   type Rules = { spec?: { groups?: readonly { rules?: readonly { alert?: string }[] }[] } };
-  const groups = (await reader.list<Rules>(pathOf(prometheusRule, namespace))).flatMap(
+  const groups = (await reader.list<Rules>(resourcePathOf(prometheusRule, namespace))).flatMap(
     ({ spec }) => spec?.groups ?? [],
   );
   return groups.some(({ rules = [] }) => rules.some(({ alert = "" }) => alert.startsWith("Gatewright")));
 }
 
-async function problemsOf(
+async function diagnoseGateway(
   gateway: Gateway,
-  ofClass: GatewayClass | undefined,
+  gatewayClass: GatewayClass | undefined,
   sets: readonly ListenerSet[],
   cluster: ClusterFacts,
 ) {
   const { reader } = cluster;
   const { namespace = "", name } = gateway.metadata;
   const title = `Gateway ${namespace}/${name}`;
-  const problems: Result[] = [];
+  const problems: DoctorResult[] = [];
 
   const isOwn = ({ metadata }: Deployment | Service) =>
     metadata.ownerReferences?.some((owner) => owner.kind === "Gateway" && owner.name === name);
 
   // A DaemonSet has as many Envoys as it has nodes.
-  const envoys = (await reader.list<Deployment>(pathOf(kinds.Deployment, namespace), ours)).find(isOwn);
+  const envoys = (await reader.list<Deployment>(resourcePathOf(kinds.Deployment, namespace), managedByUs)).find(isOwn);
   if (envoys !== undefined && (envoys.spec?.replicas ?? 1) < 2)
     problems.push(
       warning(
@@ -74,7 +74,7 @@ async function problemsOf(
       ),
     );
 
-  const services = (await reader.list<Service>(pathOf(kinds.Service, namespace), ours)).filter(isOwn);
+  const services = (await reader.list<Service>(resourcePathOf(kinds.Service, namespace), managedByUs)).filter(isOwn);
   if (
     services.some(({ spec }) => spec?.loadBalancerSourceRanges?.length && spec.ports?.some(({ nodePort }) => nodePort))
   )
@@ -85,10 +85,11 @@ async function problemsOf(
       ),
     );
 
-  const inherited = await settingsOf(ofClass, cluster);
+  const inherited = await readClassSettings(gatewayClass, cluster);
   const reference = gateway.spec.infrastructure?.parametersRef;
   const own =
-    (reference && (await reader.get<MeshConfig>(pathOf(kinds.MeshConfig, namespace, reference.name)))?.spec) ?? {};
+    (reference && (await reader.get<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace, reference.name)))?.spec) ??
+    {};
   const { escapedSlashes = "UnescapeAndRedirect" } = { ...inherited.paths, ...own.paths };
   if (escapedSlashes === "UnescapeAndRedirect")
     problems.push(
@@ -104,7 +105,7 @@ async function problemsOf(
         "label the public routes gatewright.dev/public=true, and then set spec.requireGuards: true in the MeshConfig",
       ),
     );
-  problems.push(...openHosts(gateway, sets, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
+  problems.push(...diagnoseUnownedHosts(gateway, sets, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
 
   const pruner = prunerOf(gateway);
   if (pruner !== undefined)
@@ -115,11 +116,15 @@ async function problemsOf(
 }
 
 /** The owner of an external name can make it resolve to any address. */
-async function openEgress({ metadata, spec }: Gateway, ofClass: GatewayClass | undefined, cluster: ClusterFacts) {
+async function diagnoseOpenEgress(
+  { metadata, spec }: Gateway,
+  gatewayClass: GatewayClass | undefined,
+  cluster: ClusterFacts,
+) {
   const { reader } = cluster;
   const admitted = [spec.allowedListeners, ...spec.listeners.map(({ allowedRoutes }) => allowedRoutes)];
   if (!admitted.some((each) => ["All", "Selector"].includes(each?.namespaces?.from ?? ""))) return [];
-  if ((await settingsOf(ofClass, cluster)).backends?.externalNames === "Deny") return [];
+  if ((await readClassSettings(gatewayClass, cluster)).backends?.externalNames === "Deny") return [];
   const policies = await networkPoliciesIn(reader, metadata.namespace);
   if (policies.some((policy) => policy.spec?.policyTypes?.includes("Egress"))) return [];
   return [

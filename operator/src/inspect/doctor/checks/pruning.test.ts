@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { clusterFacts } from "../cluster-facts.ts";
-import { createReader } from "../reader.ts";
+import { createClusterFacts } from "../cluster-facts.ts";
+import { createClusterReader } from "../reader.ts";
 import { checkPruning } from "./pruning.ts";
 
 const metadata = (name: string, annotations = {}) => ({ namespace: "infra", name, annotations });
@@ -23,13 +23,13 @@ const lists: Readonly<Record<string, readonly object[]>> = {
 
 describe("the doctor's check of pruning", () => {
   it("names the guards that are not kept with their Gateway", async () => {
-    const reader = createReader({
+    const reader = createClusterReader({
       ...createFakeApiServer(),
       request: async ({ path }) => ({ status: 200, body: { items: lists[path.split("/").at(-1) ?? ""] } }),
     });
     const options = { namespace: "system", mesh: false, kubernetesVersion: "", controllerName: "", nowMs: 0 };
     const served = async () => ({ controller: "ours", classes: [], gateways: [] });
-    const results = await checkPruning({ ...clusterFacts(reader, options), served });
+    const results = await checkPruning({ ...createClusterFacts(reader, options), served });
     assert.deepEqual(
       results.map(({ message }) => message.split(" is protected")[0]),
       ["HTTPFilter infra/sso: Gateway infra/web", "TrafficExtension infra/script: Gateway infra/web"],

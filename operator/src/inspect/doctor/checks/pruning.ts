@@ -4,21 +4,21 @@ import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { isStoredKind } from "../../../core/store/index.ts";
 import { guardedTargetsOf, isKept, prunedGuardWarning } from "../../../gatewayapi/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
 /** Finds the guards that a GitOps tool may prune while it keeps their targets. */
-export const checkPruning: Check = async ({ reader, served }) => {
+export const checkPruning: DoctorCheck = async ({ reader, served }) => {
   if ((await served()) === undefined) return [];
   const guards = [
-    ...(await reader.list<HTTPFilter>(pathOf(kinds.HTTPFilter))),
-    ...(await reader.list<TrafficExtension>(pathOf(kinds.TrafficExtension))),
+    ...(await reader.list<HTTPFilter>(resourcePathOf(kinds.HTTPFilter))),
+    ...(await reader.list<TrafficExtension>(resourcePathOf(kinds.TrafficExtension))),
   ];
   const targeted = new Set(guards.flatMap(guardedTargetsOf).map(({ kind }) => kind));
   const lists = await Promise.all(
     [...targeted].filter(isStoredKind).map(async (kind) => {
-      const all = await reader.list<{ metadata: ObjectMeta }>(pathOf(kinds[kind]));
+      const all = await reader.list<{ metadata: ObjectMeta }>(resourcePathOf(kinds[kind]));
       return all.flatMap(({ metadata }) => (isKept(metadata) ? { kind, metadata } : []));
     }),
   );

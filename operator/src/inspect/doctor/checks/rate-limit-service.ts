@@ -1,18 +1,18 @@
 import { kinds } from "@gatewright/crd-types";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { ok, warning } from "../result.ts";
 
 /** A rate limit service that does not know our domain allows every request, and Envoy counts no error. */
-export const checkRateLimitService: Check = async ({ reader, namespace, installation }) => {
+export const checkRateLimitService: DoctorCheck = async ({ reader, namespace, installation }) => {
   if ((await installation()) === undefined) return [];
-  const own = (await reader.list<MeshConfig>(pathOf(kinds.MeshConfig, namespace)))
+  const own = (await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace)))
     .flatMap(({ spec }) => spec?.rateLimitService ?? [])
     .find(({ kind = "Service" }) => kind === "Service");
   if (own === undefined) return [];
-  const file = (await reader.list<ConfigMap>(pathOf(kinds.ConfigMap, namespace))).find(({ data = {} }) =>
+  const file = (await reader.list<ConfigMap>(resourcePathOf(kinds.ConfigMap, namespace))).find(({ data = {} }) =>
     Object.values(data).some((text) => /^domain: *["']?gatewright["']? *(#.*)?$/m.test(text)),
   );
   if (file !== undefined) return [ok(`ConfigMap ${file.metadata.name} declares the domain gatewright`)];

@@ -1,8 +1,8 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Gateway, HTTPRoute } from "@gatewright/crd-types/gateway/v1";
 import { covers } from "../../../gatewayapi/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
 /**
@@ -12,7 +12,7 @@ import { warning } from "../result.ts";
 const manyHosts = 1_000;
 
 /** Suggests split route tables for listeners with many hostnames. Many routes of one hostname would stay in one part. */
-export const checkRouteTables: Check = async ({ served, reader }) => {
+export const checkRouteTables: DoctorCheck = async ({ served, reader }) => {
   const large = ((await served())?.gateways ?? []).flatMap((gateway) =>
     (gateway.status?.listeners ?? [])
       .filter(({ attachedRoutes }) => attachedRoutes >= manyHosts)
@@ -20,9 +20,9 @@ export const checkRouteTables: Check = async ({ served, reader }) => {
       .map(({ name }) => ({ gateway, listener: name })),
   );
   if (large.length === 0) return [];
-  const routes = await reader.list<HTTPRoute>(pathOf(kinds.HTTPRoute));
+  const routes = await reader.list<HTTPRoute>(resourcePathOf(kinds.HTTPRoute));
   return large.flatMap(({ gateway, listener }) => {
-    const { size } = hostsAt(gateway, listener, routes);
+    const { size } = attachedHostnames(gateway, listener, routes);
     if (size < manyHosts) return [];
     const { namespace, name } = gateway.metadata;
     return warning(
@@ -33,7 +33,11 @@ export const checkRouteTables: Check = async ({ served, reader }) => {
 };
 
 /** The exact hostnames that routes ask a listener for, and that it admits. */
-function hostsAt({ metadata, spec }: Gateway, listener: string, routes: readonly HTTPRoute[]): ReadonlySet<string> {
+function attachedHostnames(
+  { metadata, spec }: Gateway,
+  listener: string,
+  routes: readonly HTTPRoute[],
+): ReadonlySet<string> {
   const own = spec.listeners.find(({ name }) => name === listener)?.hostname ?? "*";
   const isAdmitted = (host: string) => !host.startsWith("*") && covers(own, host);
   const isAttached = (route: HTTPRoute) =>

@@ -2,15 +2,15 @@ import { kinds } from "@gatewright/crd-types";
 import type { Pod, Service } from "@gatewright/crd-types/core/v1";
 import { ownLabels, whyUnselected } from "../../../core/lib/index.ts";
 import { keyOf } from "../../../core/store/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { error, ok, orOk } from "../result.ts";
 
 /** Envoys keep their open connections to the operator, so a broken Service shows only when they connect again. */
-export const checkOperatorService: Check = async ({ reader, installation, namespace }) => {
+export const checkOperatorService: DoctorCheck = async ({ reader, installation, namespace }) => {
   const { deployment } = (await installation()) ?? {};
   if (deployment === undefined) return [];
-  const service = await reader.get<Service>(pathOf(kinds.Service, namespace, "gatewright"));
+  const service = await reader.get<Service>(resourcePathOf(kinds.Service, namespace, "gatewright"));
   const name = `Service ${namespace}/gatewright`;
   const [effect, advice] = ["Envoys cannot connect", "apply install.yaml or upgrade the Helm release again"];
   if (service === undefined) return [error(`${name} does not exist, so ${effect}`, advice)];
@@ -22,7 +22,7 @@ export const checkOperatorService: Check = async ({ reader, installation, namesp
   ];
 };
 
-const ofEnvoys = {
+const envoySelector = {
   query: { labelSelector: `${ownLabels.managedBy}=gatewright,${ownLabels.component}=proxy` },
 };
 
@@ -30,12 +30,12 @@ const ofEnvoys = {
  * The operator does not revert fields that others add to its objects, and one extra label in a selector cuts off all
  * requests.
  */
-export const checkGatewayServices: Check = async ({ reader, served }) => {
+export const checkGatewayServices: DoctorCheck = async ({ reader, served }) => {
   const gateways = new Set((await served())?.gateways.map(keyOf));
   if (gateways.size === 0) return [];
   const [services, pods] = await Promise.all([
-    reader.list<Service>(pathOf(kinds.Service), ofEnvoys),
-    reader.list<Pod>(pathOf(kinds.Pod), ofEnvoys),
+    reader.list<Service>(resourcePathOf(kinds.Service), envoySelector),
+    reader.list<Pod>(resourcePathOf(kinds.Pod), envoySelector),
   ]);
   const gatewayOf = ({ metadata }: Pod | Service) => `${metadata.namespace}/${metadata.labels?.[ownLabels.gateway]}`;
   const envoys = Map.groupBy(pods, gatewayOf);

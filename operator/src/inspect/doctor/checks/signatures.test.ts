@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { examine } from "../examine.ts";
+import { runDoctorChecks } from "../examine.ts";
 
 const pem = generateKeyPairSync("ed25519").publicKey.export({ type: "spki", format: "pem" });
 const extension = (name: string, reason: string) => ({
@@ -21,7 +21,7 @@ async function diagnose(modules: object, trafficextensions: readonly object[]): 
     },
   };
   const options = { namespace: "system", mesh: false, kubernetesVersion: "v1.37.2", controllerName: "ours", nowMs: 0 };
-  const { results } = await examine(api, options);
+  const { results } = await runDoctorChecks(api, options);
   return results.filter(({ check }) => check === "signatures").map(({ verdict, message }) => `${verdict} ${message}`);
 }
 

@@ -3,19 +3,19 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { keyOf } from "../../../core/store/index.ts";
 import { isSignatureReason, signaturePolicyProblems } from "../../../modules/index.ts";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf } from "../reader.ts";
 import { error, orOk } from "../result.ts";
 
-export const checkSignatures: Check = async ({ reader, namespace }) => {
-  const configs = await reader.list<MeshConfig>(pathOf(kinds.MeshConfig, namespace));
+export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
+  const configs = await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace));
   if (!configs.some(({ spec }) => spec?.modules?.signatures)) return [];
   const ofSigners = configs.flatMap((config) =>
     signaturePolicyProblems(config.spec?.modules?.signatures ?? {}).map(({ field, message }) =>
       error(`MeshConfig ${keyOf(config)}: spec.modules.signatures.${field}: ${message}`, "correct or remove the entry"),
     ),
   );
-  const extensions = await reader.list<TrafficExtension>(pathOf(kinds.TrafficExtension));
+  const extensions = await reader.list<TrafficExtension>(resourcePathOf(kinds.TrafficExtension));
   const ofModules = extensions.flatMap((extension) => {
     const refusal = extension.status?.conditions?.find(({ reason }) => isSignatureReason(reason));
     const advice = "sign the build, or add its signer to spec.modules.signatures of the MeshConfig";

@@ -1,6 +1,6 @@
 import { kinds } from "@gatewright/crd-types";
-import type { Check } from "../cluster-facts.ts";
-import { pathOf, UnreadableError } from "../reader.ts";
+import type { DoctorCheck } from "../cluster-facts.ts";
+import { resourcePathOf, UnreadableError } from "../reader.ts";
 import { error, ok, warning } from "../result.ts";
 
 const configurations = {
@@ -19,9 +19,9 @@ const invalidFilter = {
 };
 
 /** Checks that the API server reaches the webhook, by a dry run of an HTTPFilter that only the webhook rejects. */
-export const checkWebhook: Check = async ({ reader, namespace, installation }) => {
+export const checkWebhook: DoctorCheck = async ({ reader, namespace, installation }) => {
   const name = `gatewright-operator-${namespace}`;
-  const isRegistered = (await reader.get(pathOf(configurations, undefined, name))) !== undefined;
+  const isRegistered = (await reader.get(resourcePathOf(configurations, undefined, name))) !== undefined;
   if ((await installation()) === undefined)
     return isRegistered
       ? [
@@ -32,7 +32,7 @@ export const checkWebhook: Check = async ({ reader, namespace, installation }) =
         ]
       : [];
   if (!isRegistered) return [ok("it is not installed, so only statuses report invalid objects")];
-  const rejection = await reader.dryRun("POST", pathOf(kinds.HTTPFilter, namespace), invalidFilter);
+  const rejection = await reader.dryRun("POST", resourcePathOf(kinds.HTTPFilter, namespace), invalidFilter);
   if (rejection === undefined)
     return [
       warning(

@@ -14,9 +14,9 @@ import { usesDiscovery } from "../../../filters/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
 import { type FetchPolicy, type HttpClient, readBody } from "../../../modules/index.ts";
 import { clientFor, fetchProvider } from "../../../providers/index.ts";
-import { error, ok, type Result } from "../result.ts";
+import { type DoctorResult, error, ok } from "../result.ts";
 
-export type Login = {
+export type LoginSettings = {
   /** The OIDC settings. The client ID is filled in even if it comes from a Secret. */
   readonly oidc: OIDC & { readonly clientID: string };
   /** The client secret; undefined for a public client. */
@@ -28,10 +28,10 @@ export type Login = {
 };
 
 const timeoutMs = 10_000;
-const timely = () => AbortSignal.timeout(timeoutMs);
+const timeoutSignal = () => AbortSignal.timeout(timeoutMs);
 
-/** Throws if the provider does not answer, or has no valid discovery document or keys. */
-export async function tryProvider(login: Login): Promise<readonly Result[]> {
+/** Throws if the provider does not respond, or has no valid discovery document or keys. */
+export async function tryProvider(login: LoginSettings): Promise<readonly DoctorResult[]> {
   const { oidc, authorities, policies, callbacks } = login;
   const needsEndpoints = oidc.authorizationEndpoint === undefined || oidc.tokenEndpoint === undefined;
   const source = {
@@ -43,24 +43,24 @@ export async function tryProvider(login: Login): Promise<readonly Result[]> {
     ...(authorities !== undefined && { authorities }),
   };
   const client = clientFor(source, { policies, allowsLoopback: false }, 0);
-  const provider = { ...(await fetchProvider(source, client, timely(), async () => undefined)), ...oidc };
+  const provider = { ...(await fetchProvider(source, client, timeoutSignal(), async () => undefined)), ...oidc };
   const { authorizationEndpoint, tokenEndpoint } = provider;
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)
     throw new Error("the discovery document has no valid authorization_endpoint and token_endpoint");
   const isBasic = oidc.clientAuthentication ? oidc.clientAuthentication === "Basic" : provider.needsBasicAuth === true;
   const ofClient = await tryClient(client, tokenEndpoint, login, isBasic);
-  const answers: Answer[] = [];
-  for (const uris of callbacks) answers.push(await tryHost(client, authorizationEndpoint, oidc, uris));
-  const problems = [ofClient, ...answers.map(({ problem }) => problem)].flatMap((each) => each ?? []);
+  const outcomes: RedirectResult[] = [];
+  for (const uris of callbacks) outcomes.push(await tryHost(client, authorizationEndpoint, oidc, uris));
+  const problems = [ofClient, ...outcomes.map(({ problem }) => problem)].flatMap((each) => each ?? []);
   if (problems.length > 0) return problems;
   const [known = [], unsure = []] = [true, false].map((wanted) =>
-    answers.flatMap(({ uri, isKnown }) => (isKnown === wanted ? uri : [])),
+    outcomes.flatMap(({ uri, isKnown }) => (isKnown === wanted ? uri : [])),
   );
   const parts = [
     "its provider has keys, and does not reject the client",
     ...(known.length > 0 ? [`it knows ${listed(known)}`] : []),
     ...(unsure.length > 0 ? [`the provider's responses do not show whether it knows ${listed(unsure)}`] : []),
-    ...(answers.length === 0
+    ...(outcomes.length === 0
       ? ["no redirect URI was tested, since none of the filter's routes has a hostname without a wildcard"]
       : []),
   ];
@@ -71,7 +71,7 @@ export async function tryProvider(login: Login): Promise<readonly Result[]> {
  * The error's code, if the text looks like one. We show nothing else, because the provider's own words may repeat the
  * secret.
  */
-const codeOf = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "");
+const safeErrorCode = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "");
 
 /**
  * Tests the client and its secret by redeeming a made-up code. A provider authenticates the client before it looks at
@@ -80,9 +80,9 @@ const codeOf = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "
 async function tryClient(
   client: HttpClient,
   endpoint: string,
-  login: Login,
+  login: LoginSettings,
   isBasic: boolean,
-): Promise<Result | undefined> {
+): Promise<DoctorResult | undefined> {
   const { oidc, secret, callbacks } = login;
   const form = new URLSearchParams({
     grant_type: "authorization_code",
@@ -97,9 +97,11 @@ async function tryClient(
     form: new Sensitive(form.toString()),
     authorization: pair === undefined ? undefined : new Sensitive(`Basic ${Buffer.from(pair).toString("base64")}`),
     headers: { accept: "application/json" },
-    signal: timely(),
+    signal: timeoutSignal(),
   });
-  const code = codeOf(textOf(fieldOf(parseJson(String(await readBody(response, 1024 * 1024, endpoint))), "error")));
+  const code = safeErrorCode(
+    textOf(fieldOf(parseJson(String(await readBody(response, 1024 * 1024, endpoint))), "error")),
+  );
   // Retry with HTTP Basic authentication, as a real login does unless its filter sets `clientAuthentication`.
   if (code === "invalid_client" && secret && !oidc.clientAuthentication && !isBasic)
     return tryClient(client, endpoint, login, true);
@@ -117,7 +119,7 @@ async function tryClient(
     : undefined;
 }
 
-function adviceFor({ oidc, secret }: Login, isBasic: boolean): string {
+function adviceFor({ oidc, secret }: LoginSettings, isBasic: boolean): string {
   if (secret === undefined)
     return "compare clientID with the provider's, and make the client public there or add clientSecretFrom";
   const advice = "compare clientID and the Secret with the provider's";
@@ -125,26 +127,31 @@ function adviceFor({ oidc, secret }: Login, isBasic: boolean): string {
   return isSettled ? advice : `${advice}, or set clientAuthentication to ${isBasic ? "Post" : "Basic"}`;
 }
 
-type Answer = { readonly uri: string; readonly isKnown: boolean; readonly problem?: Result };
+type RedirectResult = { readonly uri: string; readonly isKnown: boolean; readonly problem?: DoctorResult };
 
 async function tryHost(
   client: HttpClient,
   endpoint: string,
-  oidc: Login["oidc"],
+  oidc: LoginSettings["oidc"],
   uris: readonly string[],
-): Promise<Answer> {
+): Promise<RedirectResult> {
   const [uri = "", ...others] = uris;
-  const answer = await tryRedirect(client, endpoint, oidc, uri);
-  if (answer.isKnown || others.length === 0) return answer;
+  const outcome = await tryRedirect(client, endpoint, oidc, uri);
+  if (outcome.isKnown || others.length === 0) return outcome;
   const other = await tryHost(client, endpoint, oidc, others);
-  return other.isKnown || (answer.problem && !other.problem) ? other : answer;
+  return other.isKnown || (outcome.problem && !other.problem) ? other : outcome;
 }
 
 /**
  * Tests whether the provider knows a redirect URI. It redirects only to one that it knows, even to report an error:
  * https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1
  */
-async function tryRedirect(client: HttpClient, endpoint: string, oidc: Login["oidc"], uri: string): Promise<Answer> {
+async function tryRedirect(
+  client: HttpClient,
+  endpoint: string,
+  oidc: LoginSettings["oidc"],
+  uri: string,
+): Promise<RedirectResult> {
   const url = new URL(endpoint);
   const query = {
     client_id: oidc.clientID,
@@ -160,12 +167,12 @@ async function tryRedirect(client: HttpClient, endpoint: string, oidc: Login["oi
   const { status, headers, body } = await client.get(url, {
     headers: { accept: "text/html" },
     keepsRedirect: true,
-    signal: timely(),
+    signal: timeoutSignal(),
   });
   body.destroy();
   const target = URL.parse(headers.location ?? "", url.href) ?? url;
   if (target.origin + target.pathname === uri) {
-    const code = codeOf(target.searchParams.get("error") ?? "");
+    const code = safeErrorCode(target.searchParams.get("error") ?? "");
     // An error such as `login_required` is the normal response to a login without a user.
     if (code === "" || code.endsWith("_required")) return { uri, isKnown: true };
     const advice = "compare scopes with those of the client, and allow it the authorization code flow";

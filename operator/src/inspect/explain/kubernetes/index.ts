@@ -1,3 +1,3 @@
-export { readSnapshot, type Snapshot } from "./snapshot.ts";
+export { type ClusterSnapshot, readSnapshot } from "./snapshot.ts";
 export { standInsFor } from "./stand-ins.ts";
-export { unreadRivals } from "./unread-rivals.ts";
+export { unreadCompetingKinds } from "./unread-routes.ts";

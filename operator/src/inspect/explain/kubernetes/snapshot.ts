@@ -12,10 +12,10 @@ import { fieldOf, listOf, silentLogger, textOf } from "../../../core/lib/index.t
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { type Change, isStoredKind, podLabelsOf, type StoredKind, storedKinds } from "../../../core/store/index.ts";
 import { namespaceOf } from "../context.ts";
-import { referencesOf } from "../../overview/index.ts";
+import { findReferences } from "../../overview/index.ts";
 
 /** What a user may read of a cluster. */
-export type Snapshot = {
+export type ClusterSnapshot = {
   readonly changes: readonly Change[];
   /** Kinds that the user may not read everywhere. */
   readonly forbidden: readonly StoredKind[];
@@ -34,7 +34,7 @@ export async function readSnapshot(
   api: ApiServer,
   ownNamespaces: readonly string[],
   planned: readonly Change[] = [],
-): Promise<Snapshot> {
+): Promise<ClusterSnapshot> {
   const served = await discover(api);
   const changes: Change[] = [];
   /** Keyed by `kind namespace`, where the empty namespace stands for all. */
@@ -46,12 +46,14 @@ export async function readSnapshot(
       at === undefined ? [] : await readItems(api, { ...at, ...(namespace && { namespace }), ...(name && { name }) });
     if (items === undefined || name === undefined) permitted.set(`${kind} ${namespace}`, items !== undefined);
     for (const item of items?.filter(isRawObject) ?? []) {
-      const reading = readClusterObject(kind, item, true);
-      if (reading.kind === "change") changes.push(reading.change);
+      const pending = readClusterObject(kind, item, true);
+      if (pending.kind === "change") changes.push(pending.change);
     }
   }
   const targetsFrom = (start: number) =>
-    [...planned, ...changes.slice(start)].flatMap((change) => referencesOf(change, change.object).map(({ to }) => to));
+    [...planned, ...changes.slice(start)].flatMap((change) =>
+      findReferences(change, change.object).map(({ to }) => to),
+    );
   const isUnread = (kind: string, namespace: string) =>
     (permitted.get(`${kind} ${namespace}`) ?? permitted.get(`${kind} `)) === false;
 

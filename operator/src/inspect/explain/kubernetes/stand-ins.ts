@@ -1,17 +1,17 @@
 import type { Change } from "../../../core/store/index.ts";
-import { grantFor, impliedReferences, namespaceOf, referencesOf, standInFor } from "../../overview/index.ts";
-import type { Snapshot } from "./snapshot.ts";
+import { findReferences, impliedReferences, namespaceOf, referenceGrantFor, standInFor } from "../../overview/index.ts";
+import type { ClusterSnapshot } from "./snapshot.ts";
 import { isBackendKind } from "../../../gatewayapi/index.ts";
 
 /** Makes up valid stand-ins for the objects that others refer to, but that the user may not read. */
 export function standInsFor(
-  { changes, forbidden, isUnread }: Snapshot,
+  { changes, forbidden, isUnread }: ClusterSnapshot,
   controllerName: string,
   rootNamespace = "gatewright-system",
 ): Promise<readonly Change[]> {
   if (forbidden.length === 0) return Promise.resolve([]);
   const present = new Set(changes.map(({ kind, key }) => `${kind} ${key}`));
-  const references = changes.flatMap((change) => referencesOf(change, change.object));
+  const references = changes.flatMap((change) => findReferences(change, change.object));
   const implied = changes.flatMap((change) => impliedReferences(change, change.object, rootNamespace));
   const unread = [...references, ...implied].filter(
     ({ to }) => isUnread(to.kind, namespaceOf(to.key)) && !present.has(`${to.kind} ${to.key}`),
@@ -26,6 +26,6 @@ export function standInsFor(
     .filter(
       ({ from, to }) => isUnread("ReferenceGrant", namespaceOf(to.key)) && !from.field?.startsWith("spec.parentRef"),
     )
-    .flatMap(({ from, to }) => grantFor(from, to));
+    .flatMap(({ from, to }) => referenceGrantFor(from, to));
   return Promise.resolve([...objects, ...grants]);
 }

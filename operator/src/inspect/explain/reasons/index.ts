@@ -1,12 +1,12 @@
 // The catalogue of the reasons why the gateway ends a request. The dashboard, `explain` and the tables of
 // docs/guides/troubleshooting.md come from it. Envoy gets nothing of it, so a new reason changes no listener.
-import { ofBackends } from "./of-backends.ts";
-import { ofClients } from "./of-clients.ts";
-import { ofFilters } from "./of-filters.ts";
-import { ofRoutes } from "./of-routes.ts";
-import type { Ending, Reason } from "./reason.ts";
+import { backendReasons } from "./backends.ts";
+import { clientReasons } from "./clients.ts";
+import { filterReasons } from "./filters.ts";
+import { routeReasons } from "./routes.ts";
+import type { Reason, RequestEnding } from "./reason.ts";
 
-export const reasons = { ...ofRoutes, ...ofFilters, ...ofBackends, ...ofClients };
+export const reasons = { ...routeReasons, ...filterReasons, ...backendReasons, ...clientReasons };
 
 /** Envoy's other response flags, each with an explanation of why the catalogue has no reason for it. */
 export const otherFlags: Readonly<Record<string, string>> = {
@@ -28,13 +28,13 @@ export type FoundReason = Pick<Reason, "text" | "field" | "cure"> & {
 
 const all = Object.entries<Reason>(reasons);
 
-function byDetails(ending: Ending) {
+function byDetails(ending: RequestEnding) {
   // Users choose the names of policies, which follow in brackets and may resemble any details.
   const logged = ending.details.replace(/\[(?!unreadable-x-forwarded-for\]).*/, "");
   return all.find(([, { details, when }]) => details.some((part) => logged.includes(part)) && (when?.(ending) ?? true));
 }
 
-function byFlags({ details, flags }: Ending) {
+function byFlags({ details, flags }: RequestEnding) {
   // A filter that fails open leaves its flag on a request that the backend then answers.
   const logged = flags
     .split(",")
@@ -43,7 +43,7 @@ function byFlags({ details, flags }: Ending) {
 }
 
 /** Why the gateway has ended a request. Undefined if the backend did, or if an extension has logged details of its own. */
-export function findReason(ending: Ending): FoundReason | undefined {
+export function findReason(ending: RequestEnding): FoundReason | undefined {
   const found = byDetails(ending) ?? byFlags(ending);
   if (found === undefined) return undefined;
   const [name, { text, field, cure, cuts }] = found;

@@ -1,5 +1,5 @@
 /** What an access log says of the end of a request. What the log lacks is empty. */
-export type Ending = {
+export type RequestEnding = {
   readonly status: number;
   /** Envoy's RESPONSE_CODE_DETAILS. */
   readonly details: string;
@@ -26,7 +26,7 @@ export type Reason = {
   /** Envoy's details contain one of these. */
   readonly details: readonly string[];
   /** Distinguishes this reason from later ones with the same details. */
-  readonly when?: (ending: Ending) => boolean;
+  readonly when?: (ending: RequestEnding) => boolean;
   /** Envoy's response flags. They decide only if the details do not. */
   readonly flags?: readonly string[];
   /** Set if the reason can also cut off a response that has begun. */

@@ -21,7 +21,7 @@ import {
 } from "../../../core/replay/index.ts";
 
 /** Turns the request into the one that the backend receives. */
-export function forward(
+export function applyRouteAction(
   route: Route,
   action: RouteAction,
   share: WeightedCluster_ClusterWeight | undefined,
@@ -61,7 +61,7 @@ function substitute({ pattern, substitution }: RegexMatchAndSubstitute, whole: s
 /** The statuses, in the order of Envoy's RedirectResponseCode. */
 const redirectStatuses = [301, 302, 303, 307, 308];
 
-export function redirect(route: Route, action: RedirectAction, request: Request): LocalResponse {
+export function applyRedirectAction(route: Route, action: RedirectAction, request: Request): LocalResponse {
   const sentScheme = headerOf(request, "x-forwarded-proto");
   const scheme =
     action.schemeRewriteSpecifier.case === "schemeRedirect" ? action.schemeRewriteSpecifier.value : sentScheme;

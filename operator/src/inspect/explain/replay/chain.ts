@@ -36,17 +36,17 @@ import {
 } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import { CannotSay, type Event, type FilterReplay, holds, type Request, unpack } from "../../../core/replay/index.ts";
-import { actionOf, runMarking } from "./matching.ts";
-import { readFilter, type Sent } from "./sent.ts";
+import { evaluateMatcher, runMarkerFilter } from "./matching.ts";
+import { readFilter, type SentResources } from "./sent.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
 
 /** A weighted cluster, route, virtual host or route table. */
-export type Level = { readonly typedPerFilterConfig: Readonly<Record<string, Any>> };
+export type FilterConfigLevel = { readonly typedPerFilterConfig: Readonly<Record<string, Any>> };
 
 export type ChainRun = {
-  readonly sent: Sent;
+  readonly sent: SentResources;
   /** The levels that can configure filters, the most specific first. */
-  readonly levels: readonly Level[];
+  readonly levels: readonly FilterConfigLevel[];
   readonly request: Request;
   readonly events: Event[];
   readonly isSecret: (filter: Any) => boolean;
@@ -87,13 +87,13 @@ const ambiguities = new Map<string, Event>([
   ],
 ]);
 
-/** Runs entries of the HTTP filter chain until one answers. */
+/** Runs entries of the HTTP filter chain until one sends a local reply. */
 export function runFilters(entries: readonly HttpFilter[], run: ChainRun): LocalResponse | undefined {
   for (const entry of entries)
     for (const { typedConfig: filter, name: instance } of filtersOfEntry(entry, run)) {
       if (filter === undefined) continue;
       if (instance.startsWith(markPrefix)) {
-        runMarking(instance, filter, run);
+        runMarkerFilter(instance, filter, run);
         continue;
       }
       const name = filterNameOf(filter);
@@ -121,13 +121,13 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
   return undefined;
 }
 
-type Filter = { readonly name: string; readonly typedConfig?: Any | undefined };
+type NamedFilterConfig = { readonly name: string; readonly typedConfig?: Any | undefined };
 
-const settingsOf = (name: string, { levels }: ChainRun) =>
+const perRouteConfigs = (name: string, { levels }: ChainRun) =>
   levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrap);
 
-const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<Filter> =>
-  (settingsOf(entry.name, run)[0]?.disabled ?? entry.disabled)
+const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<NamedFilterConfig> =>
+  (perRouteConfigs(entry.name, run)[0]?.disabled ?? entry.disabled)
     ? []
     : filtersOf(
         { name: entry.name, typedConfig: readFilter(run.sent, entry) },
@@ -162,8 +162,12 @@ const isUnexplained = (name: string): boolean =>
  * The filters that a chain entry runs for this request. They are yielded lazily, because running one can change which
  * filters a later slot selects.
  */
-function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun, around?: Matcher): Generator<Filter> {
-  const all = settingsOf(name, run);
+function* filtersOf(
+  { name, typedConfig: own }: NamedFilterConfig,
+  run: ChainRun,
+  around?: Matcher,
+): Generator<NamedFilterConfig> {
+  const all = perRouteConfigs(name, run);
   const ownMatcher = all.find(({ config }) => holds(ExtensionWithMatcherPerRouteSchema, config));
   const settings = all.filter((each) => each !== ownMatcher);
   if (own === undefined || isUnexplained(name)) return;
@@ -183,7 +187,7 @@ function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun, around?: 
       ? unpack(ExtensionWithMatcherPerRouteSchema, ownMatcher.config).xdsMatcher
       : around;
   if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run, matcher);
-  else if (actionOf(matcher, run) !== undefined) return;
+  else if (evaluateMatcher(matcher, run) !== undefined) return;
   else if (holds(CompositeSchema, own))
     yield* filtersOfSlot(own, perRoute, run).filter((each) => !isUnexplained(each.name));
   else if (filterNameOf(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
@@ -195,7 +199,7 @@ function* filtersOf({ name, typedConfig: own }: Filter, run: ChainRun, around?: 
 }
 
 /** The filters that a filter contains; undefined if it is not a container. */
-function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | undefined {
+function contentsOf(own: Any, perRoute: readonly Any[]): readonly NamedFilterConfig[] | undefined {
   if (holds(ExtensionWithMatcherSchema, own))
     return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();
   if (!holds(FilterChainConfigSchema, own)) return undefined;
@@ -211,8 +215,8 @@ function contentsOf(own: Any, perRoute: readonly Any[]): readonly Filter[] | und
   ]);
 }
 
-function filtersOfSlot(own: Any, perRoute: Any | undefined, run: ChainRun): readonly Filter[] {
-  const action = actionOf(
+function filtersOfSlot(own: Any, perRoute: Any | undefined, run: ChainRun): readonly NamedFilterConfig[] {
+  const action = evaluateMatcher(
     (perRoute ? unpack(CompositePerRouteSchema, perRoute) : unpack(CompositeSchema, own)).matcher,
     run,
   );

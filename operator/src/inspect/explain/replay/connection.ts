@@ -30,9 +30,9 @@ import {
   unpack,
 } from "../../../core/replay/index.ts";
 import { refusingSuffix } from "../../../xds/index.ts";
-import { readFilter, type Sent } from "./sent.ts";
+import { readFilter, type SentResources } from "./sent.ts";
 
-export type Connection = {
+export type ClientConnection = {
   readonly isTls: boolean;
   readonly sni: string;
   readonly peer: string | undefined;
@@ -43,17 +43,17 @@ export type Connection = {
   readonly chain?: string | undefined;
 };
 
-export type Weighted = { readonly name: string; readonly weight: number };
+export type WeightedClusterName = { readonly name: string; readonly weight: number };
 
 /** What handles the bytes of a connection. */
-export type Handler =
+export type TerminalFilter =
   | { readonly kind: "http"; readonly manager: HttpConnectionManager }
-  | { readonly kind: "proxy"; readonly clusters: readonly Weighted[] };
+  | { readonly kind: "proxy"; readonly clusters: readonly WeightedClusterName[] };
 
-export type Accepted = {
+export type AcceptedConnection = {
   /** The name of the filter chain. Empty for UDP. */
   readonly chain: string;
-  readonly handler: Handler;
+  readonly handler: TerminalFilter;
   /** A network filter closes the connection before the handler gets it. */
   readonly isDenied?: boolean;
   /** An address list refuses the client. If the client is not known, this is set only if the list refuses all. */
@@ -67,7 +67,11 @@ const configOf = (filter: Filter | ListenerFilter | undefined): Any | undefined 
   filter?.configType.case === "typedConfig" ? filter.configType.value : undefined;
 
 /** Follows a connection into a listener. Returns undefined if no filter chain matches, so that Envoy closes it. */
-export function acceptConnection(sent: Sent, listener: Listener, connection: Connection): Accepted | undefined {
+export function acceptConnection(
+  sent: SentResources,
+  listener: Listener,
+  connection: ClientConnection,
+): AcceptedConnection | undefined {
   const filters = listener.listenerFilters.map(configOf);
   if (listener.udpListenerConfig !== undefined)
     return { chain: "", ...datagramHandler(filters[0], connection), certificates: [], events: [] };
@@ -94,14 +98,14 @@ export function acceptConnection(sent: Sent, listener: Listener, connection: Con
     chain: chain.name,
     isDenied,
     isRefused: chain.name.endsWith(refusingSuffix),
-    handler: handlerOf(chain),
+    handler: terminalFilterOf(chain),
     certificates,
     events,
   };
 }
 
 /** Runs a network filter: a limit, a program, or the RBAC filter that stands in for one that cannot run. */
-function denies(sent: Sent, entry: Filter, events: Event[]): boolean {
+function denies(sent: SentResources, entry: Filter, events: Event[]): boolean {
   const filter = readFilter(sent, entry);
   if (holds(ConnectionLimitSchema, filter)) {
     const { maxConnections } = unpack(ConnectionLimitSchema, filter);
@@ -128,7 +132,7 @@ function denies(sent: Sent, entry: Filter, events: Event[]): boolean {
 }
 
 const sourceOf =
-  ({ peer }: Connection) =>
+  ({ peer }: ClientConnection) =>
   (input: Any | undefined) => {
     unpack(SourceIPInputSchema, input);
     return peer;
@@ -140,7 +144,7 @@ const sourceOf =
  */
 function selectChain(
   { filterChains, filterChainMatcher }: Listener,
-  connection: Connection,
+  connection: ClientConnection,
   events: Event[],
 ): FilterChain | undefined {
   if (filterChainMatcher !== undefined) {
@@ -175,7 +179,7 @@ function narrow(
   return chains.filter((chain) => (best === undefined ? stated(chain).length === 0 : stated(chain).includes(best)));
 }
 
-export function handlerOf({ filters }: FilterChain): Handler {
+export function terminalFilterOf({ filters }: FilterChain): TerminalFilter {
   const config = configOf(filters.at(-1));
   if (holds(HttpConnectionManagerSchema, config))
     return { kind: "http", manager: unpack(HttpConnectionManagerSchema, config) };
@@ -186,7 +190,10 @@ export function handlerOf({ filters }: FilterChain): Handler {
   };
 }
 
-function datagramHandler(config: Any | undefined, connection: Connection): Pick<Accepted, "handler" | "isRefused"> {
+function datagramHandler(
+  config: Any | undefined,
+  connection: ClientConnection,
+): Pick<AcceptedConnection, "handler" | "isRefused"> {
   const { routeSpecifier: to } = unpack(UdpProxyConfigSchema, config);
   const action = selectAction(
     to.case === "matcher" ? to.value : undefined,

@@ -9,7 +9,7 @@ import {
 import type { RouteConfiguration } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { LocalResponse } from "../explanation.ts";
-import { forward, redirect } from "./actions.ts";
+import { applyRedirectAction, applyRouteAction } from "./actions.ts";
 import { type ChainRun, runFilters } from "./chain.ts";
 import {
   CannotSay,
@@ -23,13 +23,13 @@ import {
   withoutPort,
 } from "../../../core/replay/index.ts";
 import { prepareRequest } from "./prepare.ts";
-import { findMismatch, type Mismatch } from "./route-match.ts";
-import { readRouteTable, readVirtualHost, type Sent } from "./sent.ts";
+import { findMismatch, type RouteMismatch } from "./route-match.ts";
+import { readRouteTable, readVirtualHost, type SentResources } from "./sent.ts";
 import { flagsNamespace } from "../../../filters/index.ts";
 
 /** The state of a request once Envoy has chosen its virtual host. */
-export type Arrival = {
-  readonly sent: Sent;
+export type HostSelection = {
+  readonly sent: SentResources;
   readonly manager: HttpConnectionManager;
   readonly table: RouteConfiguration;
   readonly host: VirtualHost | undefined;
@@ -38,7 +38,11 @@ export type Arrival = {
   readonly response: LocalResponse | undefined;
 };
 
-export function arrive(sent: Sent, manager: HttpConnectionManager, original: Request): Arrival {
+export function selectVirtualHost(
+  sent: SentResources,
+  manager: HttpConnectionManager,
+  original: Request,
+): HostSelection {
   const request = structuredClone(original);
   const events: Event[] = [];
   const response = prepareRequest(manager, request, events);
@@ -50,10 +54,10 @@ export function arrive(sent: Sent, manager: HttpConnectionManager, original: Req
 }
 
 /** The state of a request once Envoy has looked for its route. It has either a route or a response. */
-export type Routing = Arrival & {
+export type RouteSelection = HostSelection & {
   readonly route?: Route;
   /** Earlier routes that may match, depending on values that are not known. */
-  readonly open: readonly { readonly route: Route; readonly mismatch: Mismatch }[];
+  readonly open: readonly { readonly route: Route; readonly mismatch: RouteMismatch }[];
 };
 
 type IsSecret = (filter: Any) => boolean;
@@ -69,21 +73,24 @@ const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
  * Refuses an upgrade that the listener does not allow. Envoy does this only if there is a route, after it has cleaned
  * the path, and before any filter, even our RBAC filter that refuses an unreadable `X-Forwarded-For`.
  */
-function refuseUpgrade({ manager, request, response }: Arrival, route: Route | undefined): LocalResponse | undefined {
+function refuseUpgrade(
+  { manager, request, response }: HostSelection,
+  route: Route | undefined,
+): LocalResponse | undefined {
   const upgrade = headerOf(request, "upgrade").toLowerCase();
   if (upgrade === "" || manager.upgradeConfigs.some(({ upgradeType }) => upgradeType === upgrade)) return undefined;
   if (response !== undefined && !response.details.startsWith("rbac")) return response;
   return route && { status: 403, details: "upgrade_failed" };
 }
 
-export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
-  const { sent, manager, table, host } = arrival;
-  const request = structuredClone(arrival.request);
-  const events = [...arrival.events];
+export function selectRoute(selection: HostSelection, isSecret: IsSecret): RouteSelection {
+  const { sent, manager, table, host } = selection;
+  const request = structuredClone(selection.request);
+  const events = [...selection.events];
   const matching = () => host?.routes.find(({ match }) => match && findMismatch(match, request) === undefined);
   const initial = matching();
-  const refusal = refuseUpgrade(arrival, initial);
-  if (refusal !== undefined) return { ...arrival, open: [], response: refusal };
+  const refusal = refuseUpgrade(selection, initial);
+  if (refusal !== undefined) return { ...selection, open: [], response: refusal };
   const onRoute = (route: Route | undefined) => ({
     levels: host === undefined ? [] : [route ?? [], host, table].flat(),
     isForwarded: route?.action.case === "route",
@@ -91,9 +98,9 @@ export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
   });
   const reselect = (): void => void Object.assign(run, onRoute(matching()));
   const run: ChainRun = { sent, request, events, isSecret, reselect, ...onRoute(initial) };
-  const response = arrival.response ?? runFilters(manager.httpFilters.slice(0, routingPoint(manager)), run);
-  const open: Routing["open"][number][] = [];
-  const routing = { ...arrival, request, events, open, response };
+  const response = selection.response ?? runFilters(manager.httpFilters.slice(0, routingPoint(manager)), run);
+  const open: RouteSelection["open"][number][] = [];
+  const routing = { ...selection, request, events, open, response };
   if (response !== undefined) return routing;
   for (const route of host?.routes ?? []) {
     // Skip the temporary routes, which match by metadata. They apply only until a request has passed the listener's
@@ -104,12 +111,12 @@ export function selectRoute(arrival: Arrival, isSecret: IsSecret): Routing {
     if (mismatch.isOpen) open.push({ route, mismatch });
   }
   // TrafficExtensions also see requests without a route.
-  const answer = runFilters(manager.httpFilters.slice(routingPoint(manager)), { ...run, levels: [] });
-  return { ...routing, response: answer ?? { status: 404, details: "route_not_found" } };
+  const localReply = runFilters(manager.httpFilters.slice(routingPoint(manager)), { ...run, levels: [] });
+  return { ...routing, response: localReply ?? { status: 404, details: "route_not_found" } };
 }
 
 /** What becomes of a share of a route's requests. Without a response they go to the cluster. */
-export type Outcome = {
+export type ClusterOutcome = {
   readonly weight: number;
   readonly cluster: string | undefined;
   readonly request: Request;
@@ -121,7 +128,7 @@ export type Outcome = {
  * Follows a request along its route, once for each weighted cluster. Envoy picks the cluster when it selects the route,
  * before the route's filters run, so each cluster can have its own filters.
  */
-export function followRoute(routing: Routing, route: Route, isSecret: IsSecret): readonly Outcome[] {
+export function followRoute(routing: RouteSelection, route: Route, isSecret: IsSecret): readonly ClusterOutcome[] {
   const { sent, manager, table, host } = routing;
   const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
   const shares = to?.case === "weightedClusters" ? to.value.clusters.filter(({ weight }) => weight) : [undefined];
@@ -160,12 +167,12 @@ function runRouter(
 ): LocalResponse | undefined {
   const { action } = route;
   if (action.case === "directResponse") return { status: action.value.status, details: "direct_response" };
-  if (action.case === "redirect") return redirect(route, action.value, request);
+  if (action.case === "redirect") return applyRedirectAction(route, action.value, request);
   if (action.case !== "route") throw new CannotSay("a route without an action");
   if (!hasCluster)
     return { status: notFoundStatuses[action.value.clusterNotFoundResponseCode] ?? 503, details: "cluster_not_found" };
   const before = structuredClone(request);
-  forward(route, action.value, share, request);
+  applyRouteAction(route, action.value, share, request);
   const levels = share === undefined ? [route] : [share, route];
   const changes = {
     path: request.path === before.path ? "" : `${before.path} becomes ${request.path}`,

@@ -3,10 +3,23 @@
 // path normalization and filters. `test/explain/differential.property.test.ts` compares this model with a real Envoy.
 // It never verifies credentials, or viewers of the dashboard could use it to try out passwords.
 export { filterNameOf } from "./chain.ts";
-export { type Accepted, acceptConnection, type Connection, handlerOf, type Weighted } from "./connection.ts";
+export {
+  acceptConnection,
+  type AcceptedConnection,
+  type ClientConnection,
+  terminalFilterOf,
+  type WeightedClusterName,
+} from "./connection.ts";
 export { formatPercent, fractionOf } from "../../../core/replay/index.ts";
 export { addHeader, compareHeaders } from "../../../core/replay/index.ts";
-export { type Arrival, arrive, followRoute, type Outcome, type Routing, selectRoute } from "./http.ts";
+export {
+  type ClusterOutcome,
+  followRoute,
+  type HostSelection,
+  type RouteSelection,
+  selectRoute,
+  selectVirtualHost,
+} from "./http.ts";
 export { CannotSay } from "../../../core/replay/index.ts";
 export {
   type Event,
@@ -17,4 +30,4 @@ export {
   withoutPort,
 } from "../../../core/replay/index.ts";
 export { findMismatch } from "./route-match.ts";
-export { readEndpoints, readListener, readRouteTable, readVirtualHost, type Sent } from "./sent.ts";
+export { readEndpoints, readListener, readRouteTable, readVirtualHost, type SentResources } from "./sent.ts";

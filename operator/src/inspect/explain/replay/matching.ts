@@ -10,7 +10,7 @@ import { type Event, holds, matchesPredicate, type Request, selectAction, unpack
 import { decisionKey } from "../../../filters/index.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
 
-type Run = {
+type MatcherRun = {
   readonly request: Request;
   readonly events: Event[];
   readonly reselect?: () => void;
@@ -18,7 +18,7 @@ type Run = {
 };
 
 /** The action that a matcher selects. If the client's address is unknown, we assume that no exception lists it. */
-export const actionOf = (matcher: Matcher | undefined, { request, events }: Run): Any | undefined =>
+export const evaluateMatcher = (matcher: Matcher | undefined, { request, events }: MatcherRun): Any | undefined =>
   selectAction(
     matcher,
     (input) =>
@@ -42,11 +42,14 @@ const openException: Event = {
  * Runs one of our marker filters: it evaluates an exception, sets a mark, sets a listener's switch, or selects the
  * route again based on the marks.
  */
-export function runMarking(name: string, filter: Any, run: Run): void {
+export function runMarkerFilter(name: string, filter: Any, run: MatcherRun): void {
   const { filterState } = run.request;
   const isDecision = holds(RBACSchema, filter);
   if (isDecision)
-    filterState.set(decisionKey, unpack(ActionSchema, actionOf(unpack(RBACSchema, filter).shadowMatcher, run)).name);
+    filterState.set(
+      decisionKey,
+      unpack(ActionSchema, evaluateMatcher(unpack(RBACSchema, filter).shadowMatcher, run)).name,
+    );
   else
     for (const { key, value } of unpack(ConfigSchema, filter).onRequestHeaders) {
       const format = value.value?.format;

@@ -15,7 +15,7 @@ import {
 } from "../../../core/replay/index.ts";
 
 /** The first condition of a match that a request does not meet. */
-export type Mismatch = {
+export type RouteMismatch = {
   readonly by: "path" | "method" | "header" | "query";
   readonly text: string;
   /** The match may succeed after all: it depends on values that are not known. */
@@ -23,7 +23,7 @@ export type Mismatch = {
 };
 
 /** Why a request does not match a route; undefined if it does. */
-export function findMismatch(match: RouteMatch, request: Request): Mismatch | undefined {
+export function findMismatch(match: RouteMatch, request: Request): RouteMismatch | undefined {
   const text = pathMismatch(match, splitPath(request.path).path);
   if (text !== undefined) return { by: "path", text, isOpen: false };
   const all = [
@@ -49,10 +49,10 @@ function pathMismatch({ pathSpecifier: wanted }: RouteMatch, path: string): stri
   }
 }
 
-const unless = (matches: Maybe, by: Mismatch["by"], text: string): readonly Mismatch[] =>
+const unless = (matches: Maybe, by: RouteMismatch["by"], text: string): readonly RouteMismatch[] =>
   matches ? [] : [{ by, text, isOpen: matches === undefined }];
 
-function demand(matcher: StringMatcher | undefined): string {
+function describeMatcher(matcher: StringMatcher | undefined): string {
   const pattern = matcher?.matchPattern;
   if (pattern === undefined) return "must be present";
   return pattern.case === "safeRegex"
@@ -60,22 +60,22 @@ function demand(matcher: StringMatcher | undefined): string {
     : `must be ${JSON.stringify(pattern.value)}`;
 }
 
-const headerMismatches = ({ headers }: RouteMatch, request: Request): readonly Mismatch[] =>
+const headerMismatches = ({ headers }: RouteMatch, request: Request): readonly RouteMismatch[] =>
   headers.flatMap((matcher) => {
     const { headerMatchSpecifier: wanted } = matcher;
     const name = matcher.name.toLowerCase();
     const lines = linesOf(request, name);
     const matches = matchesHeader(matcher, lines);
-    const must = demand(wanted.case === "stringMatch" ? wanted.value : undefined);
+    const must = describeMatcher(wanted.case === "stringMatch" ? wanted.value : undefined);
     if (name === ":method") return unless(matches, "method", `method ${must.replaceAll('"', "")}`);
     const text = `header ${name} ${must}${lines.length === 0 ? ", and is absent" : ""}`;
     return unless(!matches && isUnsettled(request, name) ? undefined : matches, "header", text);
   });
 
-const queryMismatches = (match: RouteMatch, request: Request): readonly Mismatch[] =>
+const queryMismatches = (match: RouteMatch, request: Request): readonly RouteMismatch[] =>
   match.queryParameters.flatMap(({ name, queryParameterMatchSpecifier: wanted }) => {
     const matcher = wanted.case === "stringMatch" ? wanted.value : undefined;
-    const text = `query parameter ${name} ${demand(matcher)}`;
+    const text = `query parameter ${name} ${describeMatcher(matcher)}`;
     const value = queryParameters(request.path).find(([key]) => key === name)?.[1];
     if (value === undefined) return unless(false, "query", `${text}, and is absent`);
     if (value === unknownValue) return unless(undefined, "query", text);
@@ -88,7 +88,7 @@ const queryMismatches = (match: RouteMatch, request: Request): readonly Mismatch
  * Checks a match's cookies and filter state. Only the routes that Gatewright adds, as for sessions, have such
  * conditions.
  */
-function stateMismatches({ cookies, filterState }: RouteMatch, request: Request): readonly Mismatch[] {
+function stateMismatches({ cookies, filterState }: RouteMatch, request: Request): readonly RouteMismatch[] {
   const sent = linesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
   return [
     ...cookies.flatMap(({ name, stringMatch }) => {

@@ -22,15 +22,15 @@ import type { ResourceType } from "../../../core/lib/index.ts";
 import { CannotSay, known } from "../../../core/replay/index.ts";
 
 /** The encoded resources that one Envoy is sent. The replay reads nothing else. */
-export type Sent = (type: ResourceType, name: string) => Uint8Array | undefined;
+export type SentResources = (type: ResourceType, name: string) => Uint8Array | undefined;
 
 const decode = <Desc extends DescMessage>(schema: Desc, body: Uint8Array | undefined): MessageShape<Desc> | undefined =>
   body && known(schema, fromBinary(schema, body));
 
-export const readListener = (sent: Sent, name: string): Listener | undefined =>
+export const readListener = (sent: SentResources, name: string): Listener | undefined =>
   decode(ListenerSchema, sent("listener", name));
 
-export function readRouteTable(sent: Sent, { routeSpecifier }: HttpConnectionManager): RouteConfiguration {
+export function readRouteTable(sent: SentResources, { routeSpecifier }: HttpConnectionManager): RouteConfiguration {
   if (routeSpecifier.case === "routeConfig") return routeSpecifier.value;
   const name = routeSpecifier.case === "rds" ? routeSpecifier.value.routeConfigName : "";
   const table = decode(RouteConfigurationSchema, sent("route", name));
@@ -44,7 +44,11 @@ export function readRouteTable(sent: Sent, { routeSpecifier }: HttpConnectionMan
  */
 const decodedHosts = new WeakMap<Uint8Array, WeakRef<VirtualHost>>();
 
-export function readVirtualHost(sent: Sent, table: RouteConfiguration, domain: string): VirtualHost | undefined {
+export function readVirtualHost(
+  sent: SentResources,
+  table: RouteConfiguration,
+  domain: string,
+): VirtualHost | undefined {
   const inline = table.virtualHosts.find(({ domains }) => domains.includes(domain));
   if (inline !== undefined) return known(VirtualHostSchema, inline);
   const body = table.vhds && sent("virtualHost", virtualHostName(table.name, domain));
@@ -55,7 +59,7 @@ export function readVirtualHost(sent: Sent, table: RouteConfiguration, domain: s
 }
 
 /** The configuration of a chain entry, stated in it or sent by ECDS. */
-export function readFilter(sent: Sent, { name, configType }: Pick<HttpFilter, "name" | "configType">): Any {
+export function readFilter(sent: SentResources, { name, configType }: Pick<HttpFilter, "name" | "configType">): Any {
   const config =
     configType.case === "typedConfig"
       ? configType.value
@@ -65,7 +69,7 @@ export function readFilter(sent: Sent, { name, configType }: Pick<HttpFilter, "n
 }
 
 /** The endpoints that take new requests, as `address:port`. Undefined if the cluster is not sent. */
-export function readEndpoints(sent: Sent, name: string): readonly string[] | undefined {
+export function readEndpoints(sent: SentResources, name: string): readonly string[] | undefined {
   const cluster = decode(ClusterSchema, sent("cluster", name));
   if (cluster === undefined) return undefined;
   const assignment = cluster.loadAssignment ?? decode(ClusterLoadAssignmentSchema, sent("endpoint", name));

@@ -3,45 +3,45 @@ import { deepEqual, type Fields } from "../../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
 import type { Manifests } from "../../check/index.ts";
 import { mapPair, omit, type Pair } from "../../request-classes/index.ts";
-import type { Gap } from "../results.ts";
-import type { Source, Version } from "../versions.ts";
+import type { ReviewGap } from "../results.ts";
+import type { ReviewSource, ReviewVersion } from "../versions.ts";
 
-export type Written = Manifests["objects"][number];
+export type InputObject = Manifests["objects"][number];
 
-export const objectsOf = ({ manifests }: Source): readonly Written[] => manifests?.objects ?? [];
+export const inputObjects = ({ manifests }: ReviewSource): readonly InputObject[] => manifests?.objects ?? [];
 
-export const isTranslated = ({ kind, group }: Written): boolean =>
+export const isTranslated = ({ kind, group }: InputObject): boolean =>
   isStoredKind(kind) && storedKinds[kind].group === group;
 
-export const titleOf = ({ kind, namespace, name, document }: Written): string =>
+export const objectTitle = ({ kind, namespace, name, document }: InputObject): string =>
   `${kind} ${[namespace, name || basename(document.file)].filter(Boolean).join("/")}`;
 
 /** An entry of the list of what was not seen. */
-export function entryFor(written: Written, text: string, name = titleOf(written)): Gap {
+export function gapForObject(written: InputObject, text: string, name = objectTitle(written)): ReviewGap {
   const { document, path } = written;
   const { line, lineText } = document.locate(path);
   // An object in memory has no lines.
-  return { object: titleOf(written), place: lineText ? `${document.file}:${line}` : document.file, text, name };
+  return { object: objectTitle(written), place: lineText ? `${document.file}:${line}` : document.file, text, name };
 }
 
 /** A tool's intervals and timeouts do not change its output. */
-export const essenceOf = ({ value, unknownData }: Written): readonly (Fields | undefined)[] => [
+export const comparableContent = ({ value, unknownData }: InputObject): readonly (Fields | undefined)[] => [
   omit(value, "metadata status spec"),
   omit(value["spec"], "interval refreshInterval retryInterval timeout dependsOn"),
   unknownData,
 ];
 
-/** Those of the chosen objects that only one version has, or whose essence differs. */
-export function differing(
-  versions: Pair<Version>,
-  choose: (version: Version) => readonly Written[],
-  essence: (written: Written, version: Version) => unknown = essenceOf,
-): readonly Written[] {
-  const sides = mapPair(versions, (version) => Map.groupBy(choose(version), titleOf));
+/** The chosen objects that only one version has, or whose content differs. */
+export function differingObjects(
+  versions: Pair<ReviewVersion>,
+  choose: (version: ReviewVersion) => readonly InputObject[],
+  content: (written: InputObject, version: ReviewVersion) => unknown = comparableContent,
+): readonly InputObject[] {
+  const sides = mapPair(versions, (version) => Map.groupBy(choose(version), objectTitle));
   return [...new Map([...sides[0], ...sides[1]])].flatMap(([title, [written]]) => {
-    const essences = mapPair(versions, (version, side) =>
-      sides[side].get(title)?.map((each) => essence(each, version)),
+    const contents = mapPair(versions, (version, side) =>
+      sides[side].get(title)?.map((each) => content(each, version)),
     );
-    return written === undefined || deepEqual(...essences) ? [] : written;
+    return written === undefined || deepEqual(...contents) ? [] : written;
   });
 }

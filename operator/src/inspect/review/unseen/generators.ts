@@ -2,11 +2,19 @@
 import { dirname, normalize, relative, sep } from "node:path";
 import { entriesIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
-import { indexMakers } from "../../check/index.ts";
+import { indexGenerators } from "../../check/index.ts";
 import { omit, type Pair } from "../../request-classes/index.ts";
-import type { Gap } from "../results.ts";
-import type { Version } from "../versions.ts";
-import { differing, entryFor, essenceOf, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+import type { ReviewGap } from "../results.ts";
+import type { ReviewVersion } from "../versions.ts";
+import {
+  comparableContent,
+  differingObjects,
+  gapForObject,
+  type InputObject,
+  inputObjects,
+  isTranslated,
+  objectTitle,
+} from "./entry.ts";
 
 /** The kinds that can generate any object, by their groups. */
 const generators = new Map(
@@ -31,20 +39,20 @@ const generators = new Map(
  */
 const isPassive = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
 
-const ofRoute = /\b(parentRefs?|gatewayRefs)"?:/;
-const ofOurObject = /"apiVersion":"(gateway\.networking|config\.aether)/;
+const routeFieldPattern = /\b(parentRefs?|gatewayRefs)"?:/;
+const ourApiVersionPattern = /"apiVersion":"(gateway\.networking|config\.aether)/;
 
-function isGenerator(written: Written): boolean {
+function isGenerator(written: InputObject): boolean {
   const { group, kind, value } = written;
   // If even its kind is encrypted, an object can be anything.
   if (generators.get(group)?.includes(kind) || kind.startsWith("${")) return true;
   if (isPassive(group) || isTranslated(written)) return false;
   const spec = JSON.stringify(value["spec"] ?? {});
-  return ofRoute.test(spec) || ofOurObject.test(spec);
+  return routeFieldPattern.test(spec) || ourApiVersionPattern.test(spec);
 }
 
 /** Whether a kustomization only lists the manifests and folders beside it, so that they are its output. */
-function isPlainList({ group, value, document: { file } }: Written, files: readonly string[]): boolean {
+function isPlainList({ group, value, document: { file } }: InputObject, files: readonly string[]): boolean {
   if (group !== "kustomize.config.k8s.io" || Object.keys(omit(value, "apiVersion kind resources")).length > 0)
     return false;
   const listed = listOf(value["resources"]).map((each) => normalize(`${textOf(each)}${sep}`));
@@ -59,9 +67,9 @@ function isPlainList({ group, value, document: { file } }: Written, files: reado
 }
 
 /** Returns a function that finds the sources of a generator, and the ConfigMaps and Secrets with its values. */
-function indexInputs(objects: readonly Written[]): (generator: Written) => readonly Written[] {
+function indexInputs(objects: readonly InputObject[]): (generator: InputObject) => readonly InputObject[] {
   const byName = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
-  const namedBy = ({ namespace, value }: Written) => {
+  const namedBy = ({ namespace, value }: InputObject) => {
     const { chartRef, sourceRef, chart, valuesFrom, inputsFrom, postBuild } = fieldsOf(value["spec"]);
     const ofChart = fieldOf(fieldOf(chart, "spec"), "sourceRef");
     return [chartRef, sourceRef, ofChart, valuesFrom, inputsFrom, fieldOf(postBuild, "substituteFrom")]
@@ -70,7 +78,7 @@ function indexInputs(objects: readonly Written[]): (generator: Written) => reado
       .flatMap((ref) => {
         // Kustomize may still give the generator or its source a namespace.
         const wanted = textOf(ref["namespace"]) || namespace;
-        const isThere = (each: Written) =>
+        const isThere = (each: InputObject) =>
           wanted === "" || each.namespace === wanted || !fieldOf(each.value["metadata"], "namespace");
         return byName.get(`${textOf(ref["kind"])} ${textOf(ref["name"])}`)?.filter(isThere) ?? [];
       });
@@ -78,100 +86,105 @@ function indexInputs(objects: readonly Written[]): (generator: Written) => reado
   return (generator) => namedBy(generator).flatMap((input) => [input, ...namedBy(input)]);
 }
 
-function survey(objects: readonly Written[]) {
+function indexGeneratorOutput(objects: readonly InputObject[]) {
   const all = objects.filter(isGenerator);
   const output = all.length === 0 ? [] : objects;
-  const made = new Set(output.flatMap(indexMakers(all)));
+  const made = new Set(output.flatMap(indexGenerators(all)));
   const files = [...new Set(output.map(({ document }) => document.file))];
   const unrendered = all.filter((each) => !made.has(each) && !isPlainList(each, files));
   return { all, rendered: [...made], unrendered, inputsOf: indexInputs(output) };
 }
 
-export const unrenderedAmong = (objects: readonly Written[]): readonly string[] =>
-  survey(objects).unrendered.map(titleOf);
+export const unrenderedAmong = (objects: readonly InputObject[]): readonly string[] =>
+  indexGeneratorOutput(objects).unrendered.map(objectTitle);
 
-const surveys = new WeakMap<Version, ReturnType<typeof survey>>();
+const outputIndexes = new WeakMap<ReviewVersion, ReturnType<typeof indexGeneratorOutput>>();
 
-export function generatorsIn(version: Version): ReturnType<typeof survey> {
-  const known = surveys.get(version) ?? survey(objectsOf(version));
-  surveys.set(version, known);
+export function generatorsIn(version: ReviewVersion): ReturnType<typeof indexGeneratorOutput> {
+  const known = outputIndexes.get(version) ?? indexGeneratorOutput(inputObjects(version));
+  outputIndexes.set(version, known);
   return known;
 }
 
-export const unrenderedIn = (version: Version): readonly Gap[] =>
-  [...new Map(generatorsIn(version).unrendered.map((each) => [titleOf(each), each])).values()].map((each) =>
-    entryFor(each, "it may generate routes or guards, and its output is not in the input"),
+export const unrenderedIn = (version: ReviewVersion): readonly ReviewGap[] =>
+  [...new Map(generatorsIn(version).unrendered.map((each) => [objectTitle(each), each])).values()].map((each) =>
+    gapForObject(each, "it may generate routes or guards, and its output is not in the input"),
   );
 
 /** The sources that no generator in the input uses. A generator in the cluster may use them. */
-function looseSources(version: Version): readonly Written[] {
+function unusedSources(version: ReviewVersion): readonly InputObject[] {
   const { all, inputsOf } = generatorsIn(version);
   const used = new Set(all.flatMap(inputsOf));
-  return objectsOf(version).filter((each) => each.group === "source.toolkit.fluxcd.io" && !used.has(each));
+  return inputObjects(version).filter((each) => each.group === "source.toolkit.fluxcd.io" && !used.has(each));
 }
 
 /** The parts of a generator's values that plainly describe routes. */
-const routesOf = (generator: Written, version: Version): readonly unknown[] =>
+const routesOf = (generator: InputObject, version: ReviewVersion): readonly unknown[] =>
   [generator, ...generatorsIn(version).inputsOf(generator)]
     .flatMap(({ value }) => entriesIn(omit(value, "metadata status")))
     .filter(({ key, value }) =>
       typeof value === "string"
-        ? ofRoute.test(value)
-        : /^(http)?routes?$/i.test(key) || Object.keys(fieldsOf(value)).some((name) => ofRoute.test(`${name}:`)),
+        ? routeFieldPattern.test(value)
+        : /^(http)?routes?$/i.test(key) ||
+          Object.keys(fieldsOf(value)).some((name) => routeFieldPattern.test(`${name}:`)),
     )
     .map(({ value }) => value);
 
 /** The fields of a generator that SOPS has encrypted. A renderer without the key cannot show their effect. */
-const encryptedFieldsOf = ({ value }: Written) =>
+const encryptedFieldsOf = ({ value }: InputObject) =>
   usesIn({ name: "", object: value["spec"] }).filter(({ name }) => name.startsWith("ENCRYPTED_"));
 
 /** The releases that were rendered without some of their values. Those may add a route, or switch off a guard. */
-export function renderedBlindly(version: Version): readonly Gap[] {
+export function renderedWithoutValues(version: ReviewVersion): readonly ReviewGap[] {
   const { rendered, inputsOf } = generatorsIn(version);
-  const readsUnknown = (each: Written) =>
+  const readsUnknown = (each: InputObject) =>
     each.kind === "HelmRelease" && inputsOf(each).some(({ unknownData }) => unknownData);
   return rendered
     .filter((each) => readsUnknown(each) || encryptedFieldsOf(each).length > 0)
-    .map((each) => entryFor(each, "it was rendered without its encrypted values", `values of ${titleOf(each)}`));
+    .map((each) =>
+      gapForObject(each, "it was rendered without its encrypted values", `values of ${objectTitle(each)}`),
+    );
 }
 
 /** The edits of generators whose effect their output does not show. */
-export function editedGenerators(versions: Pair<Version>): readonly Gap[] {
-  const withInputs = (generator: Written, version: Version) =>
-    [generator, ...generatorsIn(version).inputsOf(generator)].map(essenceOf);
-  const routesIn = (version: Version, title: string) =>
-    generatorsIn(version).all.flatMap((each) => (titleOf(each) === title ? routesOf(each, version) : []));
+export function editedGenerators(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+  const withInputs = (generator: InputObject, version: ReviewVersion) =>
+    [generator, ...generatorsIn(version).inputsOf(generator)].map(comparableContent);
+  const routesIn = (version: ReviewVersion, title: string) =>
+    generatorsIn(version).all.flatMap((each) => (objectTitle(each) === title ? routesOf(each, version) : []));
   const text = "it differs, and may generate routes or guards: compare the rendered manifests";
-  const edited = differing(versions, (version) => generatorsIn(version).unrendered, withInputs).map((each): Gap => {
-    const { name = "", ...gap } = entryFor(each, text);
-    // The user who accepted the generator could not know these routes. A version that is read from a cluster has no
-    // generators to compare.
-    return versions[0].cluster || deepEqual(routesIn(versions[0], name), routesIn(versions[1], name))
-      ? { ...gap, name }
-      : { ...gap, text: "the routes in its values differ: compare the rendered manifests" };
-  });
-  const encryptedValues = (version: Version) => {
+  const edited = differingObjects(versions, (version) => generatorsIn(version).unrendered, withInputs).map(
+    (each): ReviewGap => {
+      const { name = "", ...gap } = gapForObject(each, text);
+      // The user who accepted the generator could not know these routes. A version that is read from a cluster has no
+      // generators to compare.
+      return versions[0].cluster || deepEqual(routesIn(versions[0], name), routesIn(versions[1], name))
+        ? { ...gap, name }
+        : { ...gap, text: "the routes in its values differ: compare the rendered manifests" };
+    },
+  );
+  const encryptedValues = (version: ReviewVersion) => {
     const { rendered, inputsOf } = generatorsIn(version);
     const inputs = rendered.filter(({ kind }) => kind === "HelmRelease").flatMap(inputsOf);
     return [...new Set(inputs)].filter(({ unknownData }) => unknownData);
   };
-  const partlyEncrypted = (version: Version) =>
+  const partlyEncrypted = (version: ReviewVersion) =>
     generatorsIn(version).rendered.filter((each) => encryptedFieldsOf(each).length > 0);
   return [
     ...edited,
-    ...differing(versions, partlyEncrypted, encryptedFieldsOf).map((each) =>
-      entryFor(each, "its encrypted values differ"),
+    ...differingObjects(versions, partlyEncrypted, encryptedFieldsOf).map((each) =>
+      gapForObject(each, "its encrypted values differ"),
     ),
-    ...differing(versions, looseSources).map((each) => entryFor(each, text)),
-    ...differing(versions, encryptedValues).map((each) =>
-      entryFor(each, "its encrypted data differ, and are the values of a release"),
+    ...differingObjects(versions, unusedSources).map((each) => gapForObject(each, text)),
+    ...differingObjects(versions, encryptedValues).map((each) =>
+      gapForObject(each, "its encrypted data differ, and are the values of a release"),
     ),
   ];
 }
 
 /** The changed custom resources that are not known to generate anything, although their operators may. */
-export function editedCustomResources(versions: Pair<Version>): readonly string[] {
-  const isCustom = (each: Written) =>
+export function editedCustomResources(versions: Pair<ReviewVersion>): readonly string[] {
+  const isCustom = (each: InputObject) =>
     !isPassive(each.group) && !isTranslated(each) && !isGenerator(each) && !each.group.endsWith(".fluxcd.io");
-  return differing(versions, (version) => objectsOf(version).filter(isCustom)).map(titleOf);
+  return differingObjects(versions, (version) => inputObjects(version).filter(isCustom)).map(objectTitle);
 }

@@ -3,64 +3,64 @@ import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
 import { fieldOf, textOf } from "../../../core/lib/index.ts";
-import { referencesOf } from "../../overview/index.ts";
+import { findReferences } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
-import { nameOf } from "../assumptions.ts";
-import type { Gap } from "../results.ts";
-import { placeOf } from "../treatment.ts";
+import { kindAndKey } from "../assumptions.ts";
+import type { ReviewGap } from "../results.ts";
+import { locateObject } from "../reported-outcome.ts";
 import { dataOfInvalidFilters } from "../unusable-data.ts";
-import type { Version } from "../versions.ts";
-import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+import type { ReviewVersion } from "../versions.ts";
+import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
 
 /** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
-const secretMakers = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
+const secretGeneratorKinds = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
 
 /**
  * The objects from which an operator generates a Secret that a version refers to. The files lack that Secret, so it has
  * a stand-in.
  */
-const makersOfSecrets = ({ manifests, assumed }: Version): readonly Written[] =>
+const secretGenerators = ({ manifests, assumed }: ReviewVersion): readonly InputObject[] =>
   (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
-    if (!secretMakers.test(kind)) return false;
+    if (!secretGeneratorKinds.test(kind)) return false;
     const target = fieldOf(spec, "target") ?? fieldOf(spec, "destination");
     const made = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
     return assumed.has(`Secret ${namespace || "default"}/${made}`);
   });
 
-const foreignPolicies = ({ manifests }: Version): readonly Written[] =>
+const foreignPolicies = ({ manifests }: ReviewVersion): readonly InputObject[] =>
   (manifests?.foreignPolicies ? manifests.objects : []).filter(
     (each) => !isTranslated(each) && readForeignPolicy(each.value) !== undefined,
   );
 
 /** The Secrets and ConfigMaps whose unknown data differ in an entry that both versions read. */
-function unknownData(versions: Pair<Version>): readonly Written[] {
-  const unknownIn = (version: Version) => objectsOf(version).filter((each) => each.unknownData);
+function unknownData(versions: Pair<ReviewVersion>): readonly InputObject[] {
+  const unknownIn = (version: ReviewVersion) => inputObjects(version).filter((each) => each.unknownData);
   if (versions.flatMap(unknownIn).length === 0) return [];
   const [earlier, later] = mapPair(versions, ({ changes }) =>
     Map.groupBy(
-      changes.flatMap((change) => referencesOf(change, change.object)),
-      ({ to }) => nameOf(to),
+      changes.flatMap((change) => findReferences(change, change.object)),
+      ({ to }) => kindAndKey(to),
     ),
   );
-  const entriesRead = (each: Written) =>
-    later.get(titleOf(each))?.map(({ fields }) => each.unknownData?.[textOf(fields["key"])] ?? each.unknownData);
-  return differing(versions, unknownIn, entriesRead).filter(
-    (each) => earlier.has(titleOf(each)) && later.has(titleOf(each)),
+  const entriesRead = (each: InputObject) =>
+    later.get(objectTitle(each))?.map(({ fields }) => each.unknownData?.[textOf(fields["key"])] ?? each.unknownData);
+  return differingObjects(versions, unknownIn, entriesRead).filter(
+    (each) => earlier.has(objectTitle(each)) && later.has(objectTitle(each)),
   );
 }
 
 /** The HTTPFilters that are invalid with made-up values. With the real ones, their rules may be served. */
-export const filtersWithoutValues = (version: Version): readonly Gap[] =>
+export const filtersWithoutValues = (version: ReviewVersion): readonly ReviewGap[] =>
   dataOfInvalidFilters(version)
-    .filter(({ from, to }) => from.field?.startsWith("spec.valuesFrom") && version.assumed.has(nameOf(to)))
+    .filter(({ from, to }) => from.field?.startsWith("spec.valuesFrom") && version.assumed.has(kindAndKey(to)))
     .map(({ from, to }) => ({
-      ...placeOf(version, from),
-      text: `it is invalid without the data of ${nameOf(to)}`,
-      name: nameOf(from),
+      ...locateObject(version, from),
+      text: `it is invalid without the data of ${kindAndKey(to)}`,
+      name: kindAndKey(from),
     }));
 
 /** The files of folders with a chart or a kustomization that gave no object, such as values and patches, by their content. */
-function sourcesOf({ manifests }: Version): ReadonlyMap<string, string> {
+function sourcesOf({ manifests }: ReviewVersion): ReadonlyMap<string, string> {
   const { inputs = [], objects = [] } = manifests ?? {};
   const roots = inputs.flatMap(({ name }) =>
     /^(Chart|kustomization)\.ya?ml$/.test(basename(name)) ? dirname(name) + sep : [],
@@ -76,7 +76,7 @@ function sourcesOf({ manifests }: Version): ReadonlyMap<string, string> {
 }
 
 /** `known` are the gaps that may already name a file. */
-export function editsForOtherTools(versions: Pair<Version>, known: readonly Gap[]): readonly Gap[] {
+export function editsForOtherTools(versions: Pair<ReviewVersion>, known: readonly ReviewGap[]): readonly ReviewGap[] {
   const [before, after] = mapPair(versions, sourcesOf);
   const onlyIn = (own: typeof before, other: typeof before) =>
     [...own].flatMap(([content, name]) => (other.has(content) ? [] : name));
@@ -86,14 +86,14 @@ export function editsForOtherTools(versions: Pair<Version>, known: readonly Gap[
     ...onlyIn(before, after).filter((name) => !added.some((each) => basename(each) === basename(name))),
   ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
-  const entries = (objects: readonly Written[], why: string) => objects.map((each) => entryFor(each, why));
+  const entries = (objects: readonly InputObject[], why: string) => objects.map((each) => gapForObject(each, why));
   // A version that is read from a cluster has only the kinds that we translate, so it cannot show whether other
   // implementations' policies differ.
-  const policies = versions[0].cluster ? [] : differing(versions, foreignPolicies);
+  const policies = versions[0].cluster ? [] : differingObjects(versions, foreignPolicies);
   return [
     ...entries(unknownData(versions), "its data differ, and are encrypted, filled in later or invalid"),
     ...entries(
-      differing(versions, makersOfSecrets),
+      differingObjects(versions, secretGenerators),
       "it differs, so the Secret that is generated from it may differ too",
     ),
     ...entries(policies, "it differs, and belongs to another implementation"),

@@ -2,15 +2,23 @@
 // nothing, or differs from what its manifest says.
 import { fieldOf, fieldsOf, textOf } from "../../../core/lib/index.ts";
 import type { Pair } from "../../request-classes/index.ts";
-import type { Gap } from "../results.ts";
-import type { Version } from "../versions.ts";
-import { differing, entryFor, essenceOf, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+import type { ReviewGap } from "../results.ts";
+import type { ReviewVersion } from "../versions.ts";
+import {
+  comparableContent,
+  differingObjects,
+  gapForObject,
+  type InputObject,
+  inputObjects,
+  isTranslated,
+  objectTitle,
+} from "./entry.ts";
 
 /** Annotations, each with the values that have an effect. */
-type Marks = Readonly<Record<string, RegExp>>;
+type AnnotationPatterns = Readonly<Record<string, RegExp>>;
 
 /** With these, the cluster may lack an object. */
-const skipping: Marks = {
+const skipAnnotations: AnnotationPatterns = {
   "helm.sh/hook": /^(?!.*-install).+/,
   "helm.sh/hook-delete-policy": /hook-succeeded/,
   "argocd.argoproj.io/hook": /^(?!.*Sync\b).+/,
@@ -21,43 +29,49 @@ const skipping: Marks = {
 };
 
 /** With these, a tool applies an object only once. */
-const freezing: Marks = {
+const applyOnceAnnotations: AnnotationPatterns = {
   "helm.sh/hook": /^(?!.*-upgrade).*-install/,
   "kustomize.toolkit.fluxcd.io/ssa": /^IfNotPresent$/i,
 };
 
-/** Flux reads its marks from labels too. */
-function markOf({ value: { metadata } }: Written, marks: Marks): string | undefined {
-  for (const [name, values] of Object.entries(marks))
-    for (const place of name.includes(".fluxcd.") ? ["annotation", "label"] : ["annotation"]) {
-      const stated = fieldsOf(fieldOf(metadata, `${place}s`))[name];
-      if (stated !== undefined && values.test(textOf(stated))) return `${place} ${name}`;
+/** Flux reads these annotations from labels too. */
+function findAnnotation({ value: { metadata } }: InputObject, patterns: AnnotationPatterns): string | undefined {
+  for (const [name, values] of Object.entries(patterns))
+    for (const section of name.includes(".fluxcd.") ? ["annotation", "label"] : ["annotation"]) {
+      const stated = fieldsOf(fieldOf(metadata, `${section}s`))[name];
+      if (stated !== undefined && values.test(textOf(stated))) return `${section} ${name}`;
     }
   return undefined;
 }
 
 /** Hooks often create objects of the core group, whose absence exposes nothing. */
-const oursIn = (version: Version): readonly Written[] =>
-  objectsOf(version).filter((each) => each.group !== "" && isTranslated(each));
+const oursIn = (version: ReviewVersion): readonly InputObject[] =>
+  inputObjects(version).filter((each) => each.group !== "" && isTranslated(each));
 
-const skippedIn = (version: Version): readonly Written[] => oursIn(version).filter((each) => markOf(each, skipping));
+const skippedIn = (version: ReviewVersion): readonly InputObject[] =>
+  oursIn(version).filter((each) => findAnnotation(each, skipAnnotations));
 
-const entryOf = (each: Written): Gap =>
-  entryFor(each, `the cluster may lack it, because of its ${markOf(each, skipping)}`);
+const entryOf = (each: InputObject): ReviewGap =>
+  gapForObject(each, `the cluster may lack it, because of its ${findAnnotation(each, skipAnnotations)}`);
 
-export const transientIn = (version: Version): readonly Gap[] => skippedIn(version).map(entryOf);
+export const transientIn = (version: ReviewVersion): readonly ReviewGap[] => skippedIn(version).map(entryOf);
 
-export function editedTransients(versions: Pair<Version>): readonly Gap[] {
-  const frozen = new Set(oursIn(versions[1]).flatMap((each) => (markOf(each, freezing) ? titleOf(each) : [])));
-  const unapplied = differing(
+export function editedTransients(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+  const frozen = new Set(
+    oursIn(versions[1]).flatMap((each) => (findAnnotation(each, applyOnceAnnotations) ? objectTitle(each) : [])),
+  );
+  const unapplied = differingObjects(
     versions,
-    (version) => oursIn(version).filter((each) => frozen.has(titleOf(each))),
-    (each) => [essenceOf(each), fieldOf(each.value["metadata"], "labels")],
+    (version) => oursIn(version).filter((each) => frozen.has(objectTitle(each))),
+    (each) => [comparableContent(each), fieldOf(each.value["metadata"], "labels")],
   );
   return [
-    ...differing(versions, skippedIn, (each) => markOf(each, skipping)).map(entryOf),
+    ...differingObjects(versions, skippedIn, (each) => findAnnotation(each, skipAnnotations)).map(entryOf),
     ...unapplied.map((each) =>
-      entryFor(each, `the cluster may not get this version of it, because of its ${markOf(each, freezing)}`),
+      gapForObject(
+        each,
+        `the cluster may not get this version of it, because of its ${findAnnotation(each, applyOnceAnnotations)}`,
+      ),
     ),
   ];
 }

@@ -6,7 +6,7 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { allKinds, type CustomKind, parseText, type ServedKinds } from "../../cluster/source/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { isFields, textOf } from "../../core/lib/index.ts";
-import { readDefinition } from "./definitions.ts";
+import { parseCrd } from "./crds.ts";
 
 /** Release channels of the Gateway API. */
 export const channels = ["standard", "experimental"] as const;
@@ -16,7 +16,7 @@ export type Channel = (typeof channels)[number];
 export const kubernetesMinors = { oldest: 30, newest: 37 } as const;
 
 /** The kinds that a cluster serves, given its release and the channel of its CRDs. */
-export type Served = ServedKinds & {
+export type ClusterKinds = ServedKinds & {
   /** Looks up a kind that has a schema but is not translated. Undefined if it is unknown; it has no versions if it is not served. */
   readonly otherKind: (group: string, kind: string) => KnownKind | undefined;
   /** Stored kinds that this cluster lacks. */
@@ -28,10 +28,11 @@ export type Served = ServedKinds & {
 export type KnownKind = { readonly versions: ReadonlyMap<string, CustomKind> };
 
 /** Says which versions of each kind a cluster serves. `minor` is the minor version of Kubernetes. */
-export function createServed(channel: Channel, minor: number = kubernetesMinors.newest): Served {
+export function createClusterKinds(channel: Channel, minor: number = kubernetesMinors.newest): ClusterKinds {
   const versionsOf = (kind: StoredKind): readonly string[] => {
-    const lives = builtinVersions[kind];
-    if (lives !== undefined) return allKinds.versionsOf(kind).filter((version) => (lives[version] ?? 0) <= minor);
+    const isServedIn = builtinVersions[kind];
+    if (isServedIn !== undefined)
+      return allKinds.versionsOf(kind).filter((version) => (isServedIn[version] ?? 0) <= minor);
     const isBuiltIn = channel === "experimental" || !isOfGatewayApi(kind);
     return isBuiltIn ? allKinds.versionsOf(kind) : [...versionsIn(channel, kind).keys()];
   };
@@ -58,8 +59,8 @@ const withAnyHeaderValue = new WeakMap<Schema, Schema>();
  * What a cluster with either channel accepts. Only the experimental CRDs have a pattern for header values, which
  * translation validates itself.
  */
-export function createAnyChannel(): Served {
-  const served = createServed("experimental");
+export function createAnyChannelKinds(): ClusterKinds {
+  const served = createClusterKinds("experimental");
   const withoutPattern = (key: string, value: unknown) =>
     key === "pattern" && textOf(value).startsWith("^[!-~]+(") ? undefined : value;
   return {
@@ -99,7 +100,7 @@ function readVersions(channel: Channel, kind: StoredKind): ReadonlyMap<string, C
   const file = fileURLToPath(import.meta.resolve(`@gatewright/crd-types/crds/${channel}/${group}_${plural}.yaml`));
   if (!existsSync(file)) return new Map();
   const parsed = parseText(readFileSync(file, "utf8"));
-  const definition = parsed.kind === "value" ? readDefinition(parsed.value) : undefined;
+  const definition = parsed.kind === "value" ? parseCrd(parsed.value) : undefined;
   if (definition?.kind !== "definition") throw new Error(`${file} cannot be read`);
   return definition.versions;
 }

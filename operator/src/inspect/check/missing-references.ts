@@ -3,29 +3,29 @@ import type { Subject } from "../../gatewayapi/index.ts";
 import type { Change, Store } from "../../core/store/index.ts";
 import {
   allReferences,
-  changeOf,
-  grantFor,
+  createValidObject,
+  getStoredObject,
   impliedReferences,
   namespaceOf,
-  objectAt,
-  type Ref,
-  type Reference,
+  type ObjectFieldRef,
+  type ObjectReference,
+  referenceGrantFor,
   standInFor,
 } from "../overview/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
-import type { Reporter } from "./reporter.ts";
-import { tellTranslated } from "./tell.ts";
-import type { Extendable } from "./translate.ts";
+import type { FindingReporter } from "./reporter.ts";
+import { reportTranslation } from "./report-translation.ts";
+import type { ExtendableTranslation } from "./translate.ts";
 
-/** A reference to an object, or the need for a grant, that the files do not satisfy. */
-type Lack = { readonly from: Ref; readonly subject: Subject };
+/** A reference whose target or ReferenceGrant is not in the files. */
+type MissingReference = { readonly from: ObjectFieldRef; readonly subject: Subject };
 
 /**
  * Reports the problems of a translation. Whatever is missing is reported, and then replaced by a stand-in, so that it hides no other
  * problem. Returns the stand-ins.
  */
-export function tellWithStandIns(
-  translated: Extendable,
+export function reportWithStandIns(
+  translated: ExtendableTranslation,
   options: ConditionOptions,
   controllerName: string,
 ): readonly Change[] {
@@ -33,82 +33,82 @@ export function tellWithStandIns(
   const assumed = new Set(options.assumed);
   const standIns: Change[] = [];
   const madeUp = new Set<string>();
-  const told = new Set<string>();
+  const reported = new Set<string>();
   /**
    * The warnings about references that bypass a guard. They are collected before any ReferenceGrant is made up, since a
    * grant would permit more.
    */
-  let skips: (() => void)[] = [];
+  let bypassWarnings: (() => void)[] = [];
   let hasMadeUpGrant = false;
   for (;;) {
-    const lacks: Lack[] = [];
-    if (!hasMadeUpGrant) skips = [];
+    const missing: MissingReference[] = [];
+    if (!hasMadeUpGrant) bypassWarnings = [];
     const others: (() => void)[] = [];
-    const sort = (from: Ref, subject: Subject | undefined, tell: () => void): void => {
+    const sort = (from: ObjectFieldRef, subject: Subject | undefined, report: () => void): void => {
       // A stand-in can have the name of an invalid object in the files, which has none of the stand-in's problems.
-      if (madeUp.has(nameOf(from))) return;
-      if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(tell);
-      lacks.push({ from, subject });
+      if (madeUp.has(refKey(from))) return;
+      if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(report);
+      missing.push({ from, subject });
       // Each reference is reported once: if its grant is missing, a later pass does not add that its target is missing
       // too.
       const reference = [from.kind, from.key, from.field, subject.kind, subject.key].join(" ");
-      if (!told.has(reference)) tell();
-      told.add(reference);
+      if (!reported.has(reference)) report();
+      reported.add(reference);
     };
-    const sorting: Reporter = {
-      tell: (each) => sort(each, each.subject, () => reporter.tell(each)),
-      tellProblem: (kind, key, problem) => {
+    const sorting: FindingReporter = {
+      report: (each) => sort(each, each.subject, () => reporter.report(each)),
+      reportProblem: (kind, key, problem) => {
         if (problem.dependsOn?.some((name) => assumed.has(name))) return;
-        const tell = () => reporter.tellProblem(kind, key, problem);
-        if (problem.reason !== "guard-skipped") sort({ kind, key, field: problem.field }, problem.subject, tell);
-        else if (!hasMadeUpGrant) skips.push(tell);
+        const report = () => reporter.reportProblem(kind, key, problem);
+        if (problem.reason !== "guard-skipped") sort({ kind, key, field: problem.field }, problem.subject, report);
+        else if (!hasMadeUpGrant) bypassWarnings.push(report);
       },
     };
-    tellTranslated(translated, { ...options, reporter: sorting, assumed });
-    const all = standInsFor(lacks, translated.store, controllerName).filter((each) => !assumed.has(nameOf(each)));
+    reportTranslation(translated, { ...options, reporter: sorting, assumed });
+    const all = standInsFor(missing, translated.store, controllerName).filter((each) => !assumed.has(refKey(each)));
     // Grants are made up last.
     const objects = all.filter(({ kind }) => kind !== "ReferenceGrant");
     const next = objects.length > 0 ? objects : all;
     hasMadeUpGrant ||= objects.length === 0;
     if (next.length === 0) {
-      for (const tell of [...others, ...skips]) tell();
+      for (const report of [...others, ...bypassWarnings]) report();
       return standIns;
     }
     for (const change of next) {
-      assumed.add(nameOf(change));
-      madeUp.add(nameOf(change));
+      assumed.add(refKey(change));
+      madeUp.add(refKey(change));
       standIns.push(change);
     }
     translated.add(next);
   }
 }
 
-const nameOf = ({ kind, key }: Ref): string => `${kind} ${key}`;
+const refKey = ({ kind, key }: ObjectFieldRef): string => `${kind} ${key}`;
 
-function standInsFor(lacks: readonly Lack[], store: Store, controllerName: string): readonly Change[] {
-  if (lacks.length === 0) return [];
-  const usesOf = Map.groupBy(allReferences(store), ({ to }) => nameOf(to));
+function standInsFor(missing: readonly MissingReference[], store: Store, controllerName: string): readonly Change[] {
+  if (missing.length === 0) return [];
+  const usesOf = Map.groupBy(allReferences(store), ({ to }) => refKey(to));
   const distinct = new Map(
-    lacks.map((lack) => {
+    missing.map((lack) => {
       const { from, subject } = lack;
-      return [subject.trouble === "missing" ? nameOf(subject) : `${nameOf(subject)} ${nameOf(from)}`, lack];
+      return [subject.trouble === "missing" ? refKey(subject) : `${refKey(subject)} ${refKey(from)}`, lack];
     }),
   );
   return [...distinct.values()].flatMap(({ from, subject }) => {
-    if (subject.trouble === "not-granted") return grantFor(from, subject);
-    const uses: readonly Reference[] = usesOf.get(nameOf(subject)) ?? [
+    if (subject.trouble === "not-granted") return referenceGrantFor(from, subject);
+    const uses: readonly ObjectReference[] = usesOf.get(refKey(subject)) ?? [
       { from, to: subject, fields: {} },
-      ...impliedReferences(from, objectAt(store, from), namespaceOf(subject.key)),
+      ...impliedReferences(from, getStoredObject(store, from), namespaceOf(subject.key)),
     ];
     switch (subject.kind) {
       case "Namespace":
-        return changeOf(subject, {}, wantedLabels(store));
+        return createValidObject(subject, {}, wantedLabels(store));
       case "HTTPFilter":
         // The stand-in for a missing HTTPFilter is a compressor, which conflicts with no other filter, not even another
         // compressor.
-        return changeOf(subject, { spec: { compression: { algorithm: "Gzip" } } });
+        return createValidObject(subject, { spec: { compression: { algorithm: "Gzip" } } });
       case "TrafficExtension":
-        return changeOf(subject, { spec: { dynamicModule: { name: "stand-in" } } });
+        return createValidObject(subject, { spec: { dynamicModule: { name: "stand-in" } } });
       default:
         return standInFor(subject, uses, controllerName);
     }

@@ -8,12 +8,12 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import { fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import type { CheckResult } from "./check.ts";
-import { parsePath, type WrittenObject } from "./documents.ts";
-import { arrange, type Finding, type Identity } from "./finding.ts";
+import { parseFieldPath, type WrittenObject } from "./documents.ts";
+import { type Finding, type Identity, sortAndDeduplicate } from "./finding.ts";
 import type { RuleId } from "../../core/ir/index.ts";
 
 /** The rules that an API server checks too, so that our verdicts can be compared with its verdicts. */
-const ofServers: ReadonlySet<RuleId> = new Set([
+const apiServerRules: ReadonlySet<RuleId> = new Set([
   "not-an-object",
   "unknown-kind",
   "unserved-version",
@@ -27,38 +27,38 @@ const ofServers: ReadonlySet<RuleId> = new Set([
 /** The maximum number of concurrent requests. */
 const maxParallel = 8;
 
-type Resource = { readonly plural: string; readonly isNamespaced: boolean };
+type DiscoveredResource = { readonly plural: string; readonly isNamespaced: boolean };
 
 /**
  * Validates each object by a server-side dry run, and reports where the cluster disagrees with us. Rejects with `ApiUnreachableError` if
  * the server does not respond.
  */
-export async function askCluster({ objects, findings }: CheckResult, api: ApiServer): Promise<readonly Finding[]> {
-  const resourceOf = createResources(api);
+export async function compareByDryRun({ objects, findings }: CheckResult, api: ApiServer): Promise<readonly Finding[]> {
+  const resourceOf = createResourceResolver(api);
   const refused = new Set(
     findings
-      .filter(({ severity, rule }) => severity === "error" && ofServers.has(rule))
-      .map(({ group, kind, namespace, name }) => keyOf({ group, kind, namespace, name })),
+      .filter(({ severity, rule }) => severity === "error" && apiServerRules.has(rule))
+      .map(({ group, kind, namespace, name }) => identityKey({ group, kind, namespace, name })),
   );
-  const told: Finding[] = [];
+  const disagreements: Finding[] = [];
   const queue = objects.filter(({ name }) => name !== "").values();
   const work = async () => {
     for (const object of queue) {
-      const response = await ask(object, api, resourceOf);
-      told.push(...differences(object, response, refused.has(keyOf(object))));
+      const response = await dryRun(object, api, resourceOf);
+      disagreements.push(...findDisagreements(object, response, refused.has(identityKey(object))));
     }
   };
   await Promise.all(Array.from({ length: maxParallel }, work));
-  return arrange(told);
+  return sortAndDeduplicate(disagreements);
 }
 
-const keyOf = ({ group, kind, namespace, name }: Identity): string => [group, kind, namespace, name].join(" ");
+const identityKey = ({ group, kind, namespace, name }: Identity): string => [group, kind, namespace, name].join(" ");
 
 /** Sends an object to the server as a dry run. Returns undefined if the server does not have its kind. */
-async function ask(
+async function dryRun(
   { value, namespace, name }: WrittenObject & Identity,
   api: ApiServer,
-  resourceOf: ReturnType<typeof createResources>,
+  resourceOf: ReturnType<typeof createResourceResolver>,
 ): Promise<ApiResponse | undefined> {
   const apiVersion = textOf(value["apiVersion"]);
   const resource = await resourceOf(apiVersion, textOf(value["kind"]));
@@ -81,10 +81,12 @@ async function ask(
 }
 
 /** Resolves kinds to resources by discovery, with one request for each group version. */
-function createResources(api: ApiServer): (apiVersion: string, kind: string) => Promise<Resource | undefined> {
-  const known = new Map<string, Promise<ReadonlyMap<string, Resource>>>();
+function createResourceResolver(
+  api: ApiServer,
+): (apiVersion: string, kind: string) => Promise<DiscoveredResource | undefined> {
+  const known = new Map<string, Promise<ReadonlyMap<string, DiscoveredResource>>>();
 
-  async function read(apiVersion: string): Promise<ReadonlyMap<string, Resource>> {
+  async function read(apiVersion: string): Promise<ReadonlyMap<string, DiscoveredResource>> {
     const path = groupOf(apiVersion) === "" ? `/api/${apiVersion}` : `/apis/${apiVersion}`;
     const response = await api.request({ method: "GET", path });
     const { resources } = isSuccess(response) ? fieldsOf(response.body) : {};
@@ -100,45 +102,45 @@ function createResources(api: ApiServer): (apiVersion: string, kind: string) => 
   }
 
   return async (apiVersion, kind) => {
-    const reading = known.get(apiVersion) ?? read(apiVersion);
-    known.set(apiVersion, reading);
-    return (await reading).get(kind);
+    const pending = known.get(apiVersion) ?? read(apiVersion);
+    known.set(apiVersion, pending);
+    return (await pending).get(kind);
   };
 }
 
-function differences(
+function findDisagreements(
   object: WrittenObject & Identity,
   response: ApiResponse | undefined,
-  isRefusedHere: boolean,
+  failsOffline: boolean,
 ): readonly Finding[] {
-  const tell = (severity: Finding["severity"], rule: RuleId, message: string, field = ""): Finding => {
+  const report = (severity: Finding["severity"], rule: RuleId, message: string, field = ""): Finding => {
     const { document, path, group, kind, namespace, name } = object;
-    const { line, column } = document.locate([...path, ...parsePath(field)]);
+    const { line, column } = document.locate([...path, ...parseFieldPath(field)]);
     return { severity, file: document.file, line, column, group, kind, namespace, name, field, rule, message };
   };
   if (response === undefined) {
     const isOurs = findKindInGroup(object.group, object.kind) !== undefined;
-    if (isRefusedHere) return [];
+    if (failsOffline) return [];
     const message = `the cluster has no kind ${object.kind} in ${textOf(object.value["apiVersion"])}`;
-    return [tell(isOurs ? "error" : "warning", isOurs ? "server-refuses" : "server-not-asked", message)];
+    return [report(isOurs ? "error" : "warning", isOurs ? "server-refuses" : "server-not-asked", message)];
   }
   if (isSuccess(response))
-    return isRefusedHere
-      ? [tell("warning", "server-accepts", "the cluster accepts it, but this check rejects it")]
+    return failsOffline
+      ? [report("warning", "server-accepts", "the cluster accepts it, but this check rejects it")]
       : [];
-  const reason = notAsked(response);
-  if (reason !== undefined) return [tell("warning", "server-not-asked", reason)];
-  if (isRefusedHere) return [];
+  const reason = unrelatedFailure(response);
+  if (reason !== undefined) return [report("warning", "server-not-asked", reason)];
+  if (failsOffline) return [];
   const causes = [...applyFailures(response.body), ...causesOf(response.body)];
   return causes.length === 0
-    ? [tell("error", "server-refuses", apiFailure(response))]
-    : causes.map(({ field, message }) => tell("error", "server-refuses", message, field));
+    ? [report("error", "server-refuses", apiFailure(response))]
+    : causes.map(({ field, message }) => report("error", "server-refuses", message, field));
 }
 
 /**
  * The error, if the dry run failed for a reason other than the object, such as missing rights or a missing namespace.
  */
-function notAsked(response: ApiResponse): string | undefined {
+function unrelatedFailure(response: ApiResponse): string | undefined {
   const { status, body } = response;
   if (applyFailures(body).length > 0) return undefined;
   const message = textOf(fieldsOf(body)["message"]);
@@ -149,10 +151,10 @@ function notAsked(response: ApiResponse): string | undefined {
   return isOfNamespace || isOfRights || status === 429 || status >= 500 ? apiFailure(response) : undefined;
 }
 
-type Cause = { readonly field: string; readonly message: string };
+type StatusCause = { readonly field: string; readonly message: string };
 
 /** Parses the schema violations of a server-side apply. The server reports them with status 500, one on each line. */
-function applyFailures(body: unknown): readonly Cause[] {
+function applyFailures(body: unknown): readonly StatusCause[] {
   const message = textOf(fieldsOf(body)["message"]);
   if (!message.startsWith("failed to create typed patch object")) return [];
   return [...message.matchAll(/^(?:.*\): |\s*)\.([^\s:]+): (.+)$/gm)].map(([, field = "", words = ""]) => ({
@@ -161,9 +163,9 @@ function applyFailures(body: unknown): readonly Cause[] {
   }));
 }
 
-function causesOf(body: unknown): readonly Cause[] {
+function causesOf(body: unknown): readonly StatusCause[] {
   const { causes } = fieldsOf(fieldsOf(body)["details"]);
-  return (Array.isArray(causes) ? causes.filter(isFields) : []).flatMap(({ field, message }): readonly Cause[] =>
+  return (Array.isArray(causes) ? causes.filter(isFields) : []).flatMap(({ field, message }): readonly StatusCause[] =>
     textOf(message) === "" ? [] : [{ field: textOf(field).replace(/^<nil>$/, ""), message: textOf(message) }],
   );
 }

@@ -2,9 +2,9 @@
 import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
 import { type Access, codeRefuses, type Judgement, verdictOn } from "../../access/index.ts";
-import type { Ref } from "../overview/index.ts";
-import type { Backend } from "./backends.ts";
-import type { Effect, Filter } from "./filters.ts";
+import type { ObjectFieldRef } from "../overview/index.ts";
+import type { ComparedBackend } from "./backends.ts";
+import type { ComparedFilter, Effect } from "./filters.ts";
 
 export const aspects = [
   "status",
@@ -19,76 +19,80 @@ export const aspects = [
 export type Aspect = (typeof aspects)[number];
 
 /** A setting for people (`text`), and for comparison (`id`). */
-export type Setting = {
+export type ComparedSetting = {
   readonly id: string;
   readonly text: string;
   /** Set if it has no effect on a request that a filter refuses. */
   readonly needsForwarding?: true;
 };
 
-export const setting = (text: string, id = text): Setting => ({ id, text });
+export const setting = (text: string, id = text): ComparedSetting => ({ id, text });
 
 /** The type of an entry that only marks a position among the filters. Its settings are compared elsewhere. */
 export const positionMark = "position";
 
-export type Applied = Filter & Judgement;
+export type AppliedFilter = ComparedFilter & Judgement;
 
-/** A part of the requests, and where it ends. */
-export type Share = {
+/** A weighted part of the requests, and its destination. */
+export type TrafficShare = {
   /** From 0 to 1. */
   readonly weight: number;
-  readonly backend?: Backend | undefined;
+  readonly backend?: ComparedBackend | undefined;
   /** The backend, or else what Envoy does instead. */
-  readonly end: Setting;
+  readonly end: ComparedSetting;
   readonly status?: number;
   /** Set if these requests fail closed: why. */
   readonly causes?: readonly Cause[];
-  /** The filter that answers with `status`. */
-  readonly refusedBy?: Filter;
-  readonly filters: readonly Applied[];
-  readonly settings: Partial<Readonly<Record<"rewrites" | "timeouts" | "filters" | "remainder", readonly Setting[]>>>;
+  /** The filter that replies with `status`. */
+  readonly refusedBy?: ComparedFilter;
+  readonly filters: readonly AppliedFilter[];
+  readonly settings: Partial<
+    Readonly<Record<"rewrites" | "timeouts" | "filters" | "remainder", readonly ComparedSetting[]>>
+  >;
 };
 
-export type Rule = {
-  readonly ref: Ref;
+export type MatchedRule = {
+  readonly ref: ObjectFieldRef;
   /** In the form `HTTPRoute demo/shop, rule cart`. */
   readonly label: string;
   /** The objects that the rule needs and lacks, or may not use. */
-  readonly lacks: readonly Ref[];
+  readonly lacks: readonly ObjectFieldRef[];
 };
 
-export type Handling = {
+export type RequestOutcome = {
   /** Undefined if no rule of a user takes the requests. */
-  readonly rule: Rule | undefined;
-  readonly shares: readonly Share[];
-  readonly aspects: Readonly<Record<Aspect, Setting>>;
+  readonly rule: MatchedRule | undefined;
+  readonly shares: readonly TrafficShare[];
+  readonly aspects: Readonly<Record<Aspect, ComparedSetting>>;
   readonly id: string;
 };
 
-export const accessOf = ({ filters }: Share): Access => verdictOn(filters).access;
+export const shareAccess = ({ filters }: TrafficShare): Access => verdictOn(filters).access;
 
 /** The assumptions on which the guards of a share depend. */
-export const conditionsOf = ({ filters }: Share): readonly string[] =>
+export const guardAssumptions = ({ filters }: TrafficShare): readonly string[] =>
   verdictOn(filters).doubted.flatMap(({ effect, premises }) =>
     effect === "guards" ? premises.map(({ text }) => text) : [],
   );
 
 /** Whether we cannot tell what a filter does, even if its author has declared it a guard. */
-export const isProgram = ({ effect, premises = [] }: Applied): boolean =>
+export const isProgram = ({ effect, premises = [] }: AppliedFilter): boolean =>
   effect === "unknown" || premises.includes(codeRefuses);
 
-export const guardsOf = ({ filters }: Share): readonly Applied[] => filters.filter(({ isGuard }) => isGuard);
+export const guardsOf = ({ filters }: TrafficShare): readonly AppliedFilter[] =>
+  filters.filter(({ isGuard }) => isGuard);
 
-const remarks: Partial<Record<Effect, string>> = { restricts: ", which lets unauthenticated clients pass" };
+const effectSuffixes: Partial<Record<Effect, string>> = { restricts: ", which lets unauthenticated clients pass" };
 
-const settingOf = ({ name, id, effect }: Applied): Setting => setting(name + (remarks[effect] ?? ""), id);
+const settingOf = ({ name, id, effect }: AppliedFilter): ComparedSetting =>
+  setting(name + (effectSuffixes[effect] ?? ""), id);
 
-function join(settings: readonly Setting[]): Setting {
+function join(settings: readonly ComparedSetting[]): ComparedSetting {
   const ids = settings.map(({ id }) => id).toSorted();
   return { id: JSON.stringify(ids), text: settings.map(({ text }) => text).join(", ") };
 }
 
-const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share: Share) => Setting>> = {
+const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share: TrafficShare) => ComparedSetting>> = {
   guards: (share) => join(guardsOf(share).map(settingOf)),
   rewrites: ({ settings }) => join(settings.rewrites ?? []),
   timeouts: ({ settings }) => join(settings.timeouts ?? []),
@@ -103,8 +107,8 @@ const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share
 
 const percent = (weight: number): string => `${Number((weight * 100).toPrecision(3))}%`;
 
-/** Where the shares end, with their weights. */
-export function describeEnds(shares: readonly Share[], isWhole = true): Setting {
+/** The destinations of the shares, with their weights. */
+export function describeDestinations(shares: readonly TrafficShare[], isWhole = true): ComparedSetting {
   const groups = [...Map.groupBy(shares, ({ end }) => end.id)].map(([id, own]) => ({
     id,
     text: own[0]?.end.text ?? "",
@@ -119,25 +123,25 @@ export function describeEnds(shares: readonly Share[], isWhole = true): Setting 
 }
 
 /** One setting if all shares agree, and else one for each. */
-function summarize(shares: readonly Share[], of: (share: Share) => Setting): Setting {
+function summarize(shares: readonly TrafficShare[], of: (share: TrafficShare) => ComparedSetting): ComparedSetting {
   const groups = [...Map.groupBy(shares, (share) => of(share).id)].toSorted(([left], [right]) =>
     compareText(left, right),
   );
   const [first] = shares;
   if (first !== undefined && groups.length === 1) return of(first);
   const parts = groups.map(([id, own]) => {
-    const ends = describeEnds(own, false);
+    const ends = describeDestinations(own, false);
     return setting(`${(own[0] && of(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
   });
   return setting(parts.map(({ text }) => text).join("; "), parts.map(({ id }) => id).join());
 }
 
-export function createHandling(rule: Rule | undefined, shares: readonly Share[]): Handling {
-  const answers = shares.map((share) => (share.backend ? { ...share, end: setting("forwarded") } : share));
+export function createRequestOutcome(rule: MatchedRule | undefined, shares: readonly TrafficShare[]): RequestOutcome {
+  const statuses = shares.map((share) => (share.backend ? { ...share, end: setting("forwarded") } : share));
   const { guards, rewrites, timeouts, filters, order, remainder } = settingsOf;
   const own = {
-    status: describeEnds(answers),
-    backends: describeEnds(shares),
+    status: describeDestinations(statuses),
+    backends: describeDestinations(shares),
     guards: summarize(shares, guards),
     rewrites: summarize(shares, rewrites),
     timeouts: summarize(shares, timeouts),

@@ -1,13 +1,13 @@
-import type { Ending, Reasons } from "./reason.ts";
+import type { Reasons, RequestEnding } from "./reason.ts";
 
 /** Whether Gatewright itself produced this status, and no user's configuration asked for it. */
 const isOurs =
   (expected: number) =>
-  ({ status, isStated }: Ending) =>
+  ({ status, isStated }: RequestEnding) =>
     status === expected && isStated !== true;
 
 /** The reasons for which a request is not forwarded by any rule. */
-export const ofRoutes = {
+export const routeReasons = {
   "no-rule": {
     text: "no rule matches the request",
     field: "`hostnames`, `matches` and `parentRefs` of the route",

@@ -1,7 +1,7 @@
 import type { Reasons } from "./reason.ts";
 
 /** The reasons that come from the client's connection, or from Envoy itself. */
-export const ofClients = {
+export const clientReasons = {
   "client-left": {
     text: "the client left before the response ended",
     cure: "This is normal for streams. Otherwise raise the timeout of the client or its load balancer.",

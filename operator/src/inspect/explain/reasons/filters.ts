@@ -1,7 +1,7 @@
 import type { Reasons } from "./reason.ts";
 
 /** The reasons for which a filter ends a request. */
-export const ofFilters = {
+export const filterReasons = {
   "unreadable-address": {
     text: "a trusted proxy has sent no valid client IP address",
     field: "`clients.trustedProxies`",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { RequestExplanation } from "../explanation.ts";
-import type { Snapshot } from "./snapshot.ts";
-import { unreadRivals } from "./unread-rivals.ts";
+import type { ClusterSnapshot } from "./snapshot.ts";
+import { unreadCompetingKinds } from "./unread-routes.ts";
 
 const bySelector = { from: "Selector", selector: { matchLabels: { gateway: "web" } } };
 
@@ -16,7 +16,7 @@ const cases: Record<string, [object, string[], string[]]> = {
   "namespaces by a label that the unread one lacks": [bySelector, ["HTTPRoute ", "HTTPRoute blog"], []],
 };
 
-describe("unreadRivals()", () => {
+describe("unreadCompetingKinds()", () => {
   for (const [name, [namespaces, unread, expected]] of Object.entries(cases))
     it(`finds [${expected.join()}] if a listener admits ${name}`, () => {
       const changes = [
@@ -35,7 +35,7 @@ describe("unreadRivals()", () => {
       const question = { kind: "request", url: "http://shop.example.com/", method: "GET", headers: [] } as const;
       for (const answer of [{ gateway: "edge/web", listener: "http" }, {}])
         assert.deepEqual(
-          unreadRivals(snapshot as unknown as Snapshot, question, answer as RequestExplanation),
+          unreadCompetingKinds(snapshot as unknown as ClusterSnapshot, question, answer as RequestExplanation),
           expected,
         );
     });

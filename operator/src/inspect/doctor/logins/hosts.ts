@@ -4,20 +4,20 @@ import type { Gateway, HTTPRoute, ListenerSet, ParentReference } from "@gatewrig
 import { keyOf, objectKey } from "../../../core/store/index.ts";
 import { anyHost, covers, selects } from "../../../gatewayapi/index.ts";
 
-export type Routing = {
+export type RoutesAndParents = {
   readonly routes: readonly HTTPRoute[];
   readonly parents: readonly (Gateway | ListenerSet)[];
 };
 
 /** A listener and a host at which browsers reach an OIDC filter. */
-export type Site = {
+export type LoginHost = {
   readonly gateway: string;
   readonly host: string;
   readonly protocol: string;
   readonly port: number;
 };
 
-export function sitesOf(filter: HTTPFilter, { routes, parents }: Routing): readonly Site[] {
+export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAndParents): readonly LoginHost[] {
   const targets = (kind: string, key: string, listener?: string) =>
     (filter.spec.targetRefs ?? []).some(
       (ref) =>
@@ -47,7 +47,7 @@ export function sitesOf(filter: HTTPFilter, { routes, parents }: Routing): reado
     );
   }
 
-  function sitesAt(route: HTTPRoute, ref: ParentReference): readonly Site[] {
+  function hostsAt(route: HTTPRoute, ref: ParentReference): readonly LoginHost[] {
     const key = objectKey(ref.namespace ?? route.metadata.namespace ?? "", ref.name);
     const parent = parents.find((each) => each.kind === (ref.kind ?? "Gateway") && keyOf(each) === key);
     if (parent === undefined) return [];
@@ -70,7 +70,7 @@ export function sitesOf(filter: HTTPFilter, { routes, parents }: Routing): reado
   return routes.flatMap((route) =>
     (route.status?.parents ?? [])
       .filter(({ conditions }) => conditions.some(({ type, status }) => type === "Accepted" && status === "True"))
-      .flatMap(({ parentRef }) => sitesAt(route, parentRef)),
+      .flatMap(({ parentRef }) => hostsAt(route, parentRef)),
   );
 }
 
@@ -83,8 +83,8 @@ const gatewayOf = (parent: Gateway | ListenerSet): string =>
  * For each host without a wildcard, the origins that browsers may use. A host with only HTTP listeners also gets an
  * https origin, since a proxy in front of them may terminate TLS.
  */
-export function originsOf(sites: readonly Site[]): readonly (readonly string[])[] {
-  const exact = sites.filter(({ host }) => !host.startsWith("*"));
+export function browserOrigins(loginHosts: readonly LoginHost[]): readonly (readonly string[])[] {
+  const exact = loginHosts.filter(({ host }) => !host.startsWith("*"));
   return [...Map.groupBy(exact, ({ host }) => host)].map(([host, own]) => {
     const stated = own.map(({ protocol, port }) => new URL(`${protocol}://${host}:${port}`).origin);
     const secure = stated.filter((origin) => origin.startsWith("https:"));

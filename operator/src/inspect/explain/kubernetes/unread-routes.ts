@@ -1,25 +1,33 @@
-// A route or ListenerSet that the user may not read can take a request, so the objects that they can read prove nothing.
+// A route or ListenerSet that the user may not read could match the request first, so a result from the readable
+// objects is not certain.
 import type { AllowedRoutes } from "@gatewright/crd-types/gateway/v1";
 import { matchesSelector } from "../../../gatewayapi/index.ts";
 import { namespaceOf } from "../context.ts";
 import type { RequestExplanation } from "../explanation.ts";
 import type { RequestQuestion } from "../question.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { ClusterSnapshot } from "./snapshot.ts";
 
-type Admitted = { readonly from?: string; readonly selector?: NonNullable<AllowedRoutes["namespaces"]>["selector"] };
+type NamespaceRule = {
+  readonly from?: string;
+  readonly selector?: NonNullable<AllowedRoutes["namespaces"]>["selector"];
+};
 
 const routeKinds: Readonly<Record<string, string>> = { "tls:": "TLSRoute", "tcp:": "TCPRoute", "udp:": "UDPRoute" };
 
 /** The kinds that could change who gets a request at a Gateway, and that the user may not list wherever they count. */
-export function unreadRivals(
-  { changes, isUnread }: Snapshot,
+export function unreadCompetingKinds(
+  { changes, isUnread }: ClusterSnapshot,
   question: RequestQuestion,
-  answer: RequestExplanation,
+  explanation: RequestExplanation,
 ): readonly string[] {
   if (question.fromNamespace !== undefined) return [];
 
   /** Of `kind` and Namespace, those that are unread for what the owner of a listener admits. */
-  function unreadOf(kind: string, { from = "Same", selector = {} }: Admitted, ownerKey: string): readonly string[] {
+  function unreadOf(
+    kind: string,
+    { from = "Same", selector = {} }: NamespaceRule,
+    ownerKey: string,
+  ): readonly string[] {
     if (from === "None") return [];
     if (from === "Same") return isUnread(kind, namespaceOf(ownerKey)) ? [kind] : [];
     if (isUnread("Namespace", "")) return isUnread(kind, "") ? [kind] : from === "All" ? [] : ["Namespace"];
@@ -30,12 +38,12 @@ export function unreadRivals(
     return admitted.some(({ key }) => isUnread(kind, key)) ? [kind] : [];
   }
 
-  const isAsked = (gateway: string) => gateway === (answer.gateway ?? question.gateway ?? gateway);
+  const isAsked = (gateway: string) => gateway === (explanation.gateway ?? question.gateway ?? gateway);
   const isGrpc = question.headers.some((header) => /^content-type: *application\/grpc/i.test(header));
   const kinds = [routeKinds[URL.parse(question.url)?.protocol ?? ""] ?? "HTTPRoute", ...(isGrpc ? ["GRPCRoute"] : [])];
   const ofListeners = (listeners: readonly { name: string; allowedRoutes?: AllowedRoutes }[], ownerKey: string) =>
     listeners
-      .filter(({ name }) => name === (answer.listener ?? name))
+      .filter(({ name }) => name === (explanation.listener ?? name))
       .flatMap(({ allowedRoutes }) =>
         kinds.flatMap((kind) => unreadOf(kind, allowedRoutes?.namespaces ?? {}, ownerKey)),
       );

@@ -2,13 +2,13 @@ import { type ConfigurationKey, configurationTraits, gatewayOf, parseUseKey } fr
 import type { Change } from "../../core/store/index.ts";
 import { reportedBackendKinds } from "../../gatewayapi/index.ts";
 import { staticConfig } from "../../xds/index.ts";
-import type { Told } from "./reporter.ts";
+import type { TranslationFinding } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
 /** Returns why Envoy rejects a whole configuration, or undefined if it accepts it. */
 export type Validate = (config: object) => Promise<string | undefined>;
 
-export type Rendering = {
+export type EnvoyValidationInput = {
   readonly changes: readonly Change[];
   readonly translated: Translated;
   readonly translate: (changes: readonly Change[]) => Translated;
@@ -38,40 +38,43 @@ const suspectKinds = [
 const maxRejections = 10;
 
 /** Gives Envoy the configuration of each Gateway and of the mesh, and finds the objects that make it reject one. */
-export async function askEnvoy(rendering: Rendering, validate: Validate): Promise<readonly Told[]> {
-  const { xds } = rendering.translated;
-  const told: Told[] = [];
+export async function findEnvoyRejections(
+  input: EnvoyValidationInput,
+  validate: Validate,
+): Promise<readonly TranslationFinding[]> {
+  const { xds } = input.translated;
+  const findings: TranslationFinding[] = [];
   for (const proxy of new Set([...xds.listener.keys()].map((key) => parseUseKey(key).proxy))) {
     if (
       configurationTraits(proxy).parentKind === "Gateway" &&
-      rendering.translated.gateways.get(gatewayOf(proxy)) === undefined
+      input.translated.gateways.get(gatewayOf(proxy)) === undefined
     )
       continue;
     if ((await validate(staticConfig(xds, proxy))) !== undefined)
-      told.push(...(await blame(proxy, rendering, validate)));
+      findings.push(...(await findRejectedObjects(proxy, input, validate)));
   }
-  return told;
+  return findings;
 }
 
-async function blame(
+async function findRejectedObjects(
   proxy: ConfigurationKey,
-  { changes, translate, translated }: Rendering,
+  { changes, translate, translated }: EnvoyValidationInput,
   validate: Validate,
-): Promise<readonly Told[]> {
+): Promise<readonly TranslationFinding[]> {
   const others = changes.filter(({ kind }) => !suspectKinds.includes(kind));
   const suspects = suspectKinds.flatMap((suspect) => changes.filter(({ kind }) => kind === suspect));
   const withFirst = (count: number) =>
     validate(staticConfig(translate([...others, ...suspects.slice(0, count)]).xds, proxy));
-  const told: Told[] = [];
-  while (told.length < maxRejections) {
+  const findings: TranslationFinding[] = [];
+  while (findings.length < maxRejections) {
     const rejection = await firstRejection(suspects.length, withFirst);
     if (rejection === undefined) break;
     const [culprit] = rejection.count === 0 ? [] : suspects.splice(rejection.count - 1, 1);
     const { kind, key } = culprit ?? ownerOf(proxy, translated);
-    told.push({ kind, key, field: "spec", rule: "envoy", message: `Envoy rejects it: ${rejection.reason}` });
+    findings.push({ kind, key, field: "spec", rule: "envoy", message: `Envoy rejects it: ${rejection.reason}` });
     if (culprit === undefined) break;
   }
-  return told;
+  return findings;
 }
 
 const ownerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
@@ -86,9 +89,9 @@ async function firstRejection(total: number, withFirst: (count: number) => Retur
   let [accepted, rejected] = [-1, total];
   while (rejected - accepted > 1) {
     const middle = Math.floor((accepted + rejected) / 2);
-    const answer = await withFirst(middle);
-    if (answer === undefined) accepted = middle;
-    else [rejected, reason] = [middle, answer];
+    const rejection = await withFirst(middle);
+    if (rejection === undefined) accepted = middle;
+    else [rejected, reason] = [middle, rejection];
   }
   return { count: rejected, reason };
 }

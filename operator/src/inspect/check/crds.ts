@@ -3,7 +3,7 @@ import { type CustomKind, readCustom } from "../../cluster/source/index.ts";
 import { isFields, messageOf } from "../../core/lib/index.ts";
 
 /** A parsed CustomResourceDefinition. */
-export type Definition =
+export type ParsedCrd =
   | {
       readonly kind: "definition";
       readonly group: string;
@@ -14,10 +14,10 @@ export type Definition =
     }
   | { readonly kind: "unusable"; readonly field: string; readonly message: string };
 
-const unusable = (field: string, message: string): Definition => ({ kind: "unusable", field, message });
+const unusable = (field: string, message: string): ParsedCrd => ({ kind: "unusable", field, message });
 
 /** Reads a CRD; undefined if the value is not one. */
-export function readDefinition(value: unknown): Definition | undefined {
+export function parseCrd(value: unknown): ParsedCrd | undefined {
   if (!isFields(value) || value["kind"] !== "CustomResourceDefinition") return undefined;
   const { apiVersion } = value;
   if (typeof apiVersion !== "string" || !apiVersion.startsWith("apiextensions.k8s.io/")) return undefined;
@@ -37,7 +37,7 @@ export function readDefinition(value: unknown): Definition | undefined {
     const schema = holder["openAPIV3Schema"];
     if (!isFields(schema)) return unusable(field, "Required value");
     const custom = { schema: schema as Schema, isNamespaced: spec["scope"] !== "Cluster" };
-    const problem = problemOf(custom);
+    const problem = schemaProblem(custom);
     if (problem !== undefined) return unusable(field, problem);
     versions.set(version["name"], custom);
   }
@@ -45,7 +45,7 @@ export function readDefinition(value: unknown): Definition | undefined {
 }
 
 /** Why the CRD cannot be used for validation. Its schema may be malformed, so we run it on a dummy object first. */
-function problemOf({ schema, isNamespaced }: CustomKind): string | undefined {
+function schemaProblem({ schema, isNamespaced }: CustomKind): string | undefined {
   try {
     applyDefaults(schema, {});
     validate(schema, {});

@@ -1,5 +1,5 @@
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import { lossOf, withoutLostTargets } from "../overview/index.ts";
+import { describePolicyLoss, withoutOverriddenTargets } from "../overview/index.ts";
 import type { Finding } from "./finding.ts";
 import type { ReadObjects } from "./read.ts";
 import type { Translated } from "./translate.ts";
@@ -24,7 +24,7 @@ function middlewaresOf(ingress: unknown): readonly string[] {
  * The findings for the policies of other implementations. A guard without a substitute is an error if the files have a
  * Gateway of ours. `assumed` has the objects that the files lack, each as `kind key`.
  */
-export function lostPolicies(
+export function checkForeignPolicies(
   { foreign, objects }: Pick<ReadObjects, "foreign" | "objects">,
   translated: Translated,
   assumed: ReadonlySet<string>,
@@ -40,8 +40,8 @@ export function lostPolicies(
   return foreign.flatMap(({ finding, policy }): readonly Finding[] => {
     // All patches apply, whatever their age.
     const isConverted = finding.group === envoyGateway && policy.kind !== "EnvoyPatchPolicy";
-    const applied = isConverted ? withoutLostTargets(policy, ofEnvoyGateway, store) : policy;
-    const { message, isGuardLost } = lossOf(finding.message, applied, translated, isOurs);
+    const applied = isConverted ? withoutOverriddenTargets(policy, ofEnvoyGateway, store) : policy;
+    const { message, isGuardLost } = describePolicyLoss(finding.message, applied, translated, isOurs);
     // Traefik goes on serving its Ingresses and IngressRoutes. A rule that names a Middleware has an error of its own.
     const isKept = policy.isNamedByRules === true && used.has(policy.key?.replace("/", "-") ?? "");
     const isError = isGuardLost && hasOurs && !isKept;

@@ -10,14 +10,14 @@ import {
   type Listener,
 } from "../../core/ir/index.ts";
 import { fieldOf, listOf } from "../../core/lib/index.ts";
-import { type Context, isVisible, parseRef, type Ref } from "./context.ts";
+import { type ExplainContext, isVisible, type ObjectFieldRef, parseRef } from "./context.ts";
 import type { RequestQuestion } from "./question.ts";
-import { objectAt } from "../overview/index.ts";
-import type { Target } from "./target.ts";
+import { getStoredObject } from "../overview/index.ts";
+import type { ParsedUrl } from "./target.ts";
 
-export type Entry = {
+export type EntryPoint = {
   /** The Gateway or Service. */
-  readonly owner: Ref;
+  readonly owner: ObjectFieldRef;
   readonly port: number;
   /** The listener on that port. Undefined if Envoy does not listen there. */
   readonly listener: Listener | undefined;
@@ -29,10 +29,14 @@ export type Entry = {
 };
 
 /** The Gateways that the request may reach. */
-export function gatewayEntries(context: Context, question: RequestQuestion, target: Target): readonly Entry[] {
+export function gatewayEntryPoints(
+  context: ExplainContext,
+  question: RequestQuestion,
+  target: ParsedUrl,
+): readonly EntryPoint[] {
   const transport = target.scheme === "udp" ? "udp" : "tcp";
   const keys = [...context.gateways.keys()].filter((key) => (question.gateway ?? key) === key).toSorted();
-  const entries = keys.flatMap((key): readonly Entry[] => {
+  const entries = keys.flatMap((key): readonly EntryPoint[] => {
     const all = listenersOfGateway(context.listenerGroups, key).filter(
       ({ protocol }) => (protocol === "UDP") === (transport === "udp"),
     );
@@ -64,12 +68,12 @@ export function gatewayEntries(context: Context, question: RequestQuestion, targ
 }
 
 /** Resolves the host as the DNS of a pod in `namespace` does. Undefined if it is no Service. */
-export function serviceEntry(
-  context: Context,
+export function serviceEntryPoint(
+  context: ExplainContext,
   namespace: string,
-  { host, port, scheme }: Target,
+  { host, port, scheme }: ParsedUrl,
   from: string | undefined,
-): Entry | undefined {
+): EntryPoint | undefined {
   const services = context.store.objects.Service;
   const [name, stated = namespace, domain = "svc"] = host.replace(/\.$/, "").split(".");
   const key = isIP(host)
@@ -95,8 +99,8 @@ export function serviceEntry(
 export const capturedTableOf = ({ captures, name, port }: Listener, chain: string): string | undefined =>
   captures && capturedRouteTable({ service: name.replace(/:\d+$/, ""), port }, consumerOf(chain));
 
-export function refOfListener({ store }: Context, { parent, name }: GatewayListener): Ref {
+export function refOfListener({ store }: ExplainContext, { parent, name }: GatewayListener): ObjectFieldRef {
   const ref = parseRef(parent);
-  const stated = listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "listeners"));
+  const stated = listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "listeners"));
   return { ...ref, field: `spec.listeners[${stated.findIndex((each) => fieldOf(each, "name") === name)}]` };
 }

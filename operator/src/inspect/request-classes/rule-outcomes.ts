@@ -1,9 +1,22 @@
 // What a rule does with its requests. Exceptions and policies of its filters divide them further.
 import {
+  type Case,
+  circumstancesOf,
+  effectsOf,
+  everywhere,
+  formatRange,
+  judgeAddressList,
+  judgeClientValidation,
+  type Judgement,
+  type Network,
+  networkOf,
+} from "../../access/index.ts";
+import {
+  type AddressList,
+  type AddressRange,
+  admitsNobody,
   type Cause,
   causesOf,
-  useKey,
-  admitsNobody,
   type FilterChain,
   filtersOnWay,
   formatHashSources,
@@ -11,45 +24,35 @@ import {
   gatewayOf,
   isGuardedLater,
   isGuardExtension,
-  keyOfOrigin,
   isStandIn,
+  keyOfOrigin,
   type RequestFilter,
   type Route,
   sequenceOf,
   type TrafficExtension,
+  useKey,
   wayOf,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import {
-  type Case,
-  circumstancesOf,
-  effectsOf,
-  everywhere,
-  judgeClientValidation,
-  type Judgement,
-  type Network,
-  networkOf,
-} from "../../access/index.ts";
 import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isOf } from "../../filters/index.ts";
 import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
-import { connectionWinner, labelOf, problemsOfRule, rulesAtGateway, refOf } from "../explain/index.ts";
-import type { Ref } from "../overview/index.ts";
-import { describeAddressList } from "./address-lists.ts";
-import { type Backend, backendOf, partsOf } from "./backends.ts";
-import { all, always, type Condition, type Described, findRequest, not, type Space } from "./condition.ts";
-import { withSkips } from "./credentials.ts";
-import { afterExceptions, assumingSentPaths, describeFilter, type Filter, only } from "./filters.ts";
+import { connectionWinner, originToRef, problemsOfRule, routeLabel, rulesAtGateway } from "../explain/index.ts";
+import type { ObjectFieldRef } from "../overview/index.ts";
+import { type ComparedBackend, splitClusterWeight, toComparedBackend } from "./backends.ts";
+import { all, always, any, type Condition, type Described, findRequest, not, type Space, test } from "./condition.ts";
+import { withCredentialSkips } from "./credentials.ts";
+import { afterExceptions, assumingSentPaths, type ComparedFilter, describeFilter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
-  createHandling,
-  type Handling,
+  type ComparedSetting,
+  createRequestOutcome,
+  type MatchedRule,
   positionMark,
-  type Rule,
-  type Setting,
+  type RequestOutcome,
   setting,
-  type Share,
-} from "./handling.ts";
+  type TrafficShare,
+} from "./outcome.ts";
 import { preflight } from "./matchers.ts";
 import {
   corsSettings,
@@ -59,10 +62,10 @@ import {
   rewriteCheckSettings,
   timeoutSettings,
 } from "./settings.ts";
-import type { Entrance } from "./sites.ts";
+import type { SelectedChain } from "./listener-hosts.ts";
 
-export type Outcome = Described & {
-  readonly handling: Handling;
+export type OutcomeCase = Described & {
+  readonly outcome: RequestOutcome;
   /** Set for CORS preflights that Envoy answers. */
   readonly isPreflight?: boolean;
   readonly isUnusual?: boolean;
@@ -71,16 +74,16 @@ export type Outcome = Described & {
 };
 
 /** A share before we know which of its filters apply. */
-type Plan = Omit<Share, "filters"> & {
-  readonly filters: readonly Filter[];
+type SharePlan = Omit<TrafficShare, "filters"> & {
+  readonly filters: readonly ComparedFilter[];
   /** The settings that also apply to a filter's refusal. Only a route that forwards has any. */
-  readonly ofResponses?: readonly Setting[];
+  readonly ofResponses?: readonly ComparedSetting[];
 };
 
-const addressListsAt = ({ listener, chain }: Pick<Entrance, "listener" | "chain">) =>
+const addressListsAt = ({ listener, chain }: Pick<SelectedChain, "listener" | "chain">) =>
   (listener?.udp ?? chain?.tcp)?.addressLists ?? [];
 
-function networkAt({ configuration: { ir, isAssumed }, listener }: Entrance): Network {
+function networkAt({ configuration: { ir, isAssumed }, listener }: SelectedChain): Network {
   const key = listener && gatewayOf(listener.proxy);
   return key === undefined || isAssumed?.({ kind: "Gateway", key })
     ? {}
@@ -88,7 +91,7 @@ function networkAt({ configuration: { ir, isAssumed }, listener }: Entrance): Ne
 }
 
 /** The guards of a whole filter chain: address lists, client certificates and TrafficExtensions. */
-export function filtersOfChain({ configuration, listener, chain }: Entrance): readonly Filter[] {
+export function filtersOfChain({ configuration, listener, chain }: SelectedChain): readonly ComparedFilter[] {
   const extensions = (chain && listener?.extensions) ?? [];
   return [
     ...addressListsAt({ listener, chain }).map((list) =>
@@ -97,11 +100,11 @@ export function filtersOfChain({ configuration, listener, chain }: Entrance): re
     ...clientCertificates(chain),
     ...extensions
       .filter(({ stage }) => chain?.http ?? stage === "network")
-      .map((each) => program({ configuration, listener }, each)),
+      .map((each) => describeExtension({ configuration, listener }, each)),
   ];
 }
 
-function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
+function clientCertificates(chain: FilterChain | undefined): readonly ComparedFilter[] {
   const clients = chain?.tls?.clients;
   if (clients === undefined) return [];
   const [name, cases] = ["client certificate", everywhere(judgeClientValidation(clients))];
@@ -109,18 +112,18 @@ function clientCertificates(chain: FilterChain | undefined): readonly Filter[] {
 }
 
 /** `standIn` is the filter that has the extension's exceptions on a rule. */
-function program(
-  entrance: Pick<Entrance, "configuration" | "listener">,
+function describeExtension(
+  selection: Pick<SelectedChain, "configuration" | "listener">,
   extension: TrafficExtension,
   standIn?: RequestFilter,
-): Filter {
-  const { store } = entrance.configuration;
-  const ref = refOf(extension.origin);
+): ComparedFilter {
+  const { store } = selection.configuration;
+  const ref = originToRef(extension.origin);
   // The spec is compared in place of the code, since modules are not fetched.
   const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined, except: undefined };
   const isDeclared = isDeclaredGuard(store.objects.TrafficExtension.get(ref.key));
   const gate = guardingGate(extension.origin, standIn?.except);
-  const { cases } = effectsOf(gate, { ...circumstancesOf(undefined, networkAt(entrance)), isDeclared });
+  const { cases } = effectsOf(gate, { ...circumstancesOf(undefined, networkAt(selection)), isDeclared });
   return {
     name: `${ref.kind} ${ref.key}`,
     type: "program",
@@ -132,69 +135,69 @@ function program(
 }
 
 /** The filters of the chain that every request passes. An extension for a Service, or with exceptions, is among those of a rule. */
-function commonFilters(entrance: Entrance): readonly Filter[] {
-  const { listener } = entrance;
+function commonFilters(selection: SelectedChain): readonly ComparedFilter[] {
+  const { listener } = selection;
   const extensions = listener?.extensions?.filter(({ ofService, skipKey }) => (ofService ?? skipKey) === undefined);
-  return filtersOfChain(listener && extensions ? { ...entrance, listener: { ...listener, extensions } } : entrance);
+  return filtersOfChain(listener && extensions ? { ...selection, listener: { ...listener, extensions } } : selection);
 }
 
 const describeAll = (
-  { configuration, listener }: Entrance,
+  { configuration, listener }: SelectedChain,
   filters: readonly RequestFilter[] = [],
-): readonly Filter[] =>
+): readonly ComparedFilter[] =>
   filters.flatMap((filter) => {
     if (isOf(extensionMark, filter) || isOf(extensionGate, filter)) {
       const key = keyOfOrigin(filter.origin);
       const own = listener?.extensions?.find(({ ofService, skipKey }) => (ofService?.key ?? skipKey) === key);
-      return own ? program({ configuration, listener }, own, filter) : [];
+      return own ? describeExtension({ configuration, listener }, own, filter) : [];
     }
     return filter.filter === gateName
       ? []
       : describeFilter(configuration, filter, networkAt({ configuration, listener }));
   });
 
-const answer = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
+const localReply = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
 
-const toBackend = (backend: Backend) => ({ backend, end: setting(backend.name, backend.id) });
+const toBackend = (backend: ComparedBackend) => ({ backend, end: setting(backend.name, backend.id) });
 
 /** Envoy responds by itself, after the listener's filters. */
-export const ownAnswer = (entrance: Entrance, status: number): readonly Plan[] => [
+export const localReplyPlans = (selection: SelectedChain, status: number): readonly SharePlan[] => [
   {
     weight: 1,
-    ...answer(status),
-    filters: [...commonFilters(entrance), ...describeAll(entrance, entrance.host?.filters)],
+    ...localReply(status),
+    filters: [...commonFilters(selection), ...describeAll(selection, selection.host?.filters)],
     settings: {},
   },
 ];
 
-export function ruleOf({ configuration, listener }: Entrance, ref: Ref, name: string) {
+export function toMatchedRule({ configuration, listener }: SelectedChain, ref: ObjectFieldRef, name: string) {
   const problems = problemsOfRule(configuration, ref, listener?.proxy ?? "").filter(({ isWarning }) => !isWarning);
-  const label = `${ref.kind} ${ref.field?.startsWith("spec.rules") ? labelOf(name).replace(/, match \d+$/, "") : ref.key}`;
-  const rule: Rule = { ref, label, lacks: problems.flatMap(({ subject }) => subject ?? []) };
+  const label = `${ref.kind} ${ref.field?.startsWith("spec.rules") ? routeLabel(name).replace(/, match \d+$/, "") : ref.key}`;
+  const rule: MatchedRule = { ref, label, lacks: problems.flatMap(({ subject }) => subject ?? []) };
   return { rule, reason: problems[0]?.reason };
 }
 
 /** Why Envoy does not get a cluster. A mere default does not count, since the input may lack the MeshConfig. */
-function denialsOf({ configuration, listener }: Entrance, { origin }: Route, cluster: string): readonly Cause[] {
+function denialsOf({ configuration, listener }: SelectedChain, { origin }: Route, cluster: string): readonly Cause[] {
   const proxy = listener?.proxy ?? "";
   if (configuration.ir.clusterUses.get(useKey(proxy, cluster)) !== undefined) return [];
-  const denials = rulesAtGateway(configuration, refOf(origin), proxy).flatMap((view) => view.denials);
+  const denials = rulesAtGateway(configuration, originToRef(origin), proxy).flatMap((view) => view.denials);
   return denials.filter(({ isByDefault }) => !isByDefault);
 }
 
 /** The shares of an HTTP rule. `reason` says why it is invalid. `isLiteral` is as for `pathSettings`. */
-export function plansOf(
-  entrance: Entrance,
+export function planShares(
+  selection: SelectedChain,
   route: Route,
   reason: string | undefined,
   isLiteral: boolean,
-): readonly Plan[] {
+): readonly SharePlan[] {
   const { action, match, overrides = [] } = route;
-  const ofRule = sequenceOf(wayOf(entrance.host ?? {}, route));
+  const ofRule = sequenceOf(wayOf(selection.host ?? {}, route));
   const first = [
-    ...commonFilters(entrance),
-    ...overrides.map(({ origin, extension, config, filterName }): Filter => {
-      const ref = refOf(origin);
+    ...commonFilters(selection),
+    ...overrides.map(({ origin, extension, config, filterName }): ComparedFilter => {
+      const ref = originToRef(origin);
       const name = `${ref.kind} ${ref.key} (settings of a module)`;
       return {
         name,
@@ -208,21 +211,21 @@ export function plansOf(
   ];
   const ofHeaders = headerSettings("response", route.responseHeaders, action.kind === "respond");
   const ofResponses = [...ofHeaders, ...corsSettings(route.cors)];
-  const common = { weight: 1, filters: [...first, ...describeAll(entrance, ofRule)] };
+  const common = { weight: 1, filters: [...first, ...describeAll(selection, ofRule)] };
   const failure = (status: number, causes = causesOf(action)) => {
     const name = causes[0]?.reason ?? reason;
-    return { ...answer(status, name ? `${status} (${name})` : String(status)), causes };
+    return { ...localReply(status, name ? `${status} (${name})` : String(status)), causes };
   };
   if (action.kind === "redirect") {
     const rewrites = [...locationSettings(action), ...pathSettings(match.path, action.path, isLiteral)];
-    const end = answer(action.status, `${action.status} redirect`);
+    const end = localReply(action.status, `${action.status} redirect`);
     return [{ ...common, ...end, settings: { rewrites, filters: ofResponses } }];
   }
   if (action.kind === "respond") {
     const { status, answer: stated } = action;
-    const own = route.origin.kind === "HTTPFilter" && answer(status, "the filter's own answer", "own");
+    const own = route.origin.kind === "HTTPFilter" && localReply(status, "the filter's own answer", "own");
     const end = stated
-      ? answer(status, `${status} (fixed response)`, `${status} ${stated.body}`)
+      ? localReply(status, `${status} (fixed response)`, `${status} ${stated.body}`)
       : own || failure(status);
     return [
       {
@@ -239,18 +242,18 @@ export function plansOf(
   }
   const { backends, failing } = action;
   const total = backends.reduce((sum, { weight }) => sum + weight, failing?.weight ?? 0) || 1;
-  const failed = (weight: number, causes?: readonly Cause[]): Plan => ({
+  const failed = (weight: number, causes?: readonly Cause[]): SharePlan => ({
     ...common,
     ofResponses,
     weight,
     ...failure(failing?.status ?? 500, causes),
     settings: {},
   });
-  const beforeRewrite = assumingSentPaths(entrance.host, route);
+  const beforeRewrite = assumingSentPaths(selection.host, route);
   const shares = backends.flatMap((own) => {
-    const denials = denialsOf(entrance, route, own.cluster);
+    const denials = denialsOf(selection, route, own.cluster);
     if (denials.length > 0) return [failed(own.weight / total, denials)];
-    const way = entrance.host ? filtersOnWay(entrance.host, route, own) : [];
+    const filterPath = selection.host ? filtersOnWay(selection.host, route, own) : [];
     const host = own.hostRewrite ?? action.rewrite?.host;
     const settings = {
       rewrites: [
@@ -259,29 +262,31 @@ export function plansOf(
         ...rewriteCheckSettings(action),
       ],
       timeouts: timeoutSettings(action),
-      remainder: hashSettings(entrance, action),
+      remainder: hashSettings(selection, action),
       filters: [
         ...[
           ...headerSettings("request", route.requestHeaders),
           ...headerSettings("backend's request", own.requestHeaders),
-        ].map((each): Setting => ({ ...each, needsForwarding: true })),
+        ].map((each): ComparedSetting => ({ ...each, needsForwarding: true })),
         ...headerSettings("backend's response", own.responseHeaders),
         ...ofResponses,
-        ...mirrorsOf(entrance, action),
-        ...way.filter(hasSettings).map(({ filter }) => classSettings(entrance, filter)),
+        ...mirrorsOf(selection, action),
+        ...filterPath.filter(hasSettings).map(({ filter }) => classSettings(selection, filter)),
       ],
     };
-    const { credentials = [] } = entrance.configuration.ir.clusters.get(own.members?.[0] ?? own.cluster) ?? {};
-    const ofWay = describeAll(entrance, way).map((filter) => {
-      const credential = credentials.find(({ origin }) => origin && deepEqual(refOf(origin), filter.ref));
-      return credential ? withSkips(filter, credential, route) : filter;
+    const { credentials = [] } = selection.configuration.ir.clusters.get(own.members?.[0] ?? own.cluster) ?? {};
+    const pathFilters = describeAll(selection, filterPath).map((filter) => {
+      const credential = credentials.find(({ origin }) => origin && deepEqual(originToRef(origin), filter.ref));
+      return credential ? withCredentialSkips(filter, credential, route) : filter;
     });
     const passed = [
       ...first,
-      ...(route.cors ? ofWay.toSpliced(describeAll(entrance, entrance.host?.filters).length, 0, corsPosition) : ofWay),
+      ...(route.cors
+        ? pathFilters.toSpliced(describeAll(selection, selection.host?.filters).length, 0, corsPosition)
+        : pathFilters),
       ...(isGuardedLater(own) ? [atNode(own.receiver)] : []),
     ].map(beforeRewrite);
-    return partsOf(entrance.configuration, own.cluster, own.weight / total).map(({ backend, weight }) =>
+    return splitClusterWeight(selection.configuration, own.cluster, own.weight / total).map(({ backend, weight }) =>
       backend ? { weight, ...toBackend(backend), filters: passed, settings, ofResponses } : failed(weight),
     );
   });
@@ -289,7 +294,7 @@ export function plansOf(
 }
 
 /** CORS runs after the listener's filters, so only the refusals of later guards get its headers. */
-const corsPosition: Filter = {
+const corsPosition: ComparedFilter = {
   name: "CORS",
   type: positionMark,
   ref: undefined,
@@ -298,24 +303,27 @@ const corsPosition: Filter = {
   cases: only("changes"),
 };
 
-const classSettings = ({ host }: Entrance, filter: string): Setting =>
+const classSettings = ({ host }: SelectedChain, filter: string): ComparedSetting =>
   setting(`the class's settings for ${filter}`, fingerprint([host?.filterSettings?.[filter]]));
 
-function atNode(receiver: unknown): Filter {
+function atNode(receiver: unknown): ComparedFilter {
   const name = "the guards at the backend's node";
   return { name, type: name, ref: undefined, id: fingerprint([receiver]), isGuard: true, cases: only("unknown") };
 }
 
 /** The order of the backends counts, since it decides which hashes each of them gets. */
-function hashSettings({ configuration }: Entrance, { hashBy, backends }: ForwardAction): readonly Setting[] {
+function hashSettings(
+  { configuration }: SelectedChain,
+  { hashBy, backends }: ForwardAction,
+): readonly ComparedSetting[] {
   if (hashBy === undefined) return [];
-  const order = backends.map(({ cluster }) => backendOf(configuration, cluster)?.name).join(", ");
+  const order = backends.map(({ cluster }) => toComparedBackend(configuration, cluster)?.name).join(", ");
   return [setting(`a hash of ${formatHashSources(hashBy)} chooses among ${order}`)];
 }
 
-const mirrorsOf = ({ configuration }: Entrance, { mirrors }: ForwardAction): readonly Setting[] =>
+const mirrorsOf = ({ configuration }: SelectedChain, { mirrors }: ForwardAction): readonly ComparedSetting[] =>
   mirrors.map(({ cluster, fraction: { numerator, denominator }, withoutHeaders }) => {
-    const { name = "nowhere", id } = backendOf(configuration, cluster) ?? {};
+    const { name = "nowhere", id } = toComparedBackend(configuration, cluster) ?? {};
     const share = numerator / denominator;
     return setting(
       `mirrors ${Number((share * 100).toPrecision(3))}% to ${name}`,
@@ -326,13 +334,15 @@ const mirrorsOf = ({ configuration }: Entrance, { mirrors }: ForwardAction): rea
 const closed = { weight: 1, end: setting("no connection"), filters: [], settings: {} };
 
 /** A route that `requireGuards` closes keeps its line in `exposure`, as an HTTP rule does. */
-const closedBy = (found: ReturnType<typeof ruleOf> | undefined): [Rule | undefined, readonly Plan[]] =>
+const closedBy = (
+  found: ReturnType<typeof toMatchedRule> | undefined,
+): [MatchedRule | undefined, readonly SharePlan[]] =>
   found?.reason !== "GuardRequired"
     ? [undefined, [closed]]
     : [found.rule, [{ ...closed, end: setting(`no connection (${found.reason})`) }]];
 
-function ruleOfConnections(entrance: Entrance, host: string, port: number) {
-  const { configuration, listener } = entrance;
+function ruleOfConnections(selection: SelectedChain, host: string, port: number) {
+  const { configuration, listener } = selection;
   if (listener === undefined) return undefined;
   const stated = listenersOfGateway(configuration.listenerGroups, listener.proxy).filter(
     (each) => each.port === port && (each.protocol === "UDP") === (listener.udp !== undefined),
@@ -344,16 +354,16 @@ function ruleOfConnections(entrance: Entrance, host: string, port: number) {
     listener: owner,
     routeTable: owner?.routeTable,
   });
-  return winner && ruleOf(entrance, winner.ref, winner.ref.key);
+  return winner && toMatchedRule(selection, winner.ref, winner.ref.key);
 }
 
 /** What happens to connections that no HTTP filter chain takes. */
-export function outcomeOfConnections(entrance: Entrance, host: string, port: number): Outcome {
-  const { configuration, listener, chain, service } = entrance;
-  const whole = (rule: Rule | undefined, shares: readonly Plan[]) => ({
+export function outcomeOfConnections(selection: SelectedChain, host: string, port: number): OutcomeCase {
+  const { configuration, listener, chain, service } = selection;
+  const whole = (rule: MatchedRule | undefined, shares: readonly SharePlan[]) => ({
     when: always,
     shown: always,
-    handling: createHandling(rule, apply(shares, new Map())),
+    outcome: createRequestOutcome(rule, apply(shares, new Map())),
   });
   if (chain === undefined && service !== undefined) {
     const name = `Service ${service}:${port}, without Envoy`;
@@ -362,23 +372,23 @@ export function outcomeOfConnections(entrance: Entrance, host: string, port: num
   }
   const cluster = listener?.udp?.cluster;
   const { backends = cluster ? [{ cluster, weight: 1 }] : [], failingWeight = 0 } = chain?.tcp ?? {};
-  if ((chain ?? listener?.udp) === undefined || addressListsAt(entrance).some(admitsNobody))
+  if ((chain ?? listener?.udp) === undefined || addressListsAt(selection).some(admitsNobody))
     return whole(undefined, [closed]);
-  const found = ruleOfConnections(entrance, host, port);
+  const found = ruleOfConnections(selection, host, port);
   if (backends.length === 0) return whole(...closedBy(found));
   const total = backends.reduce((sum, { weight }) => sum + weight, failingWeight);
   const settings = { filters: chain?.tls ? [setting("terminates TLS")] : [] };
   const shares = [
-    ...backends.flatMap((each) => partsOf(configuration, each.cluster, each.weight / total)),
+    ...backends.flatMap((each) => splitClusterWeight(configuration, each.cluster, each.weight / total)),
     ...(failingWeight > 0 ? [{ backend: undefined, weight: failingWeight / total }] : []),
   ].map(({ backend, weight }) =>
-    backend ? { weight, ...toBackend(backend), filters: filtersOfChain(entrance), settings } : { ...closed, weight },
+    backend ? { weight, ...toBackend(backend), filters: filtersOfChain(selection), settings } : { ...closed, weight },
   );
   return whole(found?.rule, shares);
 }
 
 /** Leaves out the filters that are skipped, and ends a share at a filter that refuses it. */
-const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>): readonly Share[] =>
+const apply = (plans: readonly SharePlan[], effects: ReadonlyMap<ComparedFilter, Judgement>): readonly TrafficShare[] =>
   plans.map((plan) => {
     const applied = plan.filters
       .map((filter) => ({ ...filter, ...(effects.get(filter) ?? filter.cases[0] ?? { effect: "unknown" as const }) }))
@@ -391,7 +401,10 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>):
     const refusedBy = applied[end];
     if (refusedBy === undefined) return { ...plan, filters: applied };
     const { name, ref, status = 500 } = refusedBy;
-    const refusal = answer(status, `${status} by ${ref === undefined && status === 500 ? "an invalid guard" : name}`);
+    const refusal = localReply(
+      status,
+      `${status} by ${ref === undefined && status === 500 ? "an invalid guard" : name}`,
+    );
     return {
       weight: plan.weight,
       ...refusal,
@@ -405,20 +418,20 @@ const apply = (plans: readonly Plan[], effects: ReadonlyMap<Filter, Judgement>):
 /** The most outcomes that one rule may have. */
 const maxOutcomes = 500;
 
-type Division = Described & { readonly effects: ReadonlyMap<Filter, Case> };
+type FilterCaseSplit = Described & { readonly effects: ReadonlyMap<ComparedFilter, Case> };
 
 /** Divides the requests that meet `match` by the cases of the filters that they pass. */
-export function outcomesOf(
-  rule: Rule | undefined,
-  plans: readonly Plan[],
+export function splitByFilterCases(
+  rule: MatchedRule | undefined,
+  plans: readonly SharePlan[],
   match: Condition,
   space: Space,
-): readonly Outcome[] {
+): readonly OutcomeCase[] {
   const filters = [...new Set(plans.flatMap((plan) => plan.filters))];
-  let divisions: readonly Division[] = [{ when: always, shown: always, effects: new Map() }];
+  let divisions: readonly FilterCaseSplit[] = [{ when: always, shown: always, effects: new Map() }];
   for (const filter of filters.filter(({ cases }) => cases.length > 1)) {
     divisions = divisions.flatMap((division) =>
-      filter.cases.flatMap((own, index): readonly Division[] => {
+      filter.cases.flatMap((own, index): readonly FilterCaseSplit[] => {
         const earlier = filter.cases.slice(0, index);
         const narrow = (form: keyof Described) =>
           all([
@@ -437,18 +450,18 @@ export function outcomesOf(
     when,
     shown,
     isUnusual: effects.values().some(({ isUnusual }) => isUnusual),
-    handling: createHandling(rule, apply(plans, effects)),
+    outcome: createRequestOutcome(rule, apply(plans, effects)),
   }));
 }
 
 /** Envoy answers the CORS preflights for a rule with `cors`, so that they reach no backend. */
 export function withPreflights(
-  entrance: Entrance,
+  selection: SelectedChain,
   { cors }: Route,
-  outcomes: (plans?: readonly Plan[]) => readonly Outcome[],
-): readonly Outcome[] {
+  outcomes: (plans?: readonly SharePlan[]) => readonly OutcomeCase[],
+): readonly OutcomeCase[] {
   if (cors === undefined) return outcomes();
-  const answered = ownAnswer(entrance, 200).map((plan) => ({
+  const answered = localReplyPlans(selection, 200).map((plan) => ({
     ...plan,
     end: setting("the answer to a CORS preflight"),
     settings: { filters: corsSettings(cors) },
@@ -457,7 +470,7 @@ export function withPreflights(
   const origins = cors.allowOrigins.map((origin) =>
     origin === "*" ? "https://any.example" : origin.replaceAll("*", "any"),
   );
-  const narrow = (condition: Condition, isPreflight: boolean) => (each: Outcome) => ({
+  const narrow = (condition: Condition, isPreflight: boolean) => (each: OutcomeCase) => ({
     ...each,
     when: all([each.when, condition]),
     shown: isPreflight ? all([each.shown, condition]) : each.shown,
@@ -465,4 +478,22 @@ export function withPreflights(
     isPreflight,
   });
   return [...outcomes().map(narrow(not(preflight), false)), ...outcomes(answered).map(narrow(preflight, true))];
+}
+
+const within = (ranges: readonly AddressRange[]) =>
+  any(ranges.map((range) => test("client", "range", formatRange(range))));
+
+/** Describes the `rbac` filter of a TCP, TLS or UDP port. */
+function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, network: Network): ComparedFilter {
+  const { action, ranges, except } = list;
+  const ref = originToRef(origin);
+  return {
+    name: `${ref.kind} ${ref.key} (rbac)`,
+    type: "rbac",
+    ref,
+    id: fingerprint([list]),
+    isGuard: true,
+    cases: everywhere(judgeAddressList({ origin, ...list }, isUdp, network)),
+    admits: { when: any([within(except), action === "allow" ? within(ranges) : not(within(ranges))]), isExact: true },
+  };
 }

@@ -1,7 +1,7 @@
 import type { Reasons } from "./reason.ts";
 
 /** The reasons for which a forwarded request fails. */
-export const ofBackends = {
+export const backendReasons = {
   "no-endpoint": {
     text: "the backend has no ready endpoint",
     field: "the Service's `selector`, or `healthCheck` of its ServicePolicy",

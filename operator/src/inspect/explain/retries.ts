@@ -6,7 +6,7 @@ export const formatMs = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}
 const msOf = (duration: Duration | undefined): number => (duration === undefined ? 0 : durationMs(duration));
 
 /** The timeouts and retries of a route. */
-export function describeTries(
+export function describeTimeoutsAndRetries(
   route: Route,
   { timeout, idleTimeout, retryPolicy }: RouteAction,
   { action }: Rule,

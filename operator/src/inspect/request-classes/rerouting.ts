@@ -2,7 +2,7 @@ import { headersOf, traitsOf } from "../../filters/index.ts";
 import { testsIn } from "./condition.ts";
 import type { RequestClass } from "./derive.ts";
 import { describeFilter } from "./filters.ts";
-import { filtersOfChain } from "./outcomes.ts";
+import { filtersOfChain } from "./rule-outcomes.ts";
 
 /** The headers that Envoy itself sets or removes before routing. */
 const ownHeaders = /^header (host$|x-forwarded-|x-envoy-|x-request-id$)/;
@@ -18,16 +18,16 @@ export function whyRerouted(of: RequestClass): string | undefined {
   return known.get(of.siblings);
 }
 
-function findCause({ entrances, siblings }: RequestClass): string | undefined {
+function findCause({ selected, siblings }: RequestClass): string | undefined {
   const routes = siblings.flat().filter(({ isAdded }) => !isAdded);
   const tested = [...new Set(routes.flatMap(({ when }) => testsIn(when).map(({ on }) => on)))].filter((on) =>
     on.includes(" "),
   );
   const own = tested.find((on) => ownHeaders.test(on));
   if (own !== undefined) return `Envoy sets the ${own} before routing`;
-  for (const entrance of entrances) {
-    const { configuration, host } = entrance;
-    const program = host?.rerouting && filtersOfChain(entrance).find(({ type }) => type === "program");
+  for (const selection of selected) {
+    const { configuration, host } = selection;
+    const program = host?.rerouting && filtersOfChain(selection).find(({ type }) => type === "program");
     if (program) return `${program.name} may move requests to another rule`;
     for (const filter of host?.filters ?? []) {
       const { writes = [], writesUnnamed, removesUnnamed } = headersOf(filter) ?? {};

@@ -1,4 +1,4 @@
-// Divides requests by what decides before any route does: Gateway, port, TLS server name and host.
+// Divides requests by what Envoy matches before it looks at a route: Gateway, port, TLS server name and host.
 import {
   consumerChain,
   type FilterChain,
@@ -10,7 +10,7 @@ import { compareText } from "../../core/lib/index.ts";
 import { lookupNames } from "../../core/replay/index.ts";
 import type { Configuration } from "./configuration.ts";
 
-export type Site = {
+export type ListenerHost = {
   /** Undefined in the mesh. */
   readonly gateway: string | undefined;
   readonly scheme: "http" | "https" | "tcp" | "tls" | "udp";
@@ -27,8 +27,11 @@ export type Site = {
   readonly clientNamespace?: string;
 };
 
-/** What takes the requests of a site in one configuration. Without a listener, nothing does. */
-export type Entrance = {
+/**
+ * The listener, filter chain and virtual host that Envoy selects for a `ListenerHost` in one configuration. All are
+ * absent if nothing listens on the port.
+ */
+export type SelectedChain = {
   readonly configuration: Configuration;
   readonly listener?: Listener | undefined;
   readonly chain?: FilterChain | undefined;
@@ -44,17 +47,17 @@ export const mapPair = <T, R>([before, after]: Pair<T>, map: (item: T, index: 0 
   map(after, 1),
 ];
 
-export type Location = { readonly site: Site; readonly entrances: Pair<Entrance> };
+export type HostComparison = { readonly listenerHost: ListenerHost; readonly selected: Pair<SelectedChain> };
 
 /**
  * Pairs the listeners of each port in both configurations. `renamed` maps a Gateway's old key to its new key. Without
  * `before`, no listener has a counterpart.
  */
-export function portsOf(
+export function pairListeners(
   before: Configuration | undefined,
   after: Configuration,
   renamed: ReadonlyMap<string, string> = new Map(),
-): readonly Pair<Entrance>[] {
+): readonly Pair<SelectedChain>[] {
   const listenersOf = (configuration: Configuration | undefined, names?: ReadonlyMap<string, string>) =>
     new Map(
       [...(configuration?.ir.listeners.keys() ?? [])].flatMap((key) => {
@@ -70,32 +73,33 @@ export function portsOf(
   ]);
 }
 
-type Names = Pick<ReadonlySet<string>, "has">;
+type HostnameSet = Pick<ReadonlySet<string>, "has">;
 
 /** The name or wildcard among `names` that Envoy chooses for a host. */
-const ownerOf = (host: string, names: Names): string => lookupNames(host).find((name) => names.has(name)) ?? "*";
+const matchingDomain = (host: string, names: HostnameSet): string =>
+  lookupNames(host).find((name) => names.has(name)) ?? "*";
 
-function exampleOf(host: string, hosts: Names): string {
+function exampleOf(host: string, hosts: HostnameSet): string {
   if (!host.startsWith("*")) return host;
   for (let count = 0; ; count++) {
     const example = host === "*" ? `any.example${count || ""}` : `any${count || ""}${host.slice(1)}`;
-    if (ownerOf(example, hosts) === host) return example;
+    if (matchingDomain(example, hosts) === host) return example;
   }
 }
 
 const isTls = ({ tls, passthrough }: FilterChain): boolean => (tls ?? passthrough) !== undefined;
 
-export function* sitesOf(port: Pair<Entrance>): Generator<Location> {
+export function* listenerHostsOf(port: Pair<SelectedChain>): Generator<HostComparison> {
   const listener = port[1].listener ?? port[0].listener;
   if (listener === undefined) return;
-  if (listener.captures) return yield* meshSitesOf(port, listener);
+  if (listener.captures) return yield* meshHostsOf(port, listener);
   const chains = mapPair(port, (each) => each.listener?.filterChains ?? []);
   const plain = mapPair(chains, (all) => all.find((chain) => !isTls(chain)));
   const base = { gateway: listener.proxy, port: listener.port };
   if (listener.udp || plain.some(Boolean)) {
-    const entrances = mapPair(port, (each, side) => ({ ...each, chain: plain[side] }));
+    const selected = mapPair(port, (each, side) => ({ ...each, chain: plain[side] }));
     const scheme = listener.udp ? "udp" : plain.some((chain) => chain?.http) ? "http" : "tcp";
-    yield* hostsAt(entrances, { ...base, scheme }, "*", new Set());
+    yield* hostsAt(selected, { ...base, scheme }, "*", new Set());
   }
   const named = mapPair(chains, (all) => {
     const namesOf = ({ serverNames }: FilterChain) => (serverNames.length > 0 ? serverNames : ["*"]);
@@ -104,22 +108,22 @@ export function* sitesOf(port: Pair<Entrance>): Generator<Location> {
   const serverNames = new Set(named.flatMap((each) => [...each.keys()]));
   for (const name of serverNames) {
     // A TCP proxy takes a TLS connection like any other.
-    const entrances = mapPair(port, (each, side) => ({
+    const selected = mapPair(port, (each, side) => ({
       ...each,
-      chain: named[side].get(ownerOf(name, named[side])) ?? (plain[side]?.tcp && plain[side]),
+      chain: named[side].get(matchingDomain(name, named[side])) ?? (plain[side]?.tcp && plain[side]),
     }));
-    const scheme = entrances.some(({ chain }) => chain?.http) ? "https" : "tls";
-    yield* hostsAt(entrances, { ...base, scheme }, name, serverNames);
+    const scheme = selected.some(({ chain }) => chain?.http) ? "https" : "tls";
+    yield* hostsAt(selected, { ...base, scheme }, name, serverNames);
   }
 }
 
 function* hostsAt(
-  entrances: Pair<Entrance>,
-  base: Pick<Site, "gateway" | "port" | "scheme">,
+  selected: Pair<SelectedChain>,
+  base: Pick<ListenerHost, "gateway" | "port" | "scheme">,
   serverName: string,
   serverNames: ReadonlySet<string>,
-): Generator<Location> {
-  const domains = mapPair(entrances, ({ configuration: { ir }, chain }) => {
+): Generator<HostComparison> {
+  const domains = mapPair(selected, ({ configuration: { ir }, chain }) => {
     const keys = [...(ir.virtualHostsOf.get(chain?.http?.routeTable ?? "") ?? [])];
     return new Set(keys.map((key) => key.slice(key.lastIndexOf("/") + 1)));
   });
@@ -128,36 +132,46 @@ function* hostsAt(
   const all = serverName.startsWith("*") && serverNames.size > 0 ? own.union(serverNames) : own;
   for (const host of own) {
     const exampleHost = exampleOf(host, hosts);
-    const isMisdirected = serverNames.size > 0 && ownerOf(exampleHost, serverNames) !== serverName;
+    const isMisdirected = serverNames.size > 0 && matchingDomain(exampleHost, serverNames) !== serverName;
     yield {
-      site: {
+      listenerHost: {
         ...base,
         host,
         hosts: all,
         exampleHost,
         ...(isMisdirected && { serverName: exampleOf(serverName, hosts) }),
       },
-      entrances: mapPair(entrances, (each, side) => ({ ...each, host: hostAt(each, ownerOf(host, domains[side])) })),
+      selected: mapPair(selected, (each, side) => ({
+        ...each,
+        host: hostAt(each, matchingDomain(host, domains[side])),
+      })),
     };
   }
 }
 
-const hostAt = ({ configuration, chain }: Entrance, domain: string): VirtualHost | undefined =>
+const hostAt = ({ configuration, chain }: SelectedChain, domain: string): VirtualHost | undefined =>
   chain?.http && configuration.ir.virtualHosts.get(virtualHostKey(chain.http.routeTable, domain));
 
-function* meshSitesOf(port: Pair<Entrance>, { name, port: number }: Listener): Generator<Location> {
+function* meshHostsOf(port: Pair<SelectedChain>, { name, port: number }: Listener): Generator<HostComparison> {
   const service = name.replace(/:\d+$/, "");
   const host = `${service.split("/").toReversed().join(".")}.svc`;
   const consumers = new Set(port.flatMap(({ listener }) => listener?.captures?.consumers ?? []));
   for (const namespace of [undefined, ...consumers]) {
-    const entrances = mapPair(port, (each): Entrance => {
+    const selected = mapPair(port, (each): SelectedChain => {
       const { captures, filterChains = [] } = each.listener ?? {};
       const wanted = namespace && captures?.consumers.includes(namespace) ? consumerChain(namespace) : captures?.others;
-      const entrance = { ...each, service, chain: filterChains.find((chain) => chain.name === wanted) };
-      return { ...entrance, host: hostAt(entrance, "*") };
+      const selection = { ...each, service, chain: filterChains.find((chain) => chain.name === wanted) };
+      return { ...selection, host: hostAt(selection, "*") };
     });
-    const scheme = entrances.some(({ chain }) => chain?.http) ? "http" : "tcp";
-    const site = { gateway: undefined, scheme, port: number, host, hosts: new Set([host]), exampleHost: host } as const;
-    yield { site: { ...site, ...(namespace && { clientNamespace: namespace }) }, entrances };
+    const scheme = selected.some(({ chain }) => chain?.http) ? "http" : "tcp";
+    const listenerHost = {
+      gateway: undefined,
+      scheme,
+      port: number,
+      host,
+      hosts: new Set([host]),
+      exampleHost: host,
+    } as const;
+    yield { listenerHost: { ...listenerHost, ...(namespace && { clientNamespace: namespace }) }, selected };
   }
 }

@@ -13,14 +13,23 @@ import {
 import { isStandIn, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { buildMatch } from "../../xds/index.ts";
-import { type Context, isSame, isVisible, namespaceOf, parseRef, type Ref, refOf, sourceOf } from "./context.ts";
-import type { Position } from "./draft.ts";
-import type { Criterion, Lost } from "./explanation.ts";
+import {
+  type ExplainContext,
+  isSameRef,
+  isVisible,
+  namespaceOf,
+  type ObjectFieldRef,
+  originToRef,
+  parseRef,
+  stepSourceOf,
+} from "./context.ts";
+import type { RequestPosition } from "./draft.ts";
+import type { Criterion, LosingRoute } from "./explanation.ts";
 import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
-import { objectAt } from "../overview/index.ts";
+import { getStoredObject } from "../overview/index.ts";
 import { findMismatch, isGrpc, type Request } from "./replay/index.ts";
 
-type Loss = {
+type LossReason = {
   readonly by: Criterion;
   readonly text: string;
   readonly distance: number;
@@ -30,7 +39,7 @@ type Loss = {
    */
   readonly difference?: number;
 };
-type Loser = Loss & { readonly ref: Ref; readonly route: string };
+type Loser = LossReason & { readonly ref: ObjectFieldRef; readonly route: string };
 
 /**
  * Ranks the reasons for which a route does not get the request. Routes with a low number are listed first, since the
@@ -47,7 +56,7 @@ function differenceOf(wanted: string, sent: string): number {
 }
 
 /** How far a request's path is from a route's match. A prefix is compared with as many segments as it has. */
-function pathLoss({ match: { path } }: Route, request: Request): Pick<Loss, "distance" | "difference"> {
+function pathLoss({ match: { path } }: Route, request: Request): Pick<LossReason, "distance" | "difference"> {
   const segments = request.path.replace(/\?.*/, "").split("/");
   const compared = path.kind === "exact" ? segments : segments.slice(0, path.value.split("/").length);
   const difference = differenceOf(path.value, compared.join("/"));
@@ -58,46 +67,44 @@ function pathLoss({ match: { path } }: Route, request: Request): Pick<Loss, "dis
  * Whether a route that is attached to another port would forward this request if it arrived on that port. Only then is
  * the route a near miss: many such routes only redirect, as from HTTP to HTTPS.
  */
-const wouldForward = ({ rules }: Context, { request }: Position, ref: Ref): boolean =>
+const wouldForward = ({ rules }: ExplainContext, { request }: RequestPosition, ref: ObjectFieldRef): boolean =>
   request === undefined ||
   (rules.get(routeKeyOf(ref))?.rules ?? []).some(({ routes }) =>
-    routes.some(({ route }) => route.action.kind !== "redirect" && mismatchOf(route, request) === undefined),
+    routes.some(({ route }) => route.action.kind !== "redirect" && routeMismatch(route, request) === undefined),
   );
 
-export const mismatchOf = ({ match }: Route, request: Request) =>
+export const routeMismatch = ({ match }: Route, request: Request) =>
   findMismatch(create(RouteMatchSchema, buildMatch(match)), request);
 
-export const hostnamesOf = ({ store }: Context, ref: Ref): readonly string[] =>
-  listOf(fieldOf(fieldOf(objectAt(store, ref), "spec"), "hostnames")).map(textOf);
+export const routeHostnames = ({ store }: ExplainContext, ref: ObjectFieldRef): readonly string[] =>
+  listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "hostnames")).map(textOf);
 
 /** Names a route for people: `demo/shop/cart/0` becomes `demo/shop, rule cart`. */
-export function labelOf(route: string): string {
+export function routeLabel(route: string): string {
   const [namespace, name, rule, match = "0"] = route.replace(/ (?:without|like) .*/, "").split("/");
   return `${namespace}/${name}${rule === undefined ? "" : `, rule ${rule}`}${match === "0" ? "" : `, match ${match}`}`;
 }
 
-const routesOf = ({ store }: Context, kinds = routeKinds): readonly Ref[] =>
+const routesOf = ({ store }: ExplainContext, kinds = routeKinds): readonly ObjectFieldRef[] =>
   kinds.flatMap((kind) => [...store.objects[kind].keys()].map((key) => ({ kind, key })));
 
 /** Why each other route does not get the request. Only the rules of routes for its host are compared. */
-export function findLost(
-  context: Context,
-  position: Position,
-): { readonly lost: readonly Lost[]; readonly moreLost: number } {
+export function findLosingRoutes(
+  context: ExplainContext,
+  position: RequestPosition,
+): { readonly lost: readonly LosingRoute[]; readonly moreLost: number } {
   const { maxLost = 50 } = context;
   if (maxLost === 0) return { lost: [], moreLost: 0 };
-  const winner = position.winner
-    ? standingOfRoute(context, position, position.winner)
-    : connectionWinner(context, position);
+  const winner = position.winner ? rankRoute(context, position, position.winner) : connectionWinner(context, position);
   const losers = routesOf(context)
     .filter((ref) => isVisible(context, ref))
     .flatMap((ref): readonly Loser[] => {
-      const standing = standingOf(context, position, ref);
-      if (standing === undefined) return [{ ref, route: ref.key, ...whyNotHere(context, position, ref) }];
-      if (position.request !== undefined) return losingRules(context, position, position.request, standing, winner);
-      return winner === undefined || isSame(winner.ref, ref)
+      const ranking = rankAttachedRoute(context, position, ref);
+      if (ranking === undefined) return [{ ref, route: ref.key, ...whyNotOnListener(context, position, ref) }];
+      if (position.request !== undefined) return losingRules(context, position, position.request, ranking, winner);
+      return winner === undefined || isSameRef(winner.ref, ref)
         ? []
-        : [{ ref, route: ref.key, ...precededBy(context, winner, standing) }];
+        : [{ ref, route: ref.key, ...precededBy(context, winner, ranking) }];
     })
     .toSorted(
       (left, right) =>
@@ -107,11 +114,11 @@ export function findLost(
     );
   const lost = losers
     .slice(0, maxLost)
-    .map(({ ref, route, by, text }) => ({ route, label: labelOf(route), by, text, ...sourceOf(context, ref) }));
+    .map(({ ref, route, by, text }) => ({ route, label: routeLabel(route), by, text, ...stepSourceOf(context, ref) }));
   return { lost, moreLost: losers.length - lost.length };
 }
 
-type Candidate = Standing & { readonly ref: Ref };
+type RankedRoute = Standing & { readonly ref: ObjectFieldRef };
 
 const anyMatch = {
   path: "prefix",
@@ -124,8 +131,12 @@ const anyMatch = {
 } as const;
 
 /** What decides a route's precedence; undefined unless it is attached to the request's listener for its host. */
-function standingOf(context: Context, position: Position, ref: Ref): Candidate | undefined {
-  if (whyForeign(context, position, ref) !== undefined) return undefined;
+function rankAttachedRoute(
+  context: ExplainContext,
+  position: RequestPosition,
+  ref: ObjectFieldRef,
+): RankedRoute | undefined {
+  if (whyHostNotOwned(context, position, ref) !== undefined) return undefined;
   const { listener, routeTable, host } = position;
   const key = routeKeyOf(ref);
   const [statedHost] = (context.attachments.get(key)?.parents ?? [])
@@ -142,7 +153,11 @@ function standingOf(context: Context, position: Position, ref: Ref): Candidate |
 }
 
 /** Why `hostOwners` keeps a route from the host, which may be one of many that the route's wildcard matches. */
-function whyForeign({ hostShares, rules }: Context, { entry, host }: Position, ref: Ref): Loss | undefined {
+function whyHostNotOwned(
+  { hostShares, rules }: ExplainContext,
+  { entry, host }: RequestPosition,
+  ref: ObjectFieldRef,
+): LossReason | undefined {
   if (entry?.owner.kind !== "Gateway" || ref.kind === "TCPRoute" || ref.kind === "UDPRoute") return undefined;
   const namespace = namespaceOf(ref.key);
   const share = hostShares?.shareOf(entry.owner.key, namespace, host) ?? "all";
@@ -155,37 +170,41 @@ function whyForeign({ hostShares, rules }: Context, { entry, host }: Position, r
   return { by: "host-owner", text, distance: distances.detached };
 }
 
-function standingOfRoute(context: Context, position: Position, { origin, name }: Route): Candidate | undefined {
-  const standing = standingOf(context, position, refOf(origin));
+function rankRoute(
+  context: ExplainContext,
+  position: RequestPosition,
+  { origin, name }: Route,
+): RankedRoute | undefined {
+  const ranking = rankAttachedRoute(context, position, originToRef(origin));
   const ranked = context.rules
-    .get(routeKeyOf(refOf(origin)))
+    .get(routeKeyOf(originToRef(origin)))
     ?.rules.flatMap(({ routes }) => routes)
     .find(({ route }) => route.name === name.replace(/ like .*/, ""));
-  return standing && ranked && { ...standing, rank: ranked.rank };
+  return ranking && ranked && { ...ranking, rank: ranked.rank };
 }
 
 /**
  * The TCPRoute, TLSRoute or UDPRoute behind a filter chain. It is found again here, because Envoy is not sent its name.
  */
-export const connectionWinner = (context: Context, position: Position): Candidate | undefined =>
+export const connectionWinner = (context: ExplainContext, position: RequestPosition): RankedRoute | undefined =>
   routesOf(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
     .flatMap((ref) => {
       const rules = context.rules.get(routeKeyOf(ref));
-      return ((rules?.tcp ?? rules?.udp) && standingOf(context, position, ref)) ?? [];
+      return ((rules?.tcp ?? rules?.udp) && rankAttachedRoute(context, position, ref)) ?? [];
     })
     .toSorted(comparePrecedence)[0];
 
 function losingRules(
-  context: Context,
-  position: Position,
+  context: ExplainContext,
+  position: RequestPosition,
   request: Request,
-  standing: Candidate,
-  winner: Candidate | undefined,
+  ranking: RankedRoute,
+  winner: RankedRoute | undefined,
 ): readonly Loser[] {
-  return (context.rules.get(routeKeyOf(standing.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
-    const ref = { ...standing.ref, field: `spec.rules[${index}]` };
-    if (winner !== undefined && isSame(winner.ref, ref) && winner.rank.rule === index) return [];
-    const invalid = (): Loss => {
+  return (context.rules.get(routeKeyOf(ranking.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
+    const ref = { ...ranking.ref, field: `spec.rules[${index}]` };
+    if (winner !== undefined && isSameRef(winner.ref, ref) && winner.rank.rule === index) return [];
+    const invalid = (): LossReason => {
       const [problem] = problemsOfRule(context, ref, position.entry?.owner.key ?? "");
       return { by: "invalid", text: problem?.message ?? "it is not sent to Envoy", distance: distances.condition };
     };
@@ -193,7 +212,7 @@ function losingRules(
     const stated = routes.filter(({ route }) => !route.skips);
     return stated.map(({ route, rank }): Loser => {
       const about = { ref, route: route.name };
-      const mismatch = mismatchOf(route, request);
+      const mismatch = routeMismatch(route, request);
       if (mismatch !== undefined)
         return {
           ...about,
@@ -207,7 +226,7 @@ function losingRules(
           text: `another listener owns ${position.host}`,
           distance: distances.detached,
         };
-      const own = { ...standing, rank };
+      const own = { ...ranking, rank };
       if (rank.takesAnyCall && !isGrpc(request) && lacksOnlyType(own, winner))
         return {
           ...about,
@@ -221,18 +240,18 @@ function losingRules(
   });
 }
 
-const diverted: Loss = {
+const diverted: LossReason = {
   by: "path",
   text: "matches too, but the backend may read the request as one for a guarded rule",
   distance: distances.preceded,
 };
 
-const lacksOnlyType = (own: Candidate, winner: Candidate | undefined): boolean =>
+const lacksOnlyType = (own: RankedRoute, winner: RankedRoute | undefined): boolean =>
   winner === undefined || comparePrecedence(own, winner) < 0;
 
 const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
 
-function precededBy(context: Context, winner: Candidate, loser: Candidate): Loss {
+function precededBy(context: ExplainContext, winner: RankedRoute, loser: RankedRoute): LossReason {
   const by = decidingCriterion(winner, loser);
   const areGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
   const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";
@@ -255,8 +274,8 @@ function precededBy(context: Context, winner: Candidate, loser: Candidate): Loss
   return { by: by === "grpc" ? "header" : by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
 }
 
-export function whyNoParent({ store }: Context, ref: Ref): string {
-  const spec = fieldOf(objectAt(store, ref), "spec");
+export function whyNoParent({ store }: ExplainContext, ref: ObjectFieldRef): string {
+  const spec = fieldOf(getStoredObject(store, ref), "spec");
   const reasons = [];
   const wantsDefault = fieldOf(spec, "useDefaultGateways") === "All";
   if (!wantsDefault || listOf(fieldOf(spec, "parentRefs")).length > 0)
@@ -265,9 +284,9 @@ export function whyNoParent({ store }: Context, ref: Ref): string {
   return reasons.join(", and ");
 }
 
-function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
+function whyNotOnListener(context: ExplainContext, position: RequestPosition, ref: ObjectFieldRef): LossReason {
   const { entry, host } = position;
-  const hostnames = hostnamesOf(context, ref);
+  const hostnames = routeHostnames(context, ref);
   if (hostnames.length > 0 && entry?.owner.kind !== "Service" && !hostnames.some((hostname) => covers(hostname, host)))
     return {
       by: ref.kind === "TLSRoute" ? "sni" : "host",
@@ -282,7 +301,7 @@ function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
   const here = parents.filter(
     ({ parent, gateway }) =>
       entry === undefined ||
-      (entry.owner.kind === "Service" ? isSame(parseRef(parent), entry.owner) : gateway === entry.owner.key),
+      (entry.owner.kind === "Service" ? isSameRef(parseRef(parent), entry.owner) : gateway === entry.owner.key),
   );
   if (here.length === 0)
     return {
@@ -293,7 +312,7 @@ function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
   const ports = new Set(here.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
   const refused = here.find(({ listeners }) => listeners.length === 0)?.accepted;
   if (entry !== undefined && ports.has(entry.port))
-    return whyForeign(context, position, ref) ?? { ...whyNotOnPort(context, position, here), distance };
+    return whyHostNotOwned(context, position, ref) ?? { ...whyNotOnPort(context, position, here), distance };
   if (refused !== undefined)
     return {
       by: "not-attached",
@@ -308,10 +327,10 @@ function whyNotHere(context: Context, position: Position, ref: Ref): Loss {
 }
 
 function whyNotOnPort(
-  context: Context,
-  { entry, listener, host }: Position,
+  context: ExplainContext,
+  { entry, listener, host }: RequestPosition,
   parents: readonly ParentView[],
-): Omit<Loss, "distance"> {
+): Omit<LossReason, "distance"> {
   if (entry?.owner.kind === "Service") return { by: "client", text: "does not apply to clients in this namespace" };
   const attached = (entry?.listeners ?? []).filter(({ parent, name }) =>
     parents.some((view) => view.parent === parent && view.listeners.some((each) => each.listener === name)),

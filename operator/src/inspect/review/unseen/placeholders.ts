@@ -2,44 +2,45 @@
 // could give another verdict. A field counts as deciding unless it is listed here.
 import { entriesIn, filled, formatPlaceholder, placeholdersIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, type Fields, fieldOf, textOf } from "../../../core/lib/index.ts";
-import { referencesOf } from "../../overview/index.ts";
+import { findReferences } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
-import { failsInPart } from "../gaps.ts";
-import type { Gap } from "../results.ts";
-import { distinct } from "../treatment.ts";
-import type { Version } from "../versions.ts";
-import { differing, entryFor, isTranslated, objectsOf, titleOf, type Written } from "./entry.ts";
+import { hasFailedCondition } from "../gaps.ts";
+import type { ReviewGap } from "../results.ts";
+import { distinct } from "../reported-outcome.ts";
+import type { ReviewVersion } from "../versions.ts";
+import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
 
-const formOf = ({ unsampled, value }: Written): Fields => unsampled ?? value;
-const usesOf = (each: Written) => usesIn({ name: "", object: formOf(each) });
-const translatedIn = (version: Version) => objectsOf(version).filter(isTranslated);
+const withPlaceholders = ({ unsampled, value }: InputObject): Fields => unsampled ?? value;
+const usesOf = (each: InputObject) => usesIn({ name: "", object: withPlaceholders(each) });
+const translatedIn = (version: ReviewVersion) => inputObjects(version).filter(isTranslated);
 
 /** The fields that decide neither which rule takes a request, nor whether it passes a guard. */
-const undeciding = new RegExp(
+const irrelevantFields = new RegExp(
   `(^|\\.)(${`annotations status data binaryData addresses infrastructure timeouts retry sessionPersistence cors
     responseHeaderModifier requestRedirect urlRewrite\\.hostname certificateRefs \\w+From issuer audiences clientID cookieDomain
     scopes realm url \\w+(URI|URL|Endpoint|Timeout) timeout requests per burst inlineCode body telemetry proxy
     requestHeaderModifier\\.\\w+\\[\\d+\\]\\.value`.replaceAll(/\s+/g, "|")})($|[.[])`,
 );
-const ofHost = /\.hostname(s\[\d+\])?$/;
-const ofIdentity = /(^metadata|Refs?(\[\d+\])?)\.(name|namespace)$/;
+const hostnameField = /\.hostname(s\[\d+\])?$/;
+const nameField = /(^metadata|Refs?(\[\d+\])?)\.(name|namespace)$/;
 
 /** The literal prefix and suffix of a name, and the part from its first placeholder on. */
-function partsOf(name: string) {
+function splitAtPlaceholders(name: string) {
   const literals = filled(name, () => "\0").split("\0");
   const [start = "", end = ""] = [literals[0], literals.at(-1)];
   return { start, end, rest: name.slice(start.length) };
 }
 
 /** Whether the placeholders' values decide if two names are equal, or if one is a wildcard for the other. */
-function mayMeet(one: string, other: string): boolean {
-  const [left, right] = mapPair([one, other], partsOf);
+function mayOverlap(one: string, other: string): boolean {
+  const [left, right] = mapPair([one, other], splitAtPlaceholders);
   if (left.rest === right.rest) return false;
   const isCovered = (wide: string, { end }: typeof left) => wide.startsWith("*") && end.endsWith(wide.slice(1));
   if (isCovered(one, right) || isCovered(other, left)) return false;
   // If two names have the same prefix, including placeholders, only the rest can tell them apart.
   const [shared = ""] = /^[^/]*\//.exec(one) ?? [];
-  if (shared !== "" && other.startsWith(shared)) return mayMeet(one.slice(shared.length), other.slice(shared.length));
+  if (shared !== "" && other.startsWith(shared))
+    return mayOverlap(one.slice(shared.length), other.slice(shared.length));
   const starts = mapPair([left, right], ({ start }) => (start.startsWith("*") ? "" : start));
   const ends = mapPair([left, right], ({ end }) => end.replace(/^\*/, ""));
   return (
@@ -49,19 +50,21 @@ function mayMeet(one: string, other: string): boolean {
 }
 
 /** A hostname, or the key of an object of the kind `of`. */
-type Name = { readonly of: string; readonly text: string; readonly isOfRoute?: boolean };
+type TemplatedName = { readonly of: string; readonly text: string; readonly isOfRoute?: boolean };
 
-function namesIn(written: Written): readonly Name[] {
+function namesIn(written: InputObject): readonly TemplatedName[] {
   const { kind, namespace } = written;
-  const form = formOf(written);
+  const form = withPlaceholders(written);
   const stated = (field: string) => textOf(fieldOf(form["metadata"], field));
   const own = {
     kind,
     key: [namespace && (stated("namespace") || namespace), stated("name")].filter(Boolean).join("/"),
   };
-  const references = referencesOf(own, form).filter(({ from }) => !undeciding.test(from.field ?? ""));
+  const references = findReferences(own, form).filter(({ from }) => !irrelevantFields.test(from.field ?? ""));
   const matching = /^(Gateway|ListenerSet|HTTPFilter|\w+Route)$/.test(kind) && form["spec"];
-  const hosts = entriesIn(matching, "spec").filter(({ field }) => ofHost.test(field) && !undeciding.test(field));
+  const hosts = entriesIn(matching, "spec").filter(
+    ({ field }) => hostnameField.test(field) && !irrelevantFields.test(field),
+  );
   return [
     ...[own, ...references.map(({ to }) => to)].map((ref) => ({ of: ref.kind, text: ref.key })),
     ...hosts.map(({ value }) => ({ of: "host", text: textOf(value), isOfRoute: kind.endsWith("Route") })),
@@ -69,33 +72,34 @@ function namesIn(written: Written): readonly Name[] {
 }
 
 /** The placeholders in names that may turn out to equal another name of the input, or to be a wildcard for one. */
-function ambiguous(objects: readonly Written[], isComparison: boolean): ReadonlySet<string> {
+function ambiguous(objects: readonly InputObject[], isComparison: boolean): ReadonlySet<string> {
   const names = [...new Map(objects.flatMap(namesIn).map((name) => [JSON.stringify(name), name])).values()];
   const found = new Set<string>();
   for (const alike of Map.groupBy(names, ({ of }) => of).values())
     for (const { text, isOfRoute } of alike) {
       const open = placeholdersIn(text).filter((name) => !found.has(name));
       // Routes that share a host can take requests from each other, but that exposes no more requests.
-      const meets = (other: Name) => (isComparison || !isOfRoute || !other.isOfRoute) && mayMeet(text, other.text);
+      const meets = (other: TemplatedName) =>
+        (isComparison || !isOfRoute || !other.isOfRoute) && mayOverlap(text, other.text);
       if (open.length > 0 && alike.some(meets)) for (const name of open) found.add(name);
     }
   return found;
 }
 
-const isLeftOut = ({ objects, manifests }: Version, title: string): boolean =>
+const isLeftOut = ({ objects, manifests }: ReviewVersion, title: string): boolean =>
   manifests?.written.has(title) === true && !objects.has(title);
 
 /** The objects that fail in part, and those that they refer to. A sample may be the cause. */
-const failingIn = (version: Version): ReadonlySet<string> =>
+const failingIn = (version: ReviewVersion): ReadonlySet<string> =>
   new Set(
     version.changes
-      .filter((change) => failsInPart(version, change))
-      .flatMap((change) => [change, ...referencesOf(change, change.object).map(({ to }) => to)])
+      .filter((change) => hasFailedCondition(version, change))
+      .flatMap((change) => [change, ...findReferences(change, change.object).map(({ to }) => to)])
       .map(({ kind, key }) => `${kind} ${key}`),
   );
 
 /** The placeholders on whose values the exposure of one version, or the comparison of two, may depend. */
-export function decidingPlaceholders(versions: readonly Version[]): readonly Gap[] {
+export function decidingPlaceholders(versions: readonly ReviewVersion[]): readonly ReviewGap[] {
   const objects = versions.flatMap(translatedIn).filter(({ kind }) => kind !== "Secret" && kind !== "ConfigMap");
   const uses = objects.flatMap((written) => usesOf(written).map((use) => ({ ...use, written })));
   if (uses.length === 0) return [];
@@ -109,15 +113,15 @@ export function decidingPlaceholders(versions: readonly Version[]): readonly Gap
 
   function decides({ name, field, written }: (typeof uses)[number]): boolean {
     const { kind } = written;
-    if (versions.some((version) => isLeftOut(version, titleOf(written)))) return true;
-    if (undeciding.test(field)) return false;
+    if (versions.some((version) => isLeftOut(version, objectTitle(written)))) return true;
+    if (irrelevantFields.test(field)) return false;
     const label = /^metadata\.labels\.(.*)/.exec(field)?.[1];
     if (label !== undefined)
       return placeholdersIn(label).length > 0 || (ofFilters + ofListeners).includes(`"${label}"`);
-    if (ofHost.test(field)) return unclear.has(name);
-    if (failing.has(titleOf(written))) return true;
+    if (hostnameField.test(field)) return unclear.has(name);
+    if (failing.has(objectTitle(written))) return true;
     if (field === "metadata.namespace" && ofListeners.includes('"Selector"')) return true;
-    if (ofIdentity.test(field)) return unclear.has(name);
+    if (nameField.test(field)) return unclear.has(name);
     if (/^(Service(Policy)?|EndpointSlice|Pod|BackendTLSPolicy|X\w+)$/.test(kind))
       return /selector|target|mtls/i.test(field);
     // A guard may target a single port of a Service.
@@ -133,29 +137,29 @@ export function decidingPlaceholders(versions: readonly Version[]): readonly Gap
     if (first === undefined) return [];
     const name = formatPlaceholder(first.name);
     return {
-      ...entryFor(first.written, `the answer may depend on ${name}, which has no value`, name),
+      ...gapForObject(first.written, `the answer may depend on ${name}, which has no value`, name),
       field: first.field,
     };
   });
 }
 
 /** The edits that samples and made-up values hide. */
-export function editedPlaceholders(versions: Pair<Version>): readonly Gap[] {
-  const sampled = (version: Version) => translatedIn(version).filter(({ unsampled }) => unsampled);
-  const readsAlike = (each: Written) =>
-    deepEqual(...mapPair(versions, ({ manifests }) => manifests?.written.get(titleOf(each))?.value["spec"]));
-  const ofFields = differing(versions, sampled, (each) => formOf(each)["spec"])
-    .filter((each) => readsAlike(each) && usesOf(each).some(({ field }) => field.startsWith("spec")))
-    .map((each) => entryFor(each, "it differs in a value that is filled in later"));
+export function editedPlaceholders(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+  const sampled = (version: ReviewVersion) => translatedIn(version).filter(({ unsampled }) => unsampled);
+  const hasSameSamples = (each: InputObject) =>
+    deepEqual(...mapPair(versions, ({ manifests }) => manifests?.written.get(objectTitle(each))?.value["spec"]));
+  const ofFields = differingObjects(versions, sampled, (each) => withPlaceholders(each)["spec"])
+    .filter((each) => hasSameSamples(each) && usesOf(each).some(({ field }) => field.startsWith("spec")))
+    .map((each) => gapForObject(each, "it differs in a value that is filled in later"));
   const used = distinct(versions.flatMap(translatedIn).flatMap(({ variables = [] }) => variables));
   const ofVariables = used.flatMap((name) =>
-    differing(
+    differingObjects(
       versions,
-      (version) => objectsOf(version).filter(({ unknownData = {} }) => Object.hasOwn(unknownData, name)),
+      (version) => inputObjects(version).filter(({ unknownData = {} }) => Object.hasOwn(unknownData, name)),
       ({ unknownData }) => unknownData?.[name],
     )
-      .filter((each) => versions.every(({ manifests }) => manifests?.written.has(titleOf(each))))
-      .map((each) => entryFor(each, `the encrypted value of ${formatPlaceholder(name)} differs`)),
+      .filter((each) => versions.every(({ manifests }) => manifests?.written.has(objectTitle(each))))
+      .map((each) => gapForObject(each, `the encrypted value of ${formatPlaceholder(name)} differs`)),
   );
   return [...ofFields, ...ofVariables];
 }
