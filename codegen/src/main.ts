@@ -4,9 +4,9 @@ import { protobufStep } from "./protobuf/index.ts";
 import { cacheFolder, root } from "./root.ts";
 import { withLock } from "./run/lock.ts";
 import { runSteps } from "./run/run-steps.ts";
-import { CodegenError, type Step } from "./step.ts";
+import { CodegenError, type CodegenStep } from "./step.ts";
 
-const steps: readonly Step[] = [apiStep, protobufStep];
+const steps: readonly CodegenStep[] = [apiStep, protobufStep];
 
 const help = `Usage: npm run generate [-- --force]
 

@@ -1,5 +1,5 @@
 /** A part of `npm run generate`. It is skipped if its inputs and outputs have not changed. */
-export type Step = {
+export type CodegenStep = {
   /** The name in progress lines, for example `protobuf types`. */
   readonly name: string;
   /** Files and folders that the output depends on, relative to the repository. Tests and `testdata` do not count. */

@@ -8,7 +8,7 @@ import {
   type Descriptor,
   findImage,
   openRepository,
-  parseReference,
+  parseImageReference,
 } from "../../operator/src/modules/oci/index.ts";
 import { readTar } from "./archive/tar.ts";
 import { kept, sha256 } from "./download.ts";
@@ -74,7 +74,7 @@ function lacking(wanted: readonly string[], files: readonly Entry[]): string {
 }
 
 async function download(name: string, { architecture, downloads, isInsecure, env, report }: BaseOptions) {
-  const reference = parseReference(name);
+  const reference = parseImageReference(name);
   const onLoginFailure = (error: unknown): undefined => {
     report(`pulling without credentials, since ${messageOf(error)}`);
   };

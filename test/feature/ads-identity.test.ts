@@ -24,7 +24,7 @@ import { askPeer } from "../../operator/src/commands/operator/peer-view.ts";
 import { viewMethods } from "../../operator/src/commands/operator/view-service.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/server.ts";
-import { askOperator } from "../../operator/src/mesh/node-identity/ask-operator.ts";
+import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";
 import { readAccess } from "../../operator/src/serve/agent/operator-access.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import { getFromMirror } from "../../operator/src/serve/delivery/index.ts";
@@ -231,7 +231,7 @@ describe("operator and proxy", function () {
       agent.open("/none", () => undefined);
       assert.match(await ended.promise.finally(agent.close), /unknown method/);
       const files = { authorities: String(access.ca), certificate: String(access.cert), key: String(access.key) };
-      const reply = await askOperator({ host: "127.0.0.1", port, serverName }, files, {
+      const reply = await requestNodeCertificate({ host: "127.0.0.1", port, serverName }, files, {
         token: new Sensitive(""),
         publicKey: "",
       });

@@ -19,7 +19,7 @@ import { createFakeApiServer, type FakeApiServer } from "../../operator/src/clus
 import { nodeClusterOf, nodesConfiguration } from "../../operator/src/core/ir/index.ts";
 import { fieldOf, Sensitive, silentLogger, textOf } from "../../operator/src/core/lib/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../operator/src/mesh/keys/index.ts";
-import { askOperator } from "../../operator/src/mesh/node-identity/ask-operator.ts";
+import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";
 import { keepNodeIdentity, type NodeIdentity } from "../../operator/src/mesh/node-identity/index.ts";
 import {
   certificateMethods,
@@ -285,7 +285,7 @@ describe("a node's identity", function () {
     ] as const) {
       const { files, token, publicKey } = { ...good, ...change };
       const operator = { host: "127.0.0.1", port, serverName };
-      const reply = await askOperator(operator, files, { token: new Sensitive(token), publicKey });
+      const reply = await requestNodeCertificate(operator, files, { token: new Sensitive(token), publicKey });
       assert.match(JSON.stringify(reply), expected);
     }
   });

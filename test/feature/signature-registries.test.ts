@@ -9,7 +9,7 @@ import { buffer } from "node:stream/consumers";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { Sensitive, silentLogger, systemClock } from "../../operator/src/core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "../../operator/src/modules/index.ts";
-import { digestOf } from "../../operator/src/modules/oci/index.ts";
+import { sha256Digest } from "../../operator/src/modules/oci/index.ts";
 import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { startHttpServer } from "../support/http-server.ts";
@@ -43,7 +43,7 @@ describe("Signatures in other registries and by other signers", function () {
   /** Ends the pause after a refusal. */
   let retry: () => void;
   const image = () => `127.0.0.1:${server.port}/hello:1`;
-  const imageDigest = () => digestOf(content.get("1") ?? assert.fail("nothing was pushed"));
+  const imageDigest = () => sha256Digest(content.get("1") ?? assert.fail("nothing was pushed"));
 
   /** The distribution API for one repository, over plain HTTP. */
   function answer({ method, url = "", headers }: IncomingMessage, body: Buffer, response: ServerResponse): unknown {
@@ -55,7 +55,7 @@ describe("Signatures in other registries and by other signers", function () {
     requests.push(`${method} ${kind}/${name}`);
     if (method === "POST") return response.writeHead(202, { location: "/v2/hello/blobs/upload" }).end();
     if (method === "PUT") {
-      if (!(forgets && name.startsWith("sha256-"))) content.set(name, body).set(digestOf(body), body);
+      if (!(forgets && name.startsWith("sha256-"))) content.set(name, body).set(sha256Digest(body), body);
       return response.writeHead(201, confirms && body.includes('"subject"') ? { "oci-subject": "yes" } : {}).end();
     }
     if (kind !== "referrers") return response.writeHead(content.has(name) ? 200 : absent).end(content.get(name));
@@ -122,8 +122,8 @@ describe("Signatures in other registries and by other signers", function () {
 
   function put(value: object, tag?: string) {
     const bytes = Buffer.from(JSON.stringify(value));
-    content.set(digestOf(bytes), bytes).set(tag ?? digestOf(bytes), bytes);
-    return { digest: digestOf(bytes), size: bytes.length };
+    content.set(sha256Digest(bytes), bytes).set(tag ?? sha256Digest(bytes), bytes);
+    return { digest: sha256Digest(bytes), size: bytes.length };
   }
 
   /** A layer of cosign's older layout. */
@@ -180,7 +180,7 @@ describe("Signatures in other registries and by other signers", function () {
     await push();
     attach(
       layerBy(ours),
-      { ...layerBy(theirs), digest: digestOf(Buffer.from("deleted")) },
+      { ...layerBy(theirs), digest: sha256Digest(Buffer.from("deleted")) },
       { ...layerBy(theirs), annotations: {} },
     );
     requests = [];

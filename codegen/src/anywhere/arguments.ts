@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { defaultExtension, type Extension, extensions } from "./import-extension.ts";
+import { defaultExtension, type ImportExtension, importExtensions } from "./import-extension.ts";
 
 export const help = `Usage: gatewright-codegen from-go MODULE@VERSION|DIR [--packages PATTERN]... --out DIR
        gatewright-codegen from-crds FILE|DIR... --out DIR
@@ -27,11 +27,11 @@ the CRDs, validators, and an index of them.
 Exit codes: 0 success, 1 errors in the input or, with --check, a file that is out of date, 2 it could not run.
 `;
 
-export type Arguments = {
+export type CodegenArguments = {
   readonly source: GoSource | CrdSource;
   readonly out: string;
   readonly constructs: boolean;
-  readonly extension: Extension;
+  readonly extension: ImportExtension;
   readonly check: boolean;
   readonly force: boolean;
   readonly quiet: boolean;
@@ -48,7 +48,7 @@ export type GoSource = {
 export type CrdSource = { readonly kind: "crds"; readonly paths: readonly string[] };
 
 export type ParsedArguments =
-  | { readonly kind: "run"; readonly run: Arguments }
+  | { readonly kind: "run"; readonly run: CodegenArguments }
   | { readonly kind: "help" | "version" }
   | { readonly kind: "wrong"; readonly message: string };
 
@@ -73,9 +73,9 @@ export function parseArguments(args: readonly string[]): ParsedArguments {
   if (values.version === true) return { kind: "version" };
   const [command, ...paths] = positionals;
   const given = values["import-extension"] ?? defaultExtension(values.out ?? ".");
-  const extension = extensions.find((name) => name === given);
+  const extension = importExtensions.find((name) => name === given);
   if (extension === undefined) return wrong(`--import-extension must be js, ts or none, not ${given}`);
-  const source = sourceOf(command, paths, values);
+  const source = parseSource(command, paths, values);
   if (typeof source === "string") return wrong(source);
   if (values.out === undefined || values.out === "") return wrong("--out DIR is missing");
   const { constructs = false, check = false, force = false, quiet = false } = values;
@@ -92,7 +92,7 @@ function parseWords(args: readonly string[]) {
   }
 }
 
-function sourceOf(
+function parseSource(
   command: string | undefined,
   paths: readonly string[],
   { packages, markers }: { readonly packages?: readonly string[]; readonly markers?: string },

@@ -1,8 +1,8 @@
 // The generated module `constructs/kubernetes-object.ts`. It does for any kind what the generated constructs of
 // @gatewright/constructs do for ours.
-import { importFrom, importTypes, type Statement } from "../api/source.ts";
+import { importFrom, importTypes, type SourceStatement } from "../api/source.ts";
 
-export const emitBaseClass = (): readonly Statement[] => [
+export const emitBaseClass = (): readonly SourceStatement[] => [
   importTypes("@gatewright/crd-types/schema", "Schema"),
   importFrom("cdk8s", { namedImports: ["ApiObject", "type ApiObjectMetadata", "Lazy"] }),
   importTypes("constructs", "Construct"),

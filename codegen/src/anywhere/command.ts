@@ -2,14 +2,14 @@ import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { CodegenError } from "../step.ts";
 import { help, parseArguments } from "./arguments.ts";
-import { CannotRun } from "./cannot-run.ts";
-import { generate, type Outcome } from "./run.ts";
+import { CannotRunError } from "./cannot-run.ts";
+import { type CodegenOutcome, generate } from "./run.ts";
 
 /** Each function prints one line, to standard output or standard error. Pass the line without a final newline. */
-export type Output = { readonly out: (line: string) => void; readonly err: (line: string) => void };
+export type CommandOutput = { readonly out: (line: string) => void; readonly err: (line: string) => void };
 
 /** Runs `gatewright-codegen` and returns its exit code. Progress, warnings and errors go to `err`. */
-export async function runCodegen(words: readonly string[], { out, err }: Output): Promise<0 | 1 | 2> {
+export async function runCodegen(words: readonly string[], { out, err }: CommandOutput): Promise<0 | 1 | 2> {
   const parsed = parseArguments(words);
   switch (parsed.kind) {
     case "help":
@@ -31,17 +31,17 @@ export async function runCodegen(words: readonly string[], { out, err }: Output)
   };
   const warn = (line: string) => err(`warning: ${line}`);
   try {
-    return say(await generate(run, { report, warn }), run.out, { report, err });
+    return printOutcome(await generate(run, { report, warn }), run.out, { report, err });
   } catch (error) {
-    if (!(error instanceof CodegenError) && !(error instanceof CannotRun)) throw error;
+    if (!(error instanceof CodegenError) && !(error instanceof CannotRunError)) throw error;
     err(error.message);
-    return error instanceof CannotRun ? 2 : 1;
+    return error instanceof CannotRunError ? 2 : 1;
   }
 }
 
-type Say = { readonly report: (line: string) => void; readonly err: (line: string) => void };
+type Printers = { readonly report: (line: string) => void; readonly err: (line: string) => void };
 
-function say(outcome: Outcome, out: string, { report, err }: Say): 0 | 1 {
+function printOutcome(outcome: CodegenOutcome, out: string, { report, err }: Printers): 0 | 1 {
   switch (outcome.kind) {
     case "up to date":
       report(`${out}: up to date`);

@@ -1,15 +1,15 @@
-import { constructOf, identityOf, localName } from "../api/emit-constructs.ts";
-import { importFrom, type Statement } from "../api/source.ts";
+import { emitConstructClass, emitIdentity, localClassName } from "../api/emit-constructs.ts";
+import { importFrom, type SourceStatement } from "../api/source.ts";
 import { emitBaseClass } from "./base-class.ts";
-import { type Definition, type DefinitionVersion, fieldsOf, isFields, moduleOf, textsOf } from "./definition.ts";
+import { type Crd, type CrdVersion, fieldsOf, isFields, moduleNameOf, textsOf } from "./crd.ts";
 
 /** A construct for each served version of each kind, with one file per group version. */
-export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<string, readonly Statement[]> {
-  const files = new Map<string, readonly Statement[]>([["kubernetes-object.ts", emitBaseClass()]]);
+export function emitCrdConstructs(definitions: readonly Crd[]): ReadonlyMap<string, readonly SourceStatement[]> {
+  const files = new Map<string, readonly SourceStatement[]>([["kubernetes-object.ts", emitBaseClass()]]);
   for (const definition of definitions)
     for (const version of definition.versions) {
       if (!version.isServed) continue;
-      const module = moduleOf(definition, version);
+      const module = moduleNameOf(definition, version);
       const file = `${module}.ts`;
       files.set(file, [...(files.get(file) ?? imports(module)), ...emitClass(definition, version)]);
     }
@@ -17,11 +17,11 @@ export function emitConstructs(definitions: readonly Definition[]): ReadonlyMap<
 }
 
 /** The relative path from a module's file to the output folder. */
-const up = (module: string) => "../".repeat(module.split("/").length);
+const pathToRoot = (module: string) => "../".repeat(module.split("/").length);
 
 const imports = (module: string) => [
-  importFrom(`${up(module)}types/${module}.ts`, { isTypeOnly: true, namespaceImport: "manifests" }),
-  importFrom(`${up(module).slice(3) || "./"}kubernetes-object.ts`, { namespaceImport: "base" }),
+  importFrom(`${pathToRoot(module)}types/${module}.ts`, { isTypeOnly: true, namespaceImport: "manifests" }),
+  importFrom(`${pathToRoot(module).slice(3) || "./"}kubernetes-object.ts`, { namespaceImport: "base" }),
 ];
 
 /** The paths of required fields that have a default. A path passes through lists, and has `*` for the key of a map. */
@@ -37,18 +37,18 @@ function defaultedPaths(schema: unknown, path: readonly string[] = []): readonly
   ];
 }
 
-function emitClass(definition: Definition, version: DefinitionVersion): readonly Statement[] {
+function emitClass(definition: Crd, version: CrdVersion): readonly SourceStatement[] {
   const { kind } = definition;
   const { description } = fieldsOf(version.schema);
-  const identity = `${localName(kind)}.identity`;
+  const identity = `${localClassName(kind)}.identity`;
   const paths = defaultedPaths(version.schema).map((path) => JSON.stringify(path));
-  return constructOf({
+  return emitConstructClass({
     base: "base.",
     kind,
     doc: typeof description === "string" ? description : "",
     manifest: paths.length === 0 ? `manifests.${kind}` : `base.WithDefaults<manifests.${kind}, ${paths.join(" | ")}>`,
     identity,
-    statics: { identity: identityOf(moduleOf(definition, version), kind) },
+    statics: { identity: emitIdentity(moduleNameOf(definition, version), kind) },
     merged: `{ ...props, ...${identity} }`,
   });
 }

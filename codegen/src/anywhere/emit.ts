@@ -1,18 +1,18 @@
-import { namespaceOf } from "../api/emit-module.ts";
-import type { Module } from "../api/model.ts";
+import { importAliasOf } from "../api/emit-module.ts";
+import type { ApiModule } from "../api/model.ts";
 import {
   constant,
   exportFrom,
   importFrom,
   importTypes,
   interfaceOf,
-  linesIn,
+  multilineLiteral,
   parsedJson,
   property,
-  type Statement,
+  type SourceStatement,
   typeAlias,
 } from "../api/source.ts";
-import { type Definition, type DefinitionVersion, type Fields, isFields, moduleOf } from "./definition.ts";
+import { type Crd, type CrdVersion, type Fields, isFields, moduleNameOf } from "./crd.ts";
 
 const kindsPreamble = `/** A kind and its names. */
 export type KindInfo = {
@@ -39,32 +39,32 @@ export type KindVersion = {
 };`;
 
 /** The name of a kind in one of its versions, for example `source.toolkit.fluxcd.io/v1/Bucket`. */
-export const objectName = (definition: Definition, version: DefinitionVersion): string =>
-  `${moduleOf(definition, version)}/${definition.kind}`;
+export const objectName = (definition: Crd, version: CrdVersion): string =>
+  `${moduleNameOf(definition, version)}/${definition.kind}`;
 
-const each = <T>(definitions: readonly Definition[], map: (definition: Definition, version: DefinitionVersion) => T) =>
+const each = <T>(definitions: readonly Crd[], map: (definition: Crd, version: CrdVersion) => T) =>
   definitions.flatMap((definition) => definition.versions.map((version) => map(definition, version)));
 
 /** The module `kinds`: a table of all kinds, and the interface of each version. */
-export function emitKinds(definitions: readonly Definition[]): readonly Statement[] {
-  const modules = [...new Set(each(definitions, moduleOf))].toSorted();
+export function emitCrdKinds(definitions: readonly Crd[]): readonly SourceStatement[] {
+  const modules = [...new Set(each(definitions, moduleNameOf))].toSorted();
   const rows = definitions.map((definition) => JSON.stringify(rowOf(definition)));
   const interfaces = each(definitions, (definition, version) =>
-    property(objectName(definition, version), `${namespaceOf(moduleOf(definition, version))}.${definition.kind}`),
+    property(objectName(definition, version), `${importAliasOf(moduleNameOf(definition, version))}.${definition.kind}`),
   );
   return [
     ...modules.map((name) =>
-      importFrom(`./types/${name}.ts`, { isTypeOnly: true, namespaceImport: namespaceOf(name) }),
+      importFrom(`./types/${name}.ts`, { isTypeOnly: true, namespaceImport: importAliasOf(name) }),
     ),
     kindsPreamble,
-    constant("kinds", linesIn("[", rows, "]"), "All kinds.", "readonly KindInfo[]"),
+    constant("kinds", multilineLiteral("[", rows, "]"), "All kinds.", "readonly KindInfo[]"),
     interfaceOf("ObjectMap", interfaces, "The interface of the objects of each kind, by `group/version/kind`."),
     typeAlias("ObjectName", "keyof ObjectMap"),
     typeAlias("AnyObject", "ObjectMap[ObjectName]", "An object of any of these kinds."),
   ];
 }
 
-const rowOf = (definition: Definition): Fields => ({
+const rowOf = (definition: Crd): Fields => ({
   group: definition.group,
   kind: definition.kind,
   listKind: definition.listKind,
@@ -84,9 +84,12 @@ const rowOf = (definition: Definition): Fields => ({
 });
 
 /** The generated module `schemas`: the OpenAPI schema of each version of each kind. */
-export function emitSchemas(definitions: readonly Definition[]): readonly Statement[] {
+export function emitCrdSchemas(definitions: readonly Crd[]): readonly SourceStatement[] {
   const schemas = Object.fromEntries(
-    each(definitions, (definition, version) => [objectName(definition, version), bare(version.schema)] as const),
+    each(
+      definitions,
+      (definition, version) => [objectName(definition, version), withoutDescriptions(version.schema)] as const,
+    ),
   );
   return [
     importTypes("@gatewright/crd-types/schema", "Schema"),
@@ -101,7 +104,7 @@ export function emitSchemas(definitions: readonly Definition[]): readonly Statem
 }
 
 /** Removes a schema's `description` texts, which are 90 % of its bytes. A property named `description` stays. */
-export function bare(schema: unknown): unknown {
+export function withoutDescriptions(schema: unknown): unknown {
   if (!isFields(schema)) return schema;
   return Object.fromEntries(
     Object.entries(schema).flatMap(([key, value]): (readonly [string, unknown])[] => {
@@ -113,18 +116,18 @@ export function bare(schema: unknown): unknown {
             [
               key,
               isFields(value)
-                ? Object.fromEntries(Object.entries(value).map(([name, member]) => [name, bare(member)]))
+                ? Object.fromEntries(Object.entries(value).map(([name, member]) => [name, withoutDescriptions(member)]))
                 : value,
             ],
           ];
         case "items":
         case "not":
         case "additionalProperties":
-          return [[key, bare(value)]];
+          return [[key, withoutDescriptions(value)]];
         case "allOf":
         case "anyOf":
         case "oneOf":
-          return [[key, Array.isArray(value) ? value.map(bare) : value]];
+          return [[key, Array.isArray(value) ? value.map(withoutDescriptions) : value]];
         default:
           return [[key, value]];
       }
@@ -133,7 +136,7 @@ export function bare(schema: unknown): unknown {
 }
 
 /** The module `validators`: validates objects as an API server with these CRDs does. */
-export const emitValidators = (): readonly Statement[] => [
+export const emitValidators = (): readonly SourceStatement[] => [
   importFrom("@gatewright/crd-types/rules", {
     namedImports: ["completeObject", "type ObjectOptions", "type ObjectProblem", "objectProblems"],
   }),
@@ -193,8 +196,8 @@ export function complete<T>(object: T): T {
 }`;
 
 /** The index, which exports each module of types under its own name. */
-export const emitIndex = (modules: readonly Module[]): readonly Statement[] => [
-  ...modules.map(({ name }) => exportFrom(`./types/${name}.ts`, { namespaceExport: namespaceOf(name) })),
+export const emitIndex = (modules: readonly ApiModule[]): readonly SourceStatement[] => [
+  ...modules.map(({ name }) => exportFrom(`./types/${name}.ts`, { namespaceExport: importAliasOf(name) })),
   exportFrom("./kinds.ts", {
     namedExports: ["type AnyObject", "type KindInfo", "type KindVersion", "kinds", "type ObjectMap", "type ObjectName"],
   }),

@@ -1,33 +1,33 @@
 import { decode } from "@gatewright/crd-types/text";
 import { CodegenError } from "../step.ts";
-import { type Definition, type Fields, isFields, listOf, readDefinition, sorted } from "./definition.ts";
+import { type Crd, type Fields, isFields, listOf, readCrd, sortCrds } from "./crd.ts";
 import type { InputFile } from "./input-files.ts";
 import { lineOfFirstContent, parseDocument, splitDocuments } from "./manifest-text.ts";
 
 /** Reads the CRDs in files and ignores other documents. Throws a `CodegenError` with all problems by file and line. */
-export function readCrds(files: readonly InputFile[]): readonly Definition[] {
-  const found: Found[] = [];
-  const faults: string[] = [];
-  for (const { name, bytes } of files) readFileText(name, bytes, found, faults);
-  const byName = new Map<string, Found>();
+export function readCrds(files: readonly InputFile[]): readonly Crd[] {
+  const found: LocatedCrd[] = [];
+  const errors: string[] = [];
+  for (const { name, bytes } of files) readFileText(name, bytes, found, errors);
+  const byName = new Map<string, LocatedCrd>();
   for (const one of found) {
     const name = `${one.definition.plural}.${one.definition.group}`;
     const other = byName.get(name);
-    if (other !== undefined) faults.push(`${one.place}: ${name} is already defined at ${other.place}`);
+    if (other !== undefined) errors.push(`${one.location}: ${name} is already defined at ${other.location}`);
     byName.set(name, one);
   }
-  if (faults.length > 0) throw new CodegenError(faults.join("\n"));
-  return sorted(found.map(({ definition }) => definition));
+  if (errors.length > 0) throw new CodegenError(errors.join("\n"));
+  return sortCrds(found.map(({ definition }) => definition));
 }
 
-type Found = { readonly definition: Definition; readonly place: string };
+type LocatedCrd = { readonly definition: Crd; readonly location: string };
 
-function readFileText(file: string, bytes: Uint8Array, found: Found[], faults: string[]): void {
+function readFileText(file: string, bytes: Uint8Array, found: LocatedCrd[], errors: string[]): void {
   const text = decode(bytes);
   if (typeof text !== "string") {
     // An undecodable file matters only if it contains a CRD, possibly in UTF-16.
     if (Buffer.from(bytes.filter((byte) => byte !== 0)).includes("CustomResourceDefinition"))
-      faults.push(`${file}:${text.line ?? 1}: ${text.message}`);
+      errors.push(`${file}:${text.line ?? 1}: ${text.message}`);
     return;
   }
   // A file that cannot contain a CRD is not parsed, so its syntax errors are not reported.
@@ -35,14 +35,14 @@ function readFileText(file: string, bytes: Uint8Array, found: Found[], faults: s
   for (const document of splitDocuments(text)) {
     const parsed = parseDocument(document);
     if (parsed.kind === "problem") {
-      faults.push(`${file}:${document.linesBefore + parsed.line}:${parsed.column}: ${parsed.message}`);
+      errors.push(`${file}:${document.linesBefore + parsed.line}:${parsed.column}: ${parsed.message}`);
       continue;
     }
-    const place = `${file}:${document.linesBefore + lineOfFirstContent(document.text)}`;
+    const location = `${file}:${document.linesBefore + lineOfFirstContent(document.text)}`;
     for (const definition of definitionsIn(parsed.value)) {
-      const read = readDefinition(definition);
-      if (typeof read === "string") faults.push(`${place}: ${nameOf(definition)}: ${read}`);
-      else found.push({ definition: read, place });
+      const read = readCrd(definition);
+      if (typeof read === "string") errors.push(`${location}: ${nameOf(definition)}: ${read}`);
+      else found.push({ definition: read, location });
     }
   }
 }

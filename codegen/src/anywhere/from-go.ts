@@ -2,14 +2,14 @@ import { createHash } from "node:crypto";
 import { mkdir, stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
-import { isModel, type Model } from "../api/model.ts";
+import { type ApiModel, isModel } from "../api/model.ts";
 import { buildGoCommand, runWithGo } from "../go/go.ts";
 import { withLock } from "../run/lock.ts";
 import { CodegenError } from "../step.ts";
-import { CannotRun, orCannotRun } from "./cannot-run.ts";
+import { CannotRunError, orCannotRun } from "./cannot-run.ts";
 import type { GoSource } from "./arguments.ts";
 import { moduleRoot } from "./module-root.ts";
-import { type Definition, isFields, readDefinition, sorted } from "./definition.ts";
+import { type Crd, isFields, readCrd, sortCrds } from "./crd.ts";
 
 /** A Go module on this machine. */
 export type GoModule = {
@@ -21,32 +21,36 @@ export type GoModule = {
 };
 
 /** Finds the module, and downloads it if it is named by version. */
-export async function findModule({ from }: GoSource, report: (line: string) => void): Promise<GoModule> {
+export async function findGoModule({ from }: GoSource, report: (line: string) => void): Promise<GoModule> {
   const found = await stat(from).catch(() => undefined);
   if (found?.isDirectory() === true && (await moduleRoot(path.resolve(from))) === undefined)
-    throw new CannotRun(`${from}: not a Go module: there is no go.mod in this folder or its parents`);
+    throw new CannotRunError(`${from}: not a Go module: there is no go.mod in this folder or its parents`);
   if (found?.isDirectory() === true) return { name: from, folder: path.resolve(from), version: undefined };
   if (!/^[^@\s]+@[^@\s]+$/.test(from) || found !== undefined)
-    throw new CannotRun(`${from} is neither a folder nor MODULE@VERSION`);
+    throw new CannotRunError(`${from} is neither a folder nor MODULE@VERSION`);
   report(`looking for ${from}`);
   const result = await runGo(["mod", "download", "-json", from], { cwd: homedir() });
-  const answer: unknown = result.stdout === "" ? undefined : JSON.parse(result.stdout);
-  const { Dir: folder, Version: version, Error: error } = isFields(answer) ? answer : {};
+  const downloaded: unknown = result.stdout === "" ? undefined : JSON.parse(result.stdout);
+  const { Dir: folder, Version: version, Error: error } = isFields(downloaded) ? downloaded : {};
   if (result.exitCode !== 0 || typeof folder !== "string" || typeof version !== "string") {
     const reason = typeof error === "string" ? error : result.stderr;
-    throw new CannotRun(`the Go module ${from} cannot be fetched: ${reason.trim()}`);
+    throw new CannotRunError(`the Go module ${from} cannot be fetched: ${reason.trim()}`);
   }
   return { name: from, folder, version };
 }
 
-export type ReadGo = {
-  readonly definitions: readonly Definition[];
-  readonly model: Model;
+export type GoTypes = {
+  readonly definitions: readonly Crd[];
+  readonly model: ApiModel;
   readonly warnings: readonly string[];
 };
 
 /** Reads Go packages as controller-gen does. Throws a `CodegenError` with all problems by file and line. */
-export async function readGo(module: GoModule, source: GoSource, report: (line: string) => void): Promise<ReadGo> {
+export async function readGoTypes(
+  module: GoModule,
+  source: GoSource,
+  report: (line: string) => void,
+): Promise<GoTypes> {
   const packages = await packagesOf(module, source);
   const binary = await buildReader(report);
   report(`reading ${packages.length} Go package${packages.length === 1 ? "" : "s"}`);
@@ -54,12 +58,12 @@ export async function readGo(module: GoModule, source: GoSource, report: (line: 
   const modules = packages.map((name) => ({ package: name }));
   const input = JSON.stringify({ open: true, lenientMarkers, scalars: "meta/v1", modules });
   const result = await runWithGo(binary, [], { cwd: module.folder, input });
-  const readable = (text: string) => withPlaces(text, module);
+  const readable = (text: string) => withPathPrefix(text, module);
   if (result.exitCode !== 0) throw new CodegenError(readable(result.stderr));
   const model: unknown = JSON.parse(result.stdout);
   if (!isModel(model)) throw new Error("codegen/src/api/model.ts does not match the output of apitypes");
   const definitions = model.crds.map(({ definition }) => {
-    const read = isFields(definition) ? readDefinition(annotated(definition)) : "it is not an object";
+    const read = isFields(definition) ? readCrd(annotated(definition)) : "it is not an object";
     if (typeof read === "string") throw new CodegenError(`a CRD generated from the Go types is invalid: ${read}`);
     return read;
   });
@@ -67,23 +71,23 @@ export async function readGo(module: GoModule, source: GoSource, report: (line: 
     throw new CodegenError(
       `${module.name}: no kinds found: they are structs with metav1.TypeMeta and metav1.ObjectMeta in a package with +groupName`,
     );
-  return { definitions: sorted(definitions), model, warnings: (model.warnings ?? []).map(readable) };
+  return { definitions: sortCrds(definitions), model, warnings: (model.warnings ?? []).map(readable) };
 }
 
 /**
  * The prefix for file paths in messages: `MODULE@VERSION/`, or the folder as the user wrote it, so that terminals and
  * editors can open the files.
  */
-const placeOf = ({ name, version }: GoModule): string =>
+const pathPrefixOf = ({ name, version }: GoModule): string =>
   version === undefined ? path.join(name, "/").replace(/^\.\//, "") : `${name}/`;
 
-/** Makes the file paths in Go's messages, which are absolute or relative to the module, start with `placeOf`. */
-function withPlaces(text: string, module: GoModule): string {
+/** Makes the file paths in Go's messages, which are absolute or relative to the module, start with `pathPrefixOf`. */
+function withPathPrefix(text: string, module: GoModule): string {
   const inside = `${module.folder}/`;
   return text
     .split("\n")
     .map((line) =>
-      (/^[^/\s:]+[^\s:]*\.go:\d/.test(line) ? `${inside}${line}` : line).replaceAll(inside, placeOf(module)),
+      (/^[^/\s:]+[^\s:]*\.go:\d/.test(line) ? `${inside}${line}` : line).replaceAll(inside, pathPrefixOf(module)),
     )
     .join("\n");
 }
@@ -99,9 +103,9 @@ function annotated(definition: Readonly<Record<string, unknown>>): Readonly<Reco
 async function packagesOf(module: GoModule, { packages }: GoSource): Promise<readonly string[]> {
   const result = await runGo(["list", "-f", "{{.ImportPath}}", ...packages], { cwd: module.folder });
   if (result.exitCode !== 0)
-    throw new CannotRun(`${module.name}: its packages cannot be listed:\n${result.stderr.trim()}`);
+    throw new CannotRunError(`${module.name}: its packages cannot be listed:\n${result.stderr.trim()}`);
   const found = result.stdout.split("\n").filter((line) => line !== "");
-  if (found.length === 0) throw new CannotRun(`${module.name}: no package matches ${packages.join(" or ")}`);
+  if (found.length === 0) throw new CannotRunError(`${module.name}: no package matches ${packages.join(" or ")}`);
   return found.toSorted();
 }
 

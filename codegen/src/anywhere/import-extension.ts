@@ -1,24 +1,24 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 
-export const extensions = ["js", "ts", "none"] as const;
+export const importExtensions = ["js", "ts", "none"] as const;
 
 /** How the generated files import each other: `js` in code that is compiled, `ts` in code that Node runs directly. */
-export type Extension = (typeof extensions)[number];
+export type ImportExtension = (typeof importExtensions)[number];
 
-type Manifest = { readonly type?: unknown; readonly dependencies?: object; readonly devDependencies?: object };
+type PackageJson = { readonly type?: unknown; readonly dependencies?: object; readonly devDependencies?: object };
 
 /** In CommonJS, these tools run TypeScript without a build, and do not find `a.ts` by the name `a.js`. */
 const runners = ["ts-node", "jest", "ts-jest"];
 
 /** The extension that works in the project that has this folder. */
-export function defaultExtension(folder: string): Extension {
+export function defaultExtension(folder: string): ImportExtension {
   const { type, dependencies, devDependencies } = manifestAbove(path.resolve(folder));
   const installed = { ...dependencies, ...devDependencies };
   return type !== "module" && runners.some((name) => name in installed) ? "none" : "js";
 }
 
-function manifestAbove(folder: string): Manifest {
+function manifestAbove(folder: string): PackageJson {
   const file = path.join(folder, "package.json");
   if (!existsSync(file)) return path.dirname(folder) === folder ? {} : manifestAbove(path.dirname(folder));
   try {

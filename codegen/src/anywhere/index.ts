@@ -1,1 +1,1 @@
-export { type Output, runCodegen } from "./command.ts";
+export { type CommandOutput, runCodegen } from "./command.ts";

@@ -1,17 +1,22 @@
-import type { Field, Module, Ref } from "../api/model.ts";
+import type { ApiModule, StructMember, TypeRef } from "../api/model.ts";
 
-const text: Ref = { kind: "string" };
-const texts: Ref = { kind: "map", elem: text };
-const own = (name: string): Ref => ({ kind: "named", module: "meta/v1", name });
-const listOf = (elem: Ref): Ref => ({ kind: "array", elem });
-const field = (name: string, doc: string, type: Ref, optional = true): Field => ({ name, doc, type, optional });
+const text: TypeRef = { kind: "string" };
+const texts: TypeRef = { kind: "map", elem: text };
+const own = (name: string): TypeRef => ({ kind: "named", module: "meta/v1", name });
+const listOf = (elem: TypeRef): TypeRef => ({ kind: "array", elem });
+const field = (name: string, doc: string, type: TypeRef, optional = true): StructMember => ({
+  name,
+  doc,
+  type,
+  optional,
+});
 const time = "A point in time as RFC 3339, for example `2026-01-31T12:00:00Z`.";
 
 /**
  * The metadata of objects, which CRDs do not describe.
  * https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/object-meta/
  */
-export const metaModule: Module = {
+export const metaModule: ApiModule = {
   name: "meta/v1",
   package: "meta/v1",
   constants: [],

@@ -1,29 +1,32 @@
 import { emitCrd } from "../api/emit-crds.ts";
 import { emitModule } from "../api/emit-module.ts";
-import type { Module } from "../api/model.ts";
-import { isLink, printSource, type Statement } from "../api/source.ts";
-import { emitConstructs } from "./constructs.ts";
-import { compare, type Definition, fileOf } from "./definition.ts";
-import { emitIndex, emitKinds, emitSchemas, emitValidators } from "./emit.ts";
-import type { Extension } from "./import-extension.ts";
+import type { ApiModule } from "../api/model.ts";
+import { isImportOrReexport, printSource, type SourceStatement } from "../api/source.ts";
+import { emitCrdConstructs } from "./constructs.ts";
+import { compareText, type Crd, crdFileName } from "./crd.ts";
+import { emitCrdKinds, emitCrdSchemas, emitIndex, emitValidators } from "./emit.ts";
+import type { ImportExtension } from "./import-extension.ts";
 
 /** The input for all emitters. */
-export type Content = { readonly definitions: readonly Definition[]; readonly modules: readonly Module[] };
+export type GeneratedContent = { readonly definitions: readonly Crd[]; readonly modules: readonly ApiModule[] };
 
-export type OutputOptions = { readonly extension: Extension; readonly constructs: boolean };
+export type RenderOptions = { readonly extension: ImportExtension; readonly constructs: boolean };
 
 const ownHeader = "// Written by gatewright-codegen. Do not edit.";
 
 /** All files by their path in the output folder. */
-export function outputOf({ definitions, modules }: Content, options: OutputOptions): ReadonlyMap<string, string> {
+export function renderOutputFiles(
+  { definitions, modules }: GeneratedContent,
+  options: RenderOptions,
+): ReadonlyMap<string, string> {
   const used = modules.filter(({ types, constants }) => types.length + constants.length > 0);
-  const sources = new Map<string, readonly Statement[]>();
+  const sources = new Map<string, readonly SourceStatement[]>();
   for (const module of used) sources.set(`types/${module.name}.ts`, emitModule(module));
-  sources.set("kinds.ts", emitKinds(definitions));
-  sources.set("schemas.ts", emitSchemas(definitions));
+  sources.set("kinds.ts", emitCrdKinds(definitions));
+  sources.set("schemas.ts", emitCrdSchemas(definitions));
   sources.set("validators.ts", emitValidators());
   if (options.constructs)
-    for (const [file, statements] of emitConstructs(definitions)) sources.set(`constructs/${file}`, statements);
+    for (const [file, statements] of emitCrdConstructs(definitions)) sources.set(`constructs/${file}`, statements);
   sources.set("index.ts", emitIndex(used));
   const files: [string, string][] = [...sources].map(([file, statements]) => [
     file,
@@ -33,12 +36,12 @@ export function outputOf({ definitions, modules }: Content, options: OutputOptio
     ),
   ]);
   for (const definition of definitions)
-    files.push([`crds/${fileOf(definition)}`, emitCrd({ folder: "", file: "", definition: definition.whole })]);
-  return new Map(files.toSorted(([left], [right]) => compare(left, right)));
+    files.push([`crds/${crdFileName(definition)}`, emitCrd({ folder: "", file: "", definition: definition.whole })]);
+  return new Map(files.toSorted(([left], [right]) => compareText(left, right)));
 }
 
-const withExtension = (statement: Statement, extension: Extension): Statement =>
-  isLink(statement) && statement.moduleSpecifier?.startsWith(".")
+const withExtension = (statement: SourceStatement, extension: ImportExtension): SourceStatement =>
+  isImportOrReexport(statement) && statement.moduleSpecifier?.startsWith(".")
     ? {
         ...statement,
         moduleSpecifier: statement.moduleSpecifier.replace(/\.ts$/, extension === "none" ? "" : `.${extension}`),

@@ -1,33 +1,33 @@
 import { stat } from "node:fs/promises";
 import { CodegenError } from "../step.ts";
-import type { Arguments, CrdSource, GoSource } from "./arguments.ts";
-import { CannotRun } from "./cannot-run.ts";
+import type { CodegenArguments, CrdSource, GoSource } from "./arguments.ts";
+import { CannotRunError } from "./cannot-run.ts";
 import { uncheckedRules } from "./cel-rules.ts";
-import { type Definition, moduleOf } from "./definition.ts";
+import { type Crd, moduleNameOf } from "./crd.ts";
 import { readCrds } from "./from-crds.ts";
-import { findModule, type GoModule, readGo } from "./from-go.ts";
+import { findGoModule, type GoModule, readGoTypes } from "./from-go.ts";
 import { type InputFile, readInputFiles } from "./input-files.ts";
-import { hashInputs } from "./inputs.ts";
-import type { Content } from "./output.ts";
-import { modulesOf } from "./schema-types.ts";
-import { differences, isUpToDate, writeOutput } from "./write.ts";
+import { hashInputs } from "./hash-inputs.ts";
+import type { GeneratedContent } from "./output.ts";
+import { modulesForCrds } from "./schema-types.ts";
+import { diffOutputFolder, isUpToDate, writeOutput } from "./write.ts";
 
-export type Outcome =
+export type CodegenOutcome =
   | { readonly kind: "up to date" }
   | { readonly kind: "written"; readonly changed: number; readonly kinds: number; readonly files: number }
   | { readonly kind: "checked"; readonly differences: readonly string[] };
 
-export type Reporter = {
+export type CodegenReporter = {
   readonly report: (line: string) => void;
   readonly warn: (line: string) => void;
 };
 
-/** Generates the output. Throws `CodegenError` for invalid input and `CannotRun` if the input cannot be read. */
-export async function generate(args: Arguments, { report, warn }: Reporter): Promise<Outcome> {
+/** Generates the output. Throws `CodegenError` for invalid input and `CannotRunError` if the input cannot be read. */
+export async function generate(args: CodegenArguments, { report, warn }: CodegenReporter): Promise<CodegenOutcome> {
   const { source, out } = args;
   const known = await stat(out).catch(() => undefined);
-  if (known !== undefined && !known.isDirectory()) throw new CannotRun(`${out} is not a folder`);
-  const module = source.kind === "go" ? await findModule(source, report) : undefined;
+  if (known !== undefined && !known.isDirectory()) throw new CannotRunError(`${out} is not a folder`);
+  const module = source.kind === "go" ? await findGoModule(source, report) : undefined;
   const inputFiles = source.kind === "crds" ? await readInputFiles(source.paths, out) : [];
   const inputs = await hashInputs(args, module, inputFiles);
   if (!args.force && (await isUpToDate(out, inputs)))
@@ -38,31 +38,35 @@ export async function generate(args: Arguments, { report, warn }: Reporter): Pro
       : await fromGo(module, source, { report, warn });
   warnOfRules(content.definitions, warn);
   // Imported only here, so that an up-to-date run does not load ts-morph, which takes most of a second.
-  const { outputOf } = await import("./output.ts");
-  const files = outputOf(content, args);
-  if (args.check) return { kind: "checked", differences: await differences(out, files) };
+  const { renderOutputFiles } = await import("./output.ts");
+  const files = renderOutputFiles(content, args);
+  if (args.check) return { kind: "checked", differences: await diffOutputFolder(out, files) };
   const changed = await writeOutput(out, files, inputs);
   return { kind: "written", changed, kinds: content.definitions.length, files: files.size };
 }
 
-function fromCrds(source: CrdSource | GoSource, files: readonly InputFile[]): Content {
+function fromCrds(source: CrdSource | GoSource, files: readonly InputFile[]): GeneratedContent {
   if (source.kind !== "crds") throw new TypeError("CRDs are read from files");
   const definitions = readCrds(files);
   if (definitions.length === 0) throw new CodegenError(`${source.paths.join(", ")}: no CustomResourceDefinition found`);
-  return { definitions, modules: modulesOf(definitions) };
+  return { definitions, modules: modulesForCrds(definitions) };
 }
 
-async function fromGo(module: GoModule, source: GoSource, { report, warn }: Reporter): Promise<Content> {
-  const { definitions, model, warnings } = await readGo(module, source, report);
+async function fromGo(
+  module: GoModule,
+  source: GoSource,
+  { report, warn }: CodegenReporter,
+): Promise<GeneratedContent> {
+  const { definitions, model, warnings } = await readGoTypes(module, source, report);
   for (const warning of warnings) warn(warning);
   return { definitions, modules: model.modules };
 }
 
-function warnOfRules(definitions: readonly Definition[], warn: (line: string) => void): void {
+function warnOfRules(definitions: readonly Crd[], warn: (line: string) => void): void {
   for (const definition of definitions)
     for (const version of definition.versions)
       for (const { path: at, rule, reason } of uncheckedRules(version.schema))
         warn(
-          `${moduleOf(definition, version)} ${definition.kind} ${at.join(".")}: this rule is not checked: ${reason}: ${rule}`,
+          `${moduleNameOf(definition, version)} ${definition.kind} ${at.join(".")}: this rule is not checked: ${reason}: ${rule}`,
         );
 }

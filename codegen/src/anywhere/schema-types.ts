@@ -1,26 +1,26 @@
-import type { Field, Literal, Module, Ref, Type } from "../api/model.ts";
+import type { ApiModule, ApiType, Literal, StructMember, TypeRef } from "../api/model.ts";
 import {
-  compare,
-  type Definition,
-  type DefinitionVersion,
+  compareText,
+  type Crd,
+  type CrdVersion,
   type Fields,
   fieldsOf,
   isFields,
   listOf,
-  moduleOf,
+  moduleNameOf,
   textsOf,
-} from "./definition.ts";
+} from "./crd.ts";
 import { metaModule } from "./meta.ts";
 
 /** The TypeScript modules for CRDs: one for each group version, and one for metadata. */
-export function modulesOf(definitions: readonly Definition[]): readonly Module[] {
-  const types = new Map<string, Type[]>();
+export function modulesForCrds(definitions: readonly Crd[]): readonly ApiModule[] {
+  const types = new Map<string, ApiType[]>();
   for (const definition of definitions)
     for (const version of definition.versions) {
-      const name = moduleOf(definition, version);
+      const name = moduleNameOf(definition, version);
       const known = types.get(name) ?? [];
       types.set(name, known);
-      const siblings = definitions.filter((other) => other.versions.some((each) => moduleOf(other, each) === name));
+      const siblings = definitions.filter((other) => other.versions.some((each) => moduleNameOf(other, each) === name));
       describeKind(
         definition,
         version,
@@ -29,44 +29,39 @@ export function modulesOf(definitions: readonly Definition[]): readonly Module[]
       );
     }
   const modules = [...types].map(
-    ([name, found]): Module => ({
+    ([name, found]): ApiModule => ({
       name,
       package: name,
-      types: found.toSorted((left, right) => compare(left.name, right.name)),
+      types: found.toSorted((left, right) => compareText(left.name, right.name)),
       constants: [],
     }),
   );
-  return [...modules.toSorted((left, right) => compare(left.name, right.name)), metaModule];
+  return [...modules.toSorted((left, right) => compareText(left.name, right.name)), metaModule];
 }
 
-const meta = (name: string): Ref => ({ kind: "named", module: metaModule.name, name });
+const meta = (name: string): TypeRef => ({ kind: "named", module: metaModule.name, name });
 
-function describeKind(
-  definition: Definition,
-  version: DefinitionVersion,
-  types: Type[],
-  kinds: readonly string[],
-): void {
-  const apiVersion = moduleOf(definition, version);
+function describeKind(definition: Crd, version: CrdVersion, types: ApiType[], kinds: readonly string[]): void {
+  const apiVersion = moduleNameOf(definition, version);
   const { kind, listKind } = definition;
   const describer = createDescriber(apiVersion, types, kinds);
   const fields = describer
     .fieldsOf(kind, version.schema)
     .filter(({ name }) => name !== "apiVersion" && name !== "kind" && name !== "metadata");
-  const metadata: Field = { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: false };
+  const metadata: StructMember = { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: false };
   const doc = textOf(version.schema["description"]);
   types.push({
     name: kind,
     doc,
     struct: { apiVersion, kind, extends: [], fields: [metadata, ...fields], open: isOpen(version.schema) },
   });
-  const items: Field = {
+  const items: StructMember = {
     name: "items",
     doc: "",
     type: { kind: "array", elem: named(apiVersion, kind) },
     optional: false,
   };
-  const listMeta: Field = { name: "metadata", doc: "", type: meta("ListMeta"), optional: true };
+  const listMeta: StructMember = { name: "metadata", doc: "", type: meta("ListMeta"), optional: true };
   types.push({
     name: describer.claim(listKind),
     doc: `A list of objects of the kind ${kind}.`,
@@ -75,7 +70,7 @@ function describeKind(
 }
 
 /** An embedded resource has these fields, even if its schema does not list them. */
-const fieldsOfResource: readonly Field[] = [
+const fieldsOfResource: readonly StructMember[] = [
   { name: "apiVersion", doc: "", type: { kind: "string" }, optional: true },
   { name: "kind", doc: "", type: { kind: "string" }, optional: true },
   { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: true },
@@ -84,14 +79,14 @@ const fieldsOfResource: readonly Field[] = [
 const isOpen = (schema: Fields): boolean =>
   schema["x-kubernetes-preserve-unknown-fields"] === true || schema["additionalProperties"] === true;
 
-const named = (module: string, name: string): Ref => ({ kind: "named", module, name });
+const named = (module: string, name: string): TypeRef => ({ kind: "named", module, name });
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
  * Converts schemas to types. An object schema becomes a type named after its path, such as `GitRepositorySpecVerify`.
  * The names of the module's `kinds` are reserved.
  */
-function createDescriber(module: string, types: Type[], kinds: readonly string[]) {
+function createDescriber(module: string, types: ApiType[], kinds: readonly string[]) {
   const taken = new Set([...kinds, ...types.map(({ name }) => name)]);
 
   function claim(wanted: string): string {
@@ -101,9 +96,9 @@ function createDescriber(module: string, types: Type[], kinds: readonly string[]
     return name;
   }
 
-  function fieldsOfSchema(owner: string, schema: Fields): readonly Field[] {
+  function fieldsOfSchema(owner: string, schema: Fields): readonly StructMember[] {
     const required = new Set(textsOf(schema["required"]));
-    return Object.entries(fieldsOf(schema["properties"])).map(([name, value]): Field => {
+    return Object.entries(fieldsOf(schema["properties"])).map(([name, value]): StructMember => {
       const member = fieldsOf(value);
       const keys = textsOf(member["x-kubernetes-list-map-keys"]);
       return {
@@ -118,7 +113,7 @@ function createDescriber(module: string, types: Type[], kinds: readonly string[]
     });
   }
 
-  function refOf(name: string, schema: Fields): Ref {
+  function refOf(name: string, schema: Fields): TypeRef {
     const values = literalsOf(schema["enum"]);
     if (values.length > 0) return { kind: "literals", values };
     if (schema["x-kubernetes-int-or-string"] === true) return { kind: "intOrString" };
@@ -144,7 +139,7 @@ function createDescriber(module: string, types: Type[], kinds: readonly string[]
     nullable: schema["nullable"] === true,
   });
 
-  function objectRef(name: string, schema: Fields): Ref {
+  function objectRef(name: string, schema: Fields): TypeRef {
     const others = schema["additionalProperties"];
     if (Object.keys(fieldsOf(schema["properties"])).length === 0)
       return isFields(others) && Object.keys(others).length > 0

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { compare } from "./definition.ts";
+import { compareText } from "./crd.ts";
 
 /** The state file in the output folder, with a hash of the input and of each written file. */
 export const stateFile = ".gatewright-codegen.json";
 
-type State = { readonly inputs: string; readonly files: Readonly<Record<string, string>> };
+type OutputState = { readonly inputs: string; readonly files: Readonly<Record<string, string>> };
 
 const hashOf = (text: string | Uint8Array): string => createHash("sha256").update(text).digest("hex");
 
@@ -22,7 +22,7 @@ export async function isUpToDate(folder: string, inputs: string): Promise<boolea
 }
 
 /** Compares a folder with the files that would be written; returns a line for each difference. */
-export async function differences(folder: string, files: ReadonlyMap<string, string>): Promise<readonly string[]> {
+export async function diffOutputFolder(folder: string, files: ReadonlyMap<string, string>): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const [file, text] of files) {
     const found = await readFile(path.join(folder, file), "utf8").catch(() => undefined);
@@ -37,7 +37,7 @@ export async function differences(folder: string, files: ReadonlyMap<string, str
     );
     if (isThere) lines.push(`${path.join(folder, file)}: is no longer needed`);
   }
-  return lines.toSorted(compare);
+  return lines.toSorted(compareText);
 }
 
 /**
@@ -49,7 +49,7 @@ export async function writeOutput(folder: string, files: ReadonlyMap<string, str
   for (const [file, text] of files) {
     const target = path.join(folder, file);
     if ((await readFile(target, "utf8").catch(() => undefined)) === text) continue;
-    await replace(target, text);
+    await replaceAtomically(target, text);
     changed++;
   }
   const state = await readState(folder);
@@ -60,13 +60,13 @@ export async function writeOutput(folder: string, files: ReadonlyMap<string, str
     changed++;
   }
   const hashes = Object.fromEntries([...files].map(([file, text]) => [file, hashOf(text)]));
-  const next: State = { inputs, files: hashes };
-  await replace(path.join(folder, stateFile), `${JSON.stringify(next, undefined, 2)}\n`);
+  const next: OutputState = { inputs, files: hashes };
+  await replaceAtomically(path.join(folder, stateFile), `${JSON.stringify(next, undefined, 2)}\n`);
   return changed;
 }
 
 /** Replaces a file atomically. */
-async function replace(target: string, text: string): Promise<void> {
+async function replaceAtomically(target: string, text: string): Promise<void> {
   await mkdir(path.dirname(target), { recursive: true });
   const fresh = `${target}.${process.pid}.new`;
   await writeFile(fresh, text);
@@ -86,7 +86,7 @@ async function removeEmpty(folder: string, inner: string): Promise<void> {
 /** Whether a path stays inside the output folder. Others are ignored, since anybody may have edited the state file. */
 const isInside = (file: string): boolean => !path.isAbsolute(file) && !file.split("/").includes("..");
 
-async function readState(folder: string): Promise<State | undefined> {
+async function readState(folder: string): Promise<OutputState | undefined> {
   const text = await readFile(path.join(folder, stateFile), "utf8").catch(() => undefined);
   if (text === undefined) return undefined;
   try {
@@ -97,7 +97,7 @@ async function readState(folder: string): Promise<State | undefined> {
   }
 }
 
-const isState = (value: unknown): value is State =>
+const isState = (value: unknown): value is OutputState =>
   typeof value === "object" &&
   value !== null &&
   typeof Reflect.get(value, "inputs") === "string" &&

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { buildApitypes, readModel } from "./apitypes.ts";
 import { emitApi, emitCrds } from "./emit.ts";
-import type { Field, Model } from "./model.ts";
-import { type ModuleRequest, type Request, request } from "./modules.ts";
+import type { ApiModel, StructMember } from "./model.ts";
+import { type ApitypesRequest, type PackageRequest, request } from "./modules.ts";
 
-const meta: ModuleRequest = {
+const meta: PackageRequest = {
   name: "meta/v1",
   package: "k8s.io/apimachinery/pkg/apis/meta/v1",
   roots: ["ObjectMeta", "ListMeta"],
@@ -13,7 +13,7 @@ const meta: ModuleRequest = {
 };
 
 /** Reads a package in crd-types/go/testdata. */
-const fixture = (name: string): Request => ({
+const fixture = (name: string): ApitypesRequest => ({
   modules: [
     meta,
     { name: `${name}/v1`, package: `gatewright.dev/crd-types/testdata/${name}/v1`, source: "gatewright", kinds: true },
@@ -72,18 +72,18 @@ describe("apitypes", function () {
     });
 
     it("include missing packages and types", async () => {
-      const missing: ModuleRequest = { ...meta, package: "gatewright.dev/crd-types/nowhere" };
+      const missing: PackageRequest = { ...meta, package: "gatewright.dev/crd-types/nowhere" };
       await assert.rejects(
         readModel({ modules: [missing], scalars: "meta/v1" }),
         /gatewright\.dev\/crd-types\/nowhere/,
       );
-      const noType: ModuleRequest = { ...meta, roots: ["Nothing"] };
+      const noType: PackageRequest = { ...meta, roots: ["Nothing"] };
       await assert.rejects(readModel({ modules: [noType], scalars: "meta/v1" }), /has no type Nothing/);
     });
   });
 
   describe("a kind with a field of each type", () => {
-    let model: Model;
+    let model: ApiModel;
     before(async () => {
       model = await readModel(fixture("widgets"));
     });
@@ -94,7 +94,7 @@ describe("apitypes", function () {
         ?.types.find((type) => type.name === name);
       return found ?? assert.fail(`type ${name} is missing`);
     };
-    const fieldOf = (name: string): Field =>
+    const fieldOf = (name: string): StructMember =>
       typeOf("WidgetSpec").struct?.fields.find((field) => field.name === name) ??
       assert.fail(`field ${name} is missing`);
 
@@ -163,7 +163,7 @@ describe("apitypes", function () {
   });
 
   it("produces the same bytes each time", async () => {
-    const render = (model: Model) => JSON.stringify([...emitApi(model), ...emitCrds(model)]);
+    const render = (model: ApiModel) => JSON.stringify([...emitApi(model), ...emitCrds(model)]);
     const [first, second] = [await readModel(request), await readModel(request)];
     assert.equal(render(first), render(second));
   });

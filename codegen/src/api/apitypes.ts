@@ -2,8 +2,8 @@ import path from "node:path";
 import { buildGoCommand, runWithGo } from "../go/go.ts";
 import { cacheFolder, root } from "../root.ts";
 import { CodegenError } from "../step.ts";
-import { isModel, type Model } from "./model.ts";
-import type { Request } from "./modules.ts";
+import { type ApiModel, isModel } from "./model.ts";
+import type { ApitypesRequest } from "./modules.ts";
 
 const binary = path.join(cacheFolder, "bin/apitypes");
 
@@ -22,7 +22,7 @@ export const findShippedManifests = async (): Promise<string> => {
  * Reads Go packages in the versions that crd-types/go/go.mod pins. Throws a `CodegenError` with all problems by file
  * and line.
  */
-export const readModel = async (request: Request): Promise<Model> => {
+export const readModel = async (request: ApitypesRequest): Promise<ApiModel> => {
   const result = await runWithGo(binary, [], { cwd: path.join(root, "crd-types/go"), input: JSON.stringify(request) });
   if (result.exitCode !== 0) throw new CodegenError(result.stderr.replaceAll(`${root}/`, ""));
   const model: unknown = JSON.parse(result.stdout);

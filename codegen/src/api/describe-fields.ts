@@ -16,13 +16,17 @@ export function unitOf(field: string, pattern: unknown): Unit | undefined {
 
 /** Adds units to the descriptions of a CRD, and replaces those that come from the Gateway API. */
 export const describeFields = (definition: unknown): unknown =>
-  mapMembers(definition, (name, value) => (name === "openAPIV3Schema" ? described(value, "") : describeFields(value)));
+  mapMembers(definition, (name, value) =>
+    name === "openAPIV3Schema" ? withDescriptions(value, "") : describeFields(value),
+  );
 
-function described(schema: unknown, path: string): unknown {
+function withDescriptions(schema: unknown, path: string): unknown {
   const { description, ...others } = membersOf(
     mapMembers(schema, (keyword, value) => {
-      if (keyword === "items") return described(value, `${path}[]`);
-      return keyword === "properties" ? mapMembers(value, (name, field) => described(field, `${path}.${name}`)) : value;
+      if (keyword === "items") return withDescriptions(value, `${path}[]`);
+      return keyword === "properties"
+        ? mapMembers(value, (name, field) => withDescriptions(field, `${path}.${name}`))
+        : value;
     }),
   );
   const [, own = description] = [...borrowedFields].find(([pattern]) => pattern.test(path)) ?? [];

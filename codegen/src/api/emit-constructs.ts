@@ -1,11 +1,19 @@
 import { type ClassDeclarationStructure, StructureKind } from "ts-morph";
 import { emitInputs } from "./emit-inputs.ts";
-import type { Kind, Model } from "./model.ts";
-import { constant, exportFrom, importFrom, importTypes, printSource, type Statement, typeAlias } from "./source.ts";
+import type { ApiKind, ApiModel } from "./model.ts";
+import {
+  constant,
+  exportFrom,
+  importFrom,
+  importTypes,
+  printSource,
+  type SourceStatement,
+  typeAlias,
+} from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
 /** A construct for each kind, by file name. `up` is the relative path to the hand-written sources. */
-export const emitConstructs = (model: Model, up = ".."): ReadonlyMap<string, string> => {
+export const emitConstructs = (model: ApiModel, up = ".."): ReadonlyMap<string, string> => {
   const docs = new Map(model.modules.flatMap(({ types }) => types.map(({ name, doc }) => [name, doc])));
   const inputs = emitInputs(model, up);
   const files = new Map(inputs.files);
@@ -35,18 +43,18 @@ const fileName = (kind: string): string =>
     .toLowerCase();
 
 const emitConstruct = (
-  { kind, group, version, module }: Kind,
+  { kind, group, version, module }: ApiKind,
   doc: string,
   up: string,
   hasInput: boolean,
-): readonly Statement[] => [
+): readonly SourceStatement[] => [
   // The kind's interface is imported as `Manifest`, because the construct's class may have the kind's name too.
   importTypes(`@gatewright/crd-types/${module}`, `${kind} as Manifest`),
   importTypes("constructs", "Construct"),
   importBase(`${up}/`),
   ...(hasInput ? [importFrom(`./inputs/${module}.ts`, { namespaceImport: "inputs" })] : []),
-  { ...constant("identity", identityOf(group === "" ? version : `${group}/${version}`, kind)), isExported: false },
-  ...constructOf({
+  { ...constant("identity", emitIdentity(group === "" ? version : `${group}/${version}`, kind)), isExported: false },
+  ...emitConstructClass({
     kind,
     doc,
     manifest: "Manifest",
@@ -58,10 +66,10 @@ const emitConstruct = (
   }),
 ];
 
-const importBase = (folder: string): Statement =>
+const importBase = (folder: string): SourceStatement =>
   importFrom(`${folder}kubernetes-object.ts`, { namedImports: ["KubernetesObject", "type ObjectProps"] });
 
-export const identityOf = (apiVersion: string, kind: string): string =>
+export const emitIdentity = (apiVersion: string, kind: string): string =>
   `{ apiVersion: ${literal(apiVersion)}, kind: ${literal(kind)} } as const`;
 
 type ConstructCode = {
@@ -83,18 +91,18 @@ type ConstructCode = {
 };
 
 /** The name of a kind's class within its file. A class must not hide `Object`, which compiled CommonJS code uses. */
-export const localName = (kind: string): string => className(kind).replace(/^Object$/, "ObjectConstruct");
+export const localClassName = (kind: string): string => className(kind).replace(/^Object$/, "ObjectConstruct");
 
 /** The type of a construct's props, and its class. */
-export function constructOf(code: ConstructCode): readonly Statement[] {
+export function emitConstructClass(code: ConstructCode): readonly SourceStatement[] {
   const { kind, doc, manifest, identity, statics, merged, baseArguments = [], input, base = "" } = code;
   const name = className(kind);
   const props = { name: "props", type: `${name}Props` };
   const taken = input === undefined ? props : { ...props, type: `${name}Input` };
   const construct: ClassDeclarationStructure = {
     kind: StructureKind.Class,
-    isExported: localName(kind) === name,
-    name: localName(kind),
+    isExported: localClassName(kind) === name,
+    name: localClassName(kind),
     docs: docsOf(doc),
     extends: `${base}KubernetesObject<${[taken.type, ...baseArguments].join(", ")}>`,
     properties: Object.entries(statics).map(([member, initializer]) => ({
@@ -126,6 +134,6 @@ export function constructOf(code: ConstructCode): readonly Statement[] {
     typeAlias(props.type, `${base}ObjectProps<${manifest}>`, about),
     ...(input === undefined ? [] : [typeAlias(taken.type, `${base}ObjectProps<${input}>`, aboutInput)]),
     construct,
-    ...(construct.isExported ? [] : [`export { ${localName(kind)} as ${name} };`]),
+    ...(construct.isExported ? [] : [`export { ${localClassName(kind)} as ${name} };`]),
   ];
 }

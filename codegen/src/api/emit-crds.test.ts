@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { emitCrd, importable } from "./emit-crds.ts";
+import { emitCrd, withImportableProperties } from "./emit-crds.ts";
 
 const emit = (definition: unknown) => emitCrd({ folder: "gatewright", file: "a.yaml", definition });
 
@@ -28,8 +28,8 @@ describe("importable()", () => {
 
   it("removes names that cdk8s rejects if the schema preserves unknown fields", () => {
     const open = { type: "object", required: ["@type"], "x-kubernetes-preserve-unknown-fields": true };
-    assert.deepEqual(importable({ a: { ...open, properties: { "@type": type } } }), { a: open });
-    assert.deepEqual(importable({ ...open, properties: { "@type": type, b: type } }), {
+    assert.deepEqual(withImportableProperties({ a: { ...open, properties: { "@type": type } } }), { a: open });
+    assert.deepEqual(withImportableProperties({ ...open, properties: { "@type": type, b: type } }), {
       ...open,
       properties: { b: type },
     });
@@ -37,6 +37,6 @@ describe("importable()", () => {
 
   it("keeps them otherwise, since their values would be dropped", () => {
     const closed = { type: "object", properties: { "@type": type } };
-    assert.deepEqual(importable(closed), closed);
+    assert.deepEqual(withImportableProperties(closed), closed);
   });
 });

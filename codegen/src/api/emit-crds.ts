@@ -20,7 +20,7 @@ export const emitCrd = (crd: CustomResourceDefinition): string => {
  * Removes properties with names that `cdk8s import` rejects, such as `@type`, from schemas that preserve unknown
  * fields. Such fields are still stored and, where the schema says so, required.
  */
-export const importable = (definition: unknown): unknown =>
+export const withImportableProperties = (definition: unknown): unknown =>
   JSON.parse(JSON.stringify(definition), (_, value: unknown) => {
     if (!isOpen(value)) return value;
     const { properties, ...others } = value;

@@ -1,5 +1,5 @@
 import type { Constant, Feature } from "./model.ts";
-import { constant, linesIn, type Statement, typeAlias, unionOf } from "./source.ts";
+import { constant, multilineLiteral, type SourceStatement, typeAlias, unionOf } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
 const featureType = `export type Feature = {
@@ -9,7 +9,10 @@ const featureType = `export type Feature = {
 };`;
 
 /** The module `gateway/features`: the features for `GatewayClass.status.supportedFeatures`. */
-export const emitFeatures = (features: readonly Feature[], constants: readonly Constant[]): readonly Statement[] => {
+export const emitFeatures = (
+  features: readonly Feature[],
+  constants: readonly Constant[],
+): readonly SourceStatement[] => {
   const sets = [...new Set(features.flatMap((feature) => feature.sets))].toSorted();
   return [
     typeAlias("FeatureName", unionOf(features.map(({ name }) => name)), "The name of a feature."),
@@ -22,7 +25,7 @@ export const emitFeatures = (features: readonly Feature[], constants: readonly C
     featureType,
     constant(
       "features",
-      linesIn("{", features.map(entry), "}"),
+      multilineLiteral("{", features.map(entry), "}"),
       "All features by name.",
       "{ readonly [Name in FeatureName]: Feature & { readonly name: Name } }",
     ),

@@ -1,9 +1,9 @@
 // A factory for each typed form of an HTTPFilter.
 import { CodegenError } from "../step.ts";
-import { createTypes } from "./emit-inputs.ts";
-import type { Model, Ref } from "./model.ts";
+import { createTypeLookup } from "./emit-inputs.ts";
+import type { ApiModel, TypeRef } from "./model.ts";
 import { releasedFieldOf } from "./released-fields.ts";
-import { constant, importFrom, importTypes, linesIn, type Statement, typeAlias } from "./source.ts";
+import { constant, importFrom, importTypes, multilineLiteral, type SourceStatement, typeAlias } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
 const module = "config/v1";
@@ -12,7 +12,7 @@ const module = "config/v1";
 const opaque = ["filter", "typedConfig", "backendRef", "valuesFrom"];
 
 /** The fields of which the CEL rule of HTTPFilterSpec demands exactly one. */
-function formsOf({ schemas }: Model): ReadonlySet<string> {
+function formsOf({ schemas }: ApiModel): ReadonlySet<string> {
   const rule = /"rule":"(\[has\(self\.(?:filter|typedConfig)\)[^"]*)\.exists_one/.exec(
     JSON.stringify(schemas["HTTPFilter"]),
   );
@@ -21,14 +21,14 @@ function formsOf({ schemas }: Model): ReadonlySet<string> {
 }
 
 /** The type of an input that has another field in place of one that was released as required. */
-function variantOf(type: Ref, input: string): string | undefined {
+function variantOf(type: TypeRef, input: string): string | undefined {
   const released = type.kind === "named" ? releasedFieldOf(type.module, type.name) : undefined;
   if (released === undefined || released.isOptionalInput) return undefined;
   return `(Omit<${input}, ${literal(released.field)}> & Required<Pick<${input}, ${literal(released.instead)}>>)`;
 }
 
-export function emitFilterForms(model: Model): readonly Statement[] {
-  const types = createTypes(model);
+export function emitFilterForms(model: ApiModel): readonly SourceStatement[] {
+  const types = createTypeLookup(model);
   const named = formsOf(model);
   const fields = types.fieldsOf({ kind: "named", module, name: "HTTPFilterSpec" });
   const others = fields.filter(({ name }) => !opaque.includes(name));
@@ -59,6 +59,6 @@ export function emitFilterForms(model: Model): readonly Statement[] {
       "Omit<HTTPFilterSpec, (typeof placementFields)[number]>",
       "The fields of an HTTPFilter that say what it does.",
     ),
-    constant("typedForms", linesIn("{", factories, "}")),
+    constant("typedForms", multilineLiteral("{", factories, "}")),
   ];
 }

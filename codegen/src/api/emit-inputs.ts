@@ -1,19 +1,29 @@
 // Generates the input types of constructs. They are the API's types, except that a reference also accepts a construct,
 // and a duration or size also accepts cdk8s's Duration or Size. Each type comes with its shape, which
 // constructs/src/resolve.ts uses to convert such values to the API's.
-import { defaultTag, importModule, namespaceOf } from "./emit-module.ts";
-import type { Field, Model, Ref, Type } from "./model.ts";
+import { defaultTag, importAliasOf, importModule } from "./emit-module.ts";
+import type { ApiModel, ApiType, StructMember, TypeRef } from "./model.ts";
 import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
 import { releasedFieldOf } from "./released-fields.ts";
-import { constant, importFrom, interfaceOf, printSource, property, type Statement, unionOf } from "./source.ts";
+import {
+  constant,
+  importFrom,
+  importTypes,
+  interfaceOf,
+  multilineLiteral,
+  printSource,
+  property,
+  type SourceStatement,
+  unionOf,
+} from "./source.ts";
 import { docsOf, literal, propertyName } from "./text.ts";
 
-type Named = Extract<Ref, { kind: "named" }>;
+type NamedTypeRef = Extract<TypeRef, { kind: "named" }>;
 
 /** What a field accepts beyond the API's type: the source text of its type, and of its shape. */
-type Input = { readonly type: string; readonly shape: string; readonly kinds?: readonly string[] };
+type InputType = { readonly type: string; readonly shape: string; readonly kinds?: readonly string[] };
 
-export type Inputs = {
+export type EmittedInputs = {
   /** The files by their path, which is that of their module below `inputs`. */
   readonly files: ReadonlyMap<string, string>;
   /** Whether the type differs from the API's, and so is in these files. */
@@ -29,32 +39,32 @@ const identityFields = ["group", "kind", "name", "namespace"];
 const summaryOf = (doc = ""): string => doc.trim().split("\n\n")[0] ?? "";
 
 /** `up` is the relative path from the generated constructs to the hand-written sources. */
-export function emitInputs(model: Model, up: string): Inputs {
-  const types = createTypes(model);
+export function emitInputs(model: ApiModel, up: string): EmittedInputs {
+  const types = createTypeLookup(model);
   const known = [...new Set([...model.kinds.map(({ kind }) => kind), "ClusterTrustBundle"])];
-  const statements = new Map<string, Statement[]>();
-  const imports = new Map<string, Map<string, Statement>>();
+  const statements = new Map<string, SourceStatement[]>();
+  const imports = new Map<string, Map<string, SourceStatement>>();
   /** For each struct that has an input: the kinds of the constructs that can stand for it. */
   const structs = new Map<string, readonly string[] | undefined>();
 
-  function use(from: string, name: string, statement: Statement): string {
+  function use(from: string, name: string, statement: SourceStatement): string {
     imports.set(from, (imports.get(from) ?? new Map()).set(name, statement));
     return name;
   }
 
-  function plainName(from: string, { module, name }: Named): string {
-    const alias = `${namespaceOf(module)}Api`;
+  function plainName(from: string, { module, name }: NamedTypeRef): string {
+    const alias = `${importAliasOf(module)}Api`;
     const statement = importFrom(`@gatewright/crd-types/${module}`, { isTypeOnly: true, namespaceImport: alias });
     return `${use(from, alias, statement)}.${name}`;
   }
 
-  function inputName(from: string, { module, name }: Named): string {
+  function inputName(from: string, { module, name }: NamedTypeRef): string {
     if (module === from) return name;
-    return `${use(from, namespaceOf(module), { ...importModule(from, module), isTypeOnly: false })}.${name}`;
+    return `${use(from, importAliasOf(module), { ...importModule(from, module), isTypeOnly: false })}.${name}`;
   }
 
   /** Emits the input of a struct, after those that it uses. Returns false if it has none. */
-  function emitStruct(ref: Named, isReference: boolean): boolean {
+  function emitStruct(ref: NamedTypeRef, isReference: boolean): boolean {
     const id = `${ref.module} ${ref.name}`;
     if (structs.has(id)) return structs.get(id) !== undefined;
     structs.set(id, undefined);
@@ -103,7 +113,7 @@ export function emitInputs(model: Model, up: string): Inputs {
     return true;
   }
 
-  function inputOf(owner: Named, name: string, ref: Ref): Input | undefined {
+  function inputOf(owner: NamedTypeRef, name: string, ref: TypeRef): InputType | undefined {
     if (ref.kind === "array" || ref.kind === "map") {
       const item = inputOf(owner, name, ref.elem);
       if (item === undefined) return undefined;
@@ -120,14 +130,14 @@ export function emitInputs(model: Model, up: string): Inputs {
     return struct === undefined ? undefined : (referenceOf(owner, name, ref) ?? structOf(owner, ref));
   }
 
-  function structOf({ module: from }: Named, ref: Named): Input | undefined {
+  function structOf({ module: from }: NamedTypeRef, ref: NamedTypeRef): InputType | undefined {
     if (!emitStruct(ref, false)) return undefined;
     const name = inputName(from, ref);
     const kinds = structs.get(`${ref.module} ${ref.name}`) ?? [];
     return { type: kinds.length === 0 ? name : `${name} | shapes.Member<${name}, ${unionOf(kinds)}>`, shape: name };
   }
 
-  function referenceOf(owner: Named, name: string, ref: Named): Input | undefined {
+  function referenceOf(owner: NamedTypeRef, name: string, ref: NamedTypeRef): InputType | undefined {
     const fields = types.fieldsOf(ref);
     const [kind, port] = ["kind", "port"].map((member) => fields.find((field) => field.name === member));
     const members = fields.map((field) => field.name);
@@ -160,7 +170,7 @@ export function emitInputs(model: Model, up: string): Inputs {
   for (const { module, kind, source } of model.kinds)
     if (source !== "kubernetes") emitStruct({ kind: "named", module, name: kind }, false);
 
-  const print = (module: string, own: readonly Statement[]) => {
+  const print = (module: string, own: readonly SourceStatement[]) => {
     const shapes = `${"../".repeat(module.split("/").length)}${up}/shapes.ts`;
     return printSource([
       ...(JSON.stringify(own).includes("| cdk8s.")
@@ -177,7 +187,7 @@ export function emitInputs(model: Model, up: string): Inputs {
   };
 }
 
-function scalarOf(field: string, type: Ref["kind"]): Input | undefined {
+function scalarOf(field: string, type: TypeRef["kind"]): InputType | undefined {
   if (type === "number" && /Seconds$|^maxAge$/.test(field))
     return { type: "number | cdk8s.Duration", shape: '{ form: "seconds" }' };
   if (type === "number" && /(^(min|max)|[bB]uffer|[bB]ody)Size$|Bytes$/.test(field))
@@ -188,20 +198,20 @@ function scalarOf(field: string, type: Ref["kind"]): Input | undefined {
 }
 
 /** Looks up the types of a model. */
-export function createTypes({ modules }: Model) {
+export function createTypeLookup({ modules }: ApiModel) {
   const all = new Map(modules.flatMap(({ name, types }) => types.map((type) => [`${name} ${type.name}`, type])));
-  const get = (ref: Ref | undefined): Type | undefined =>
+  const get = (ref: TypeRef | undefined): ApiType | undefined =>
     ref?.kind === "named" ? all.get(`${ref.module} ${ref.name}`) : undefined;
 
   /** The fields of a struct, with those of the structs that it embeds. */
-  function fieldsOf(ref: Ref): readonly Field[] {
+  function fieldsOf(ref: TypeRef): readonly StructMember[] {
     const { struct, alias } = get(ref) ?? {};
     if (alias !== undefined) return fieldsOf(alias);
     return struct === undefined ? [] : [...struct.extends.flatMap(fieldsOf), ...struct.fields];
   }
 
   /** The values of a closed enum. */
-  function valuesOf(ref: Ref | undefined): readonly string[] | undefined {
+  function valuesOf(ref: TypeRef | undefined): readonly string[] | undefined {
     if (ref?.kind === "literals") return ref.values.map(String);
     const { alias, enum: values } = get(ref) ?? {};
     if (alias !== undefined) return valuesOf(alias);
@@ -209,4 +219,23 @@ export function createTypes({ modules }: Model) {
   }
 
   return { get, fieldsOf, valuesOf };
+}
+
+/** A table of the shapes of all kinds that have one. */
+export function emitShapes(model: ApiModel): readonly SourceStatement[] {
+  const inputs = emitInputs(model, "..");
+  const kinds = model.kinds.filter(({ module, kind }) => inputs.has(module, kind));
+  const rows = kinds.map(({ module, kind }) => `${kind}: ${importAliasOf(module)}.${kind}`);
+  return [
+    importTypes("../shapes.ts", "Shape"),
+    ...[...new Set(kinds.map(({ module }) => module))].map((module) =>
+      importFrom(`./inputs/${module}.ts`, { namespaceImport: importAliasOf(module) }),
+    ),
+    constant(
+      "shapes",
+      multilineLiteral("{", rows, "}"),
+      "The shape of each kind that has one.",
+      "{ readonly [kind: string]: Shape }",
+    ),
+  ];
 }

@@ -1,6 +1,6 @@
-import { importModule, namespaceOf } from "./emit-module.ts";
-import type { Kind } from "./model.ts";
-import { constant, interfaceOf, linesIn, property, type Statement, typeAlias } from "./source.ts";
+import { importAliasOf, importModule } from "./emit-module.ts";
+import type { ApiKind } from "./model.ts";
+import { constant, interfaceOf, multilineLiteral, property, type SourceStatement, typeAlias } from "./source.ts";
 import { literal } from "./text.ts";
 
 const preamble = `/** A kind and its names. */
@@ -40,11 +40,11 @@ export type KindVersion = {
 };`;
 
 /** The module `kinds`: a table of all kinds, and the interface of each by its id. */
-export const emitKinds = (kinds: readonly Kind[]): readonly Statement[] => {
+export const emitKinds = (kinds: readonly ApiKind[]): readonly SourceStatement[] => {
   const modules = [...new Set(kinds.map((kind) => kind.module))].toSorted();
   const entries = kinds.map((kind) => `${kind.kind}: ${entry(kind)}`);
-  const interfaces = kinds.map(({ kind, module }) => property(kind, `${namespaceOf(module)}.${kind}`));
-  const table = linesIn("{", entries, "} as const satisfies { readonly [id: string]: KindInfo }");
+  const interfaces = kinds.map(({ kind, module }) => property(kind, `${importAliasOf(module)}.${kind}`));
+  const table = multilineLiteral("{", entries, "} as const satisfies { readonly [id: string]: KindInfo }");
   return [
     ...modules.map((module) => importModule("kinds", module)),
     preamble,
@@ -55,7 +55,7 @@ export const emitKinds = (kinds: readonly Kind[]): readonly Statement[] => {
   ];
 };
 
-const entry = (kind: Kind): string => {
+const entry = (kind: ApiKind): string => {
   const info = {
     id: kind.kind,
     group: kind.group,

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { emitModule, namespaceOf } from "./emit-module.ts";
-import type { Field, Ref, Type } from "./model.ts";
+import { emitModule, importAliasOf } from "./emit-module.ts";
+import type { ApiType, StructMember, TypeRef } from "./model.ts";
 import { printSource } from "./source.ts";
 
-const emitTypes = (...types: readonly Type[]) =>
+const emitTypes = (...types: readonly ApiType[]) =>
   printSource(emitModule({ name: "things/v1", package: "example.com/things/v1", types, constants: [] }));
 
-const fieldOf = (type: Ref, more: Partial<Field> = {}): Field => ({
+const fieldOf = (type: TypeRef, more: Partial<StructMember> = {}): StructMember => ({
   name: "it",
   doc: "",
   type,
@@ -14,7 +14,7 @@ const fieldOf = (type: Ref, more: Partial<Field> = {}): Field => ({
   ...more,
 });
 
-const emitField = (type: Ref, more: Partial<Field> = {}) => {
+const emitField = (type: TypeRef, more: Partial<StructMember> = {}) => {
   const text = emitTypes({ name: "Thing", doc: "", struct: { extends: [], fields: [fieldOf(type, more)] } });
   return /export interface Thing \{\n([^]*)\}/.exec(text)?.[1]?.trim();
 };
@@ -115,7 +115,7 @@ describe("emitModule()", () => {
 
 describe("namespaceOf()", () => {
   it("converts the name of a module to an identifier", () => {
-    assert.equal(namespaceOf("gateway/v1beta1"), "gatewayV1beta1");
-    assert.equal(namespaceOf("gateway-x/v1alpha1"), "gatewayXV1alpha1");
+    assert.equal(importAliasOf("gateway/v1beta1"), "gatewayV1beta1");
+    assert.equal(importAliasOf("gateway-x/v1alpha1"), "gatewayXV1alpha1");
   });
 });

@@ -1,16 +1,16 @@
 import path from "node:path/posix";
 import type { ImportDeclarationStructure, InterfaceDeclarationStructure, PropertySignatureStructure } from "ts-morph";
-import type { Enum, Field, Module, Ref, Struct, Type } from "./model.ts";
-import { constant, importFrom, interfaceOf, property, type Statement, typeAlias, unionOf } from "./source.ts";
+import type { ApiModule, ApiType, Enum, Struct, StructMember, TypeRef } from "./model.ts";
+import { constant, importFrom, interfaceOf, property, type SourceStatement, typeAlias, unionOf } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
-export const emitModule = (module: Module): readonly Statement[] => {
+export const emitModule = (module: ApiModule): readonly SourceStatement[] => {
   const imports = new Set<string>();
-  const context: Context = {
+  const context: ModuleContext = {
     module: module.name,
     use: (other) => {
       imports.add(other);
-      return namespaceOf(other);
+      return importAliasOf(other);
     },
   };
   const types = module.types.map((type) => emitType(type, context));
@@ -21,30 +21,34 @@ export const emitModule = (module: Module): readonly Statement[] => {
   ];
 };
 
-type Context = {
+type ModuleContext = {
   readonly module: string;
   /** Imports another module and returns its name in this one. */
   readonly use: (module: string) => string;
 };
 
 /** The name for importing a module: `gateway-x/v1alpha1` becomes `gatewayXV1alpha1`. */
-export const namespaceOf = (module: string): string =>
+export const importAliasOf = (module: string): string =>
   module.replaceAll(/[^A-Za-z0-9]+(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /** Imports all types of another module into the file of `from`. */
 export const importModule = (from: string, module: string): ImportDeclarationStructure => {
   const relative = path.relative(path.dirname(from), module);
   const file = relative.startsWith(".") ? `${relative}.ts` : `./${relative}.ts`;
-  return importFrom(file, { isTypeOnly: true, namespaceImport: namespaceOf(module) });
+  return importFrom(file, { isTypeOnly: true, namespaceImport: importAliasOf(module) });
 };
 
-const emitType = (type: Type, context: Context): Statement => {
+const emitType = (type: ApiType, context: ModuleContext): SourceStatement => {
   if (type.struct !== undefined) return emitInterface(type, type.struct, context);
   const value = type.enum === undefined ? refText(type.alias ?? { kind: "unknown" }, context) : enumText(type.enum);
   return typeAlias(type.name, value, type.doc);
 };
 
-const emitInterface = ({ name, doc }: Type, struct: Struct, context: Context): InterfaceDeclarationStructure => {
+const emitInterface = (
+  { name, doc }: ApiType,
+  struct: Struct,
+  context: ModuleContext,
+): InterfaceDeclarationStructure => {
   const identity =
     struct.apiVersion === undefined || struct.kind === undefined
       ? []
@@ -58,7 +62,7 @@ const emitInterface = ({ name, doc }: Type, struct: Struct, context: Context): I
 
 export const defaultTag = (value: unknown): string => `@defaultValue \`${JSON.stringify(value)}\``;
 
-const emitField = (field: Field, context: Context): PropertySignatureStructure => ({
+const emitField = (field: StructMember, context: ModuleContext): PropertySignatureStructure => ({
   ...property(field.name, `${refText(field.type, context)}${field.nullable === true ? " | null" : ""}`),
   hasQuestionToken: field.optional,
   docs: docsOf(field.doc, [
@@ -75,7 +79,7 @@ const enumText = (values: Enum): string => {
   return values.base === "number" ? "number" : [...values.values.map(literal), "(string & {})"].join(" | ");
 };
 
-const refText = (ref: Ref, context: Context): string => {
+const refText = (ref: TypeRef, context: ModuleContext): string => {
   switch (ref.kind) {
     case "string":
     case "number":
@@ -99,7 +103,7 @@ const refText = (ref: Ref, context: Context): string => {
   }
 };
 
-const parenthesized = (ref: Ref, context: Context): string => {
+const parenthesized = (ref: TypeRef, context: ModuleContext): string => {
   const text = refText(ref, context);
   return ref.kind === "literals" || ref.kind === "array" || ref.kind === "intOrString" ? `(${text})` : text;
 };

@@ -1,9 +1,9 @@
-import { constant, importTypes, parsedJson, type Statement, typeAlias, unionOf } from "./source.ts";
+import { constant, importTypes, parsedJson, type SourceStatement, typeAlias, unionOf } from "./source.ts";
 
 type SchemasByKind = { readonly [kind: string]: unknown };
 
 /** The generated module `schemas`. `overlaid` has the variants with unreleased Gateway API fields (docs/adr/0011). */
-export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): readonly Statement[] => [
+export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): readonly SourceStatement[] => [
   importTypes("../../schema/index.ts", "Schema"),
   importTypes("./kinds.ts", "KindName"),
   typeAlias(

@@ -1,22 +1,22 @@
 import { describeFields } from "./describe-fields.ts";
 import { emitConstructs } from "./emit-constructs.ts";
-import { emitCrd, importable } from "./emit-crds.ts";
+import { emitCrd, withImportableProperties } from "./emit-crds.ts";
 import { emitFeatures } from "./emit-features.ts";
 import { emitFilterForms } from "./emit-filter-forms.ts";
 import { emitKinds } from "./emit-kinds.ts";
 import { emitModule } from "./emit-module.ts";
 import { emitSchemas } from "./emit-schemas.ts";
-import { emitShapes } from "./emit-shapes.ts";
-import type { CustomResourceDefinition, Model } from "./model.ts";
+import { emitShapes } from "./emit-inputs.ts";
+import type { ApiModel, CustomResourceDefinition } from "./model.ts";
 import { withReleasedFields } from "./released-fields.ts";
-import { printSource, type Statement } from "./source.ts";
+import { printSource, type SourceStatement } from "./source.ts";
 
 /**
  * All files of `crd-types/src/generated/api` by path. `overlay` is a second model of those Gateway API kinds to which
  * we add unreleased fields (docs/adr/0011).
  */
-export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, string> => {
-  const files = new Map<string, readonly Statement[]>();
+export const emitApi = (model: ApiModel, overlay?: ApiModel): ReadonlyMap<string, string> => {
+  const files = new Map<string, readonly SourceStatement[]>();
   for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(withReleasedFields(module)));
   for (const module of overlay?.modules ?? []) {
     // A module that both models have is written only once. The overlay adds no constants, so they are not repeated.
@@ -29,14 +29,14 @@ export const emitApi = (model: Model, overlay?: Model): ReadonlyMap<string, stri
 };
 
 /** All files of `crd-types/src/generated/crds` by path. */
-export const emitCrds = (model: Model): ReadonlyMap<string, string> =>
+export const emitCrds = (model: ApiModel): ReadonlyMap<string, string> =>
   new Map(
     model.crds.map((crd) => {
       // The Gateway API's CRDs must stay as they are released.
       const definition = ["standard", "experimental"].includes(crd.folder)
         ? crd.definition
         : describeFields(crd.definition);
-      return [`${crd.folder}/${crd.file}`, emitCrd({ ...crd, definition: importable(definition) })];
+      return [`${crd.folder}/${crd.file}`, emitCrd({ ...crd, definition: withImportableProperties(definition) })];
     }),
   );
 
@@ -44,7 +44,7 @@ export const emitCrds = (model: Model): ReadonlyMap<string, string> =>
  * The Gateway API CRDs with our unreleased fields, by path in the folder `name`. These fields are experimental, so only
  * the CRDs of the experimental channel are written.
  */
-export const emitOverlayCrds = (overlay: Model, name: string): ReadonlyMap<string, string> =>
+export const emitOverlayCrds = (overlay: ApiModel, name: string): ReadonlyMap<string, string> =>
   new Map(
     overlay.crds
       .filter(({ folder }) => folder === "experimental")
@@ -64,7 +64,7 @@ const marked = ({ definition }: CustomResourceDefinition, name: string): unknown
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => Object.fromEntries(Object.entries(value ?? {}));
 
 /** All files of `constructs/src/generated` by path. Those of the overlay are in the folder `name`. */
-export const emitConstructsOf = (model: Model, overlay: Model, name: string): ReadonlyMap<string, string> =>
+export const emitConstructsOf = (model: ApiModel, overlay: ApiModel, name: string): ReadonlyMap<string, string> =>
   new Map([
     ...emitConstructs(model),
     ["shapes.ts", printSource(emitShapes(model))],

@@ -1,6 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { CodegenError, type Step } from "../step.ts";
+import { CodegenError, type CodegenStep } from "../step.ts";
 import { buildApitypes, findShippedManifests, readModel } from "./apitypes.ts";
 import { overlayName, overlayRequest, request } from "./modules.ts";
 
@@ -14,7 +14,7 @@ const policyFile = "gateway.networking.k8s.io_vap_externalauthheaders.yaml";
 /**
  * Generates TypeScript types, constants, tables of kinds and features, schemas, CRDs and constructs from Go API types.
  */
-export const apiStep: Step = {
+export const apiStep: CodegenStep = {
   name: "API types",
   inputs: [
     "codegen/go/cmd/apitypes",

@@ -1,7 +1,7 @@
 /** The output of the Go program `apitypes`, as defined in codegen/go/internal/model/types.go. */
-export type Model = {
-  readonly modules: readonly Module[];
-  readonly kinds: readonly Kind[];
+export type ApiModel = {
+  readonly modules: readonly ApiModule[];
+  readonly kinds: readonly ApiKind[];
   readonly features: readonly Feature[];
   readonly featureConstants: readonly Constant[];
   readonly crds: readonly CustomResourceDefinition[];
@@ -12,7 +12,7 @@ export type Model = {
 };
 
 /** Whether the model has all its parts; their content is not checked. */
-export const isModel = (value: unknown): value is Model =>
+export const isModel = (value: unknown): value is ApiModel =>
   typeof value === "object" &&
   value !== null &&
   ["modules", "kinds", "features", "featureConstants", "crds"].every((key) => Array.isArray(Reflect.get(value, key))) &&
@@ -25,19 +25,19 @@ export type CustomResourceDefinition = {
   readonly definition: unknown;
 };
 
-export type Module = {
+export type ApiModule = {
   readonly name: string;
   readonly package: string;
-  readonly types: readonly Type[];
+  readonly types: readonly ApiType[];
   readonly constants: readonly Constant[];
 };
 
 /** One exported type: exactly one of `struct`, `alias` and `enum` is set. */
-export type Type = {
+export type ApiType = {
   readonly name: string;
   readonly doc: string;
   readonly struct?: Struct;
-  readonly alias?: Ref;
+  readonly alias?: TypeRef;
   readonly enum?: Enum;
 };
 
@@ -47,8 +47,8 @@ export type Struct = {
   readonly kind?: string;
   /** Whether unknown fields are allowed. */
   readonly open?: boolean;
-  readonly extends: readonly Ref[];
-  readonly fields: readonly Field[];
+  readonly extends: readonly TypeRef[];
+  readonly fields: readonly StructMember[];
 };
 
 export type Literal = string | number | boolean;
@@ -60,10 +60,10 @@ export type Enum = {
   readonly open: boolean;
 };
 
-export type Field = {
+export type StructMember = {
   readonly name: string;
   readonly doc: string;
-  readonly type: Ref;
+  readonly type: TypeRef;
   readonly optional: boolean;
   readonly nullable?: boolean;
   readonly experimental?: boolean;
@@ -71,9 +71,9 @@ export type Field = {
   readonly listMapKeys?: readonly string[];
 };
 
-export type Ref =
+export type TypeRef =
   | { readonly kind: "string" | "number" | "boolean" | "unknown" | "object" | "bytes" | "intOrString" }
-  | { readonly kind: "array" | "map"; readonly elem: Ref; readonly nullable?: boolean }
+  | { readonly kind: "array" | "map"; readonly elem: TypeRef; readonly nullable?: boolean }
   | { readonly kind: "named"; readonly module: string; readonly name: string }
   | { readonly kind: "literals"; readonly values: readonly Literal[] };
 
@@ -86,7 +86,7 @@ export type Feature = {
   readonly sets: readonly string[];
 };
 
-export type Kind = {
+export type ApiKind = {
   readonly kind: string;
   readonly group: string;
   readonly version: string;
@@ -100,10 +100,10 @@ export type Kind = {
   readonly hasStatus: boolean;
   readonly source: string;
   readonly channel?: string;
-  readonly versions: readonly KindVersion[];
+  readonly versions: readonly ApiKindVersion[];
 };
 
-export type KindVersion = {
+export type ApiKindVersion = {
   readonly name: string;
   readonly module: string;
   readonly served: boolean;

@@ -1,5 +1,5 @@
 /** A Go package that becomes a TypeScript module. */
-export type ModuleRequest = {
+export type PackageRequest = {
   /** The path under `@gatewright/crd-types/`. */
   readonly name: string;
   readonly package: string;
@@ -17,7 +17,7 @@ export type ModuleRequest = {
   readonly schemas?: readonly string[];
 };
 
-const gateway = (name: string, path: string, channel: "standard" | "experimental" = "standard"): ModuleRequest => ({
+const gateway = (name: string, path: string, channel: "standard" | "experimental" = "standard"): PackageRequest => ({
   name,
   package: `sigs.k8s.io/gateway-api/${path}`,
   source: "gateway",
@@ -25,7 +25,7 @@ const gateway = (name: string, path: string, channel: "standard" | "experimental
   channel,
 });
 
-const kubernetes = (name: string, roots: readonly string[], more: Partial<ModuleRequest> = {}): ModuleRequest => ({
+const kubernetes = (name: string, roots: readonly string[], more: Partial<PackageRequest> = {}): PackageRequest => ({
   name,
   package: `k8s.io/api/${name}`,
   roots,
@@ -34,7 +34,7 @@ const kubernetes = (name: string, roots: readonly string[], more: Partial<Module
   ...more,
 });
 
-const multicluster = (version: string): ModuleRequest => ({
+const multicluster = (version: string): PackageRequest => ({
   name: `multicluster/${version}`,
   package: `sigs.k8s.io/mcs-api/pkg/apis/${version}`,
   roots: ["ServiceImport"],
@@ -43,7 +43,7 @@ const multicluster = (version: string): ModuleRequest => ({
 });
 
 /** All API types that Gatewright uses. Adding a kind here generates everything for it. */
-export const modules: readonly ModuleRequest[] = [
+export const modules: readonly PackageRequest[] = [
   {
     name: "meta/v1",
     package: "k8s.io/apimachinery/pkg/apis/meta/v1",
@@ -105,8 +105,8 @@ export const modules: readonly ModuleRequest[] = [
 ];
 
 /** The input of the Go program `apitypes`. */
-export type Request = {
-  readonly modules: readonly ModuleRequest[];
+export type ApitypesRequest = {
+  readonly modules: readonly PackageRequest[];
   /** The package that lists the Gateway API's features. */
   readonly features?: string;
   /** The package that names the release of the Gateway API. */
@@ -117,7 +117,7 @@ export type Request = {
   readonly scalars: string;
 };
 
-export const request: Request = {
+export const request: ApitypesRequest = {
   modules,
   features: "sigs.k8s.io/gateway-api/pkg/features",
   bundle: "sigs.k8s.io/gateway-api/pkg/consts",
@@ -130,13 +130,13 @@ export const request: Request = {
  */
 export const overlayName = "cluster-trust-bundle-ref";
 
-const overlaid = (name: string, path: string, roots: readonly string[]): ModuleRequest => ({
+const overlaid = (name: string, path: string, roots: readonly string[]): PackageRequest => ({
   ...gateway(`${overlayName}/${name}`, path),
   roots,
 });
 
 /** The kinds that the overlay changes, in all versions, with everything that they refer to. */
-export const overlayRequest: Request = {
+export const overlayRequest: ApitypesRequest = {
   modules: [
     ...modules.filter(({ name }) => name === request.scalars),
     overlaid("gateway/v1", "apis/v1", ["BackendTLSPolicy", "Gateway"]),

@@ -4,14 +4,14 @@ import { parse } from "yaml";
 import { buildApitypes, readModel } from "./apitypes.ts";
 import { emitConstructs } from "./emit-constructs.ts";
 import { emitApi, emitCrds, emitOverlayCrds } from "./emit.ts";
-import type { Model } from "./model.ts";
+import type { ApiModel } from "./model.ts";
 import { overlayName, overlayRequest, request } from "./modules.ts";
 import { verifyApi } from "./verify.ts";
 
 describe("the overlay of the Gateway API's types", function () {
   this.timeout(300_000);
-  let upstream: Model;
-  let overlay: Model;
+  let upstream: ApiModel;
+  let overlay: ApiModel;
 
   before(async () => {
     await buildApitypes(() => {});

@@ -23,6 +23,6 @@ describe("the kinds of a new field", () => {
   it("are none for a struct that merely has a name", () =>
     assert.equal(kindsOf("headers", "Header", ["name", "value"]), undefined));
 
-  it("fail the generation if nothing tells them", () =>
+  it("fail the generation if nothing names them", () =>
     assert.throws(() => kindsOf("thingRef", "Thing", ["name"]), /NewSpec.thingRef looks like a reference/));
 });

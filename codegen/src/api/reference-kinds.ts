@@ -7,11 +7,11 @@ const routes = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 const allBackends = [...backends, "InferencePool"];
 
 /**
- * The kinds for fields whose names do not tell them, by `Type.field`. The first kind is the default if a reference
+ * The kinds for fields whose names do not show them, by `Type.field`. The first kind is the default if a reference
  * names none. A reference that has a field `kind` needs no row: it accepts every kind, and the checks at synthesis
  * validate it.
  */
-const rows: readonly (readonly [RegExp, readonly string[]])[] = [
+const kindsByField: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^HTTPRouteRule\.backendRefs$/, allBackends],
   [/\.(backendRefs?|failover)$/, backends],
   [/\.endpointPickerRef$/, ["Service"]],
@@ -51,7 +51,7 @@ export function kindsOfStruct(field: StructField, known: readonly string[]): rea
   const { owner, name, type, members, listedKinds } = field;
   const [hasKind, hasName, hasNamespace] = ["kind", "name", "namespace"].map((member) => members.includes(member));
   if (!hasName && !(hasKind && hasNamespace)) return undefined;
-  const listed = listedKinds ?? rows.find(([pattern]) => pattern.test(`${owner}.${name}`))?.[1];
+  const listed = listedKinds ?? kindsByField.find(([pattern]) => pattern.test(`${owner}.${name}`))?.[1];
   if (listed !== undefined) return hasKind ? listed : listed.slice(0, 1);
   if (hasKind) return "any";
   const named =

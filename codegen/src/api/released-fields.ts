@@ -1,7 +1,7 @@
 // Programs that read a required field stop compiling if it becomes optional. So a field that was required in a release
 // stays required in its TypeScript type, although the CRD no longer requires it. The factory of its form also accepts
 // objects without the field.
-import type { Module, Type } from "./model.ts";
+import type { ApiModule, ApiType } from "./model.ts";
 
 type ReleasedField = {
   readonly module: string;
@@ -42,12 +42,12 @@ const releasedAsRequired: readonly ReleasedField[] = [
 export const releasedFieldOf = (module: string, type: string): ReleasedField | undefined =>
   releasedAsRequired.find((each) => each.module === module && each.type === type);
 
-export const withReleasedFields = (module: Module): Module => ({
+export const withReleasedFields = (module: ApiModule): ApiModule => ({
   ...module,
   types: module.types.flatMap((type) => formsOf(module.name, type)),
 });
 
-function formsOf(module: string, type: Type): readonly Type[] {
+function formsOf(module: string, type: ApiType): readonly ApiType[] {
   const { name, struct } = type;
   const row = releasedFieldOf(module, name);
   if (row === undefined || struct === undefined) return [type];

@@ -16,7 +16,7 @@ import {
 import { docsOf, literal, propertyName } from "./text.ts";
 
 /** A statement of generated code: a structure of ts-morph, or a string for code that no input changes. */
-export type Statement = StatementStructures | string;
+export type SourceStatement = StatementStructures | string;
 
 const project = new Project({
   useInMemoryFileSystem: true,
@@ -27,9 +27,9 @@ const project = new Project({
 const header = "// Written by `npm run generate` from the Go API types. Do not edit.";
 
 /** Prints a file. A blank line separates its statements, except between consecutive imports and re-exports. */
-export function printSource(statements: readonly Statement[], firstLine = header): string {
-  const spaced = statements.flatMap((statement, index): (Statement | WriterFunction)[] =>
-    isLink(statement) && isLink(statements[index - 1])
+export function printSource(statements: readonly SourceStatement[], firstLine = header): string {
+  const spaced = statements.flatMap((statement, index): (SourceStatement | WriterFunction)[] =>
+    isImportOrReexport(statement) && isImportOrReexport(statements[index - 1])
       ? [statement]
       : [(writer) => writer.blankLineIfLastNot(), statement],
   );
@@ -40,8 +40,8 @@ export function printSource(statements: readonly Statement[], firstLine = header
 }
 
 /** Whether a statement is an import or a re-export. */
-export const isLink = (
-  statement: Statement | undefined,
+export const isImportOrReexport = (
+  statement: SourceStatement | undefined,
 ): statement is ImportDeclarationStructure | ExportDeclarationStructure =>
   typeof statement === "object" &&
   (statement.kind === StructureKind.ImportDeclaration || statement.kind === StructureKind.ExportDeclaration);
@@ -51,10 +51,13 @@ export const importFrom = (
   what: Omit<ImportDeclarationStructure, "kind" | "moduleSpecifier">,
 ): ImportDeclarationStructure => ({ kind: StructureKind.ImportDeclaration, moduleSpecifier, ...what });
 
-export const importTypes = (moduleSpecifier: string, ...namedImports: string[]): Statement =>
+export const importTypes = (moduleSpecifier: string, ...namedImports: string[]): SourceStatement =>
   importFrom(moduleSpecifier, { isTypeOnly: true, namedImports });
 
-export const exportFrom = (moduleSpecifier: string, what: Omit<ExportDeclarationStructure, "kind">): Statement => ({
+export const exportFrom = (
+  moduleSpecifier: string,
+  what: Omit<ExportDeclarationStructure, "kind">,
+): SourceStatement => ({
   kind: StructureKind.ExportDeclaration,
   moduleSpecifier,
   ...what,
@@ -98,7 +101,7 @@ export const interfaceOf = (
 export const unionOf = (values: readonly (string | number | boolean)[]): string => values.map(literal).join(" | ");
 
 /** An object or array literal with one member on each line; ts-morph indents them. */
-export const linesIn = (open: string, members: readonly string[], close: string): string =>
+export const multilineLiteral = (open: string, members: readonly string[], close: string): string =>
   [open, ...members.map((member) => `${member},`), close].join("\n");
 
 /**

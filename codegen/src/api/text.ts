@@ -5,21 +5,21 @@
  * `tags`, such as `@experimental`, are not.
  */
 export const docsOf = (text: string, tags: readonly string[] = []): string[] => {
-  const lines = [...proseLines(text), ...tags.map((tag) => inert(tag).replaceAll("\n", " "))];
+  const lines = [...proseLines(text), ...tags.map((tag) => escapeForComment(tag).replaceAll("\n", " "))];
   return lines.length === 0 ? [] : [lines.join("\n")];
 };
 
 const proseLines = (text: string): string[] => {
   const trimmed = text.trim();
   if (trimmed === "") return [];
-  return inert(trimmed)
+  return escapeForComment(trimmed)
     .split("\n")
-    .map((line) => untagged(line.trimEnd()));
+    .map((line) => escapeTags(line.trimEnd()));
 };
 
 // Makes a text safe inside a comment. Control and invisible characters are removed before `*/` is escaped, since
 // removing one between `*` and `/` would create a new `*/`.
-const inert = (text: string): string =>
+const escapeForComment = (text: string): string =>
   text
     .replaceAll(/\r\n?|[\u0085\u2028\u2029]/g, "\n")
     // oxlint-disable-next-line no-control-regex -- control characters are what is removed
@@ -27,7 +27,7 @@ const inert = (text: string): string =>
     .replaceAll("*/", "*\\/");
 
 // Converts Go's `Deprecated: why` to `@deprecated why`, and escapes all other tags.
-const untagged = (line: string): string =>
+const escapeTags = (line: string): string =>
   line
     .replaceAll("{@", "{\\@")
     .replace(/^(\s*)@/, "$1\\@")

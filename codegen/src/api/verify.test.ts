@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Kind } from "./model.ts";
+import type { ApiKind } from "./model.ts";
 import { verifyApi } from "./verify.ts";
 
-const thing = (group: string): Kind => ({
+const thing = (group: string): ApiKind => ({
   kind: "Thing",
   group,
   version: "v1",

@@ -1,9 +1,9 @@
 import path from "node:path/posix";
 import { type InterfaceDeclaration, type Node, Project, type SourceFile, SyntaxKind, ts } from "ts-morph";
-import type { Kind } from "./model.ts";
+import type { ApiKind } from "./model.ts";
 
 /** Parses the generated files and returns problems as `[file:line]: problem`. */
-export const verifyApi = (files: ReadonlyMap<string, string>, kinds: readonly Kind[]): readonly string[] => {
+export const verifyApi = (files: ReadonlyMap<string, string>, kinds: readonly ApiKind[]): readonly string[] => {
   const project = new Project({ useInMemoryFileSystem: true, skipLoadingLibFiles: true });
   const sources = new Map([...files].map(([file, text]) => [file, project.createSourceFile(`/${file}`, text)]));
   const problems: string[] = [];
@@ -27,9 +27,9 @@ export const verifyApi = (files: ReadonlyMap<string, string>, kinds: readonly Ki
   return problems;
 };
 
-type Report = (node: Node, problem: string) => void;
+type ReportProblem = (node: Node, problem: string) => void;
 
-const exportedNames = (source: SourceFile, report: Report): ReadonlySet<string> => {
+const exportedNames = (source: SourceFile, report: ReportProblem): ReadonlySet<string> => {
   const types = new Set<string>();
   const values = new Set<string>();
   const add = (names: Set<string>, name: string, node: Node) => {
@@ -46,7 +46,7 @@ const exportedNames = (source: SourceFile, report: Report): ReadonlySet<string> 
 const verifyReferences = (
   source: SourceFile,
   exported: ReadonlyMap<string, ReadonlySet<string>>,
-  report: Report,
+  report: ReportProblem,
 ): void => {
   const folder = path.dirname(source.getFilePath());
   const targets = new Map<string, ReadonlySet<string>>();
@@ -92,7 +92,7 @@ const isParameter = (node: Node, name: string) =>
     .some((ancestor) => ancestor.isKind(SyntaxKind.MappedType) && ancestor.getTypeParameter().getName() === name);
 
 /** Checks that there is no `any` and everything is readonly. */
-const verifyReadonly = (source: SourceFile, report: Report): void => {
+const verifyReadonly = (source: SourceFile, report: ReportProblem): void => {
   source.forEachDescendant((node) => {
     if (node.isKind(SyntaxKind.AnyKeyword)) report(node, "the type is any");
     if (node.isKind(SyntaxKind.PropertySignature) && !node.isReadonly())
@@ -111,11 +111,11 @@ const isReadonlyOperand = (node: Node) => {
 /** Checks that each kind has a unique id and an interface that names the kind. */
 const verifyKinds = (
   sources: ReadonlyMap<string, SourceFile>,
-  kinds: readonly Kind[],
-  report: Report,
+  kinds: readonly ApiKind[],
+  report: ReportProblem,
   fail: (problem: string) => void,
 ): void => {
-  const seen = new Map<string, Kind>();
+  const seen = new Map<string, ApiKind>();
   for (const kind of kinds) {
     const other = seen.get(kind.kind);
     if (other !== undefined) {
@@ -140,7 +140,12 @@ const verifyKinds = (
   }
 };
 
-const verifyLiteral = (declaration: InterfaceDeclaration, property: string, value: string, report: Report): void => {
+const verifyLiteral = (
+  declaration: InterfaceDeclaration,
+  property: string,
+  value: string,
+  report: ReportProblem,
+): void => {
   const type = declaration.getProperty(property)?.getTypeNode()?.getText();
   if (type !== JSON.stringify(value))
     report(declaration, `${property} is ${type ?? "missing"}, not ${JSON.stringify(value)}`);

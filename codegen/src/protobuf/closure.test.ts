@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { create } from "@bufbuild/protobuf";
 import { FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
 import { CodegenError } from "../step.ts";
-import { closure } from "./closure.ts";
+import { importClosure } from "./closure.ts";
 
 const set = create(FileDescriptorSetSchema, {
   file: [
@@ -15,15 +15,15 @@ const set = create(FileDescriptorSetSchema, {
 
 describe("closure()", () => {
   it("returns a file with its imports, in the order of the set", () => {
-    assert.deepEqual(closure(set, ["main/d.proto"]), ["base/a.proto", "main/c.proto", "main/d.proto"]);
+    assert.deepEqual(importClosure(set, ["main/d.proto"]), ["base/a.proto", "main/c.proto", "main/d.proto"]);
   });
 
   it("returns the files of a folder but not of its subfolders", () => {
-    assert.deepEqual(closure(set, ["base/"]), ["base/a.proto"]);
+    assert.deepEqual(importClosure(set, ["base/"]), ["base/a.proto"]);
   });
 
   it("rejects a root that matches nothing", () => {
-    assert.throws(() => closure(set, ["main/missing.proto"]), CodegenError);
-    assert.throws(() => closure(set, ["missing/"]), CodegenError);
+    assert.throws(() => importClosure(set, ["main/missing.proto"]), CodegenError);
+    assert.throws(() => importClosure(set, ["missing/"]), CodegenError);
   });
 });

@@ -2,7 +2,7 @@ import type { FileDescriptorProto, FileDescriptorSet } from "@bufbuild/protobuf/
 import { CodegenError } from "../step.ts";
 
 /** Returns the files that match `roots`, and everything that they import, in the order of `set`. */
-export function closure(set: FileDescriptorSet, roots: readonly string[]): readonly string[] {
+export function importClosure(set: FileDescriptorSet, roots: readonly string[]): readonly string[] {
   const files = new Map(set.file.map((file) => [file.name, file]));
   const wanted = new Set<string>();
   const take = (file: FileDescriptorProto) => {

@@ -1,12 +1,12 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import type { Step } from "../step.ts";
+import type { CodegenStep } from "../step.ts";
 import { rootProtoFiles } from "./roots.ts";
 
 const output = "crd-types/src/generated/proto";
 
 /** Generates descriptors of Envoy's whole API, and TypeScript for the part that we use. */
-export const protobufStep: Step = {
+export const protobufStep: CodegenStep = {
   name: "protobuf types",
   inputs: [
     "codegen/go/cmd/descriptors",
@@ -18,7 +18,7 @@ export const protobufStep: Step = {
   outputs: [output],
   run: async (report, stage) => {
     // Loaded lazily, so that a run with nothing to do is fast.
-    const [{ closure }, { readDescriptors }, { generateTypeScript }] = await Promise.all([
+    const [{ importClosure }, { readDescriptors }, { generateTypeScript }] = await Promise.all([
       import("./closure.ts"),
       import("./descriptors.ts"),
       import("./typescript.ts"),
@@ -28,7 +28,7 @@ export const protobufStep: Step = {
     const set = await readDescriptors(path.join(folder, "descriptors.binpb"), report);
     report(`${set.file.length} descriptors`);
 
-    const files = generateTypeScript(set, closure(set, rootProtoFiles));
+    const files = generateTypeScript(set, importClosure(set, rootProtoFiles));
     for (const { name, content } of files) {
       const file = path.join(folder, name);
       await mkdir(path.dirname(file), { recursive: true });

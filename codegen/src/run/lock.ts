@@ -5,15 +5,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 /** Runs `work` while holding a lock file. The lock of a dead process is ignored. */
 export const withLock = async <T>(file: string, waiting: (pid: number) => void, work: () => Promise<T>): Promise<T> => {
   await mkdir(path.dirname(file), { recursive: true });
-  let told = false;
+  let hasReported = false;
   while (!(await tryLock(file))) {
     const holder = Number(await readFile(file, "utf8").catch(() => ""));
     if (holder > 0 && !isAlive(holder)) {
       await rm(file, { force: true });
       continue;
     }
-    if (!told && holder > 0) waiting(holder);
-    told ||= holder > 0;
+    if (!hasReported && holder > 0) waiting(holder);
+    hasReported ||= holder > 0;
     await sleep(100);
   }
   try {

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CodegenError, type Step } from "../step.ts";
+import { CodegenError, type CodegenStep } from "../step.ts";
 import { runSteps } from "./run-steps.ts";
 
 describe("runSteps()", () => {
   let root: string;
   let runs: number;
-  let step: Step;
+  let step: CodegenStep;
 
   beforeEach(async () => {
     root = await mkdtemp(path.join(tmpdir(), "codegen-"));
@@ -93,7 +93,7 @@ describe("runSteps()", () => {
   it("keeps the last outputs of a failed step, and tries again", async () => {
     await run();
     const { run: work } = step;
-    const failing: Step = {
+    const failing: CodegenStep = {
       ...step,
       run: async (_, stage) => {
         await mkdir(stage("out/things"), { recursive: true });

@@ -1,10 +1,10 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
-import type { Step } from "../step.ts";
+import type { CodegenStep } from "../step.ts";
 import { hashFiles } from "./hash.ts";
 import { createStage } from "./stage.ts";
 
-export type RunOptions = {
+export type RunStepsOptions = {
   /** The folder that paths of steps are relative to. */
   readonly root: string;
   /** The folder for hashes and unfinished outputs, on the same file system as `root`. */
@@ -17,13 +17,16 @@ export type RunOptions = {
 export type StepOutcome = { readonly name: string; readonly kind: "ran" | "up to date" };
 
 /** Runs outdated steps in order. A failure ends the run and leaves the last outputs of the step in place. */
-export const runSteps = async (steps: readonly Step[], options: RunOptions): Promise<readonly StepOutcome[]> => {
+export const runSteps = async (
+  steps: readonly CodegenStep[],
+  options: RunStepsOptions,
+): Promise<readonly StepOutcome[]> => {
   const outcomes: StepOutcome[] = [];
   for (const step of steps) outcomes.push({ name: step.name, kind: await runStep(step, options) });
   return outcomes;
 };
 
-const runStep = async (step: Step, options: RunOptions): Promise<StepOutcome["kind"]> => {
+const runStep = async (step: CodegenStep, options: RunStepsOptions): Promise<StepOutcome["kind"]> => {
   const slug = step.name.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
   const stateFile = path.join(options.cacheFolder, `${slug}.state`);
   const inputs = await hashFiles(options.root, step.inputs, isTest);
@@ -35,7 +38,7 @@ const runStep = async (step: Step, options: RunOptions): Promise<StepOutcome["ki
   options.print(`${step.name}: …`);
   const stage = await createStage(options.root, path.join(options.cacheFolder, "stage", slug), step.outputs);
   try {
-    await step.run((line) => options.print(`${step.name}: ${line}`), stage.place);
+    await step.run((line) => options.print(`${step.name}: ${line}`), stage.stagedPath);
     await stage.commit();
   } catch (error) {
     await stage.discard();

@@ -4,7 +4,7 @@ import path from "node:path";
 /** A folder in which the outputs of a step are written until they are complete. */
 export type Stage = {
   /** Maps the path of an output, or of a file in one, to the temporary path at which the step must write it. */
-  readonly place: (output: string) => string;
+  readonly stagedPath: (output: string) => string;
   /** Replaces the real outputs with the staged ones. */
   readonly commit: () => Promise<void>;
   readonly discard: () => Promise<void>;
@@ -17,7 +17,7 @@ export const createStage = async (root: string, folder: string, outputs: readonl
   const used = new Set<string>();
   await rm(folder, { recursive: true, force: true });
   return {
-    place: (output) => {
+    stagedPath: (output) => {
       const owner = outputs.find((candidate) => output === candidate || output.startsWith(`${candidate}/`));
       if (owner === undefined) throw new Error(`${output} is not an output of this step`);
       used.add(owner);

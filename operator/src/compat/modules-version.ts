@@ -1,18 +1,18 @@
 export {
-  /** @deprecated */ builtFor,
-  /** @deprecated */ claimProblem,
+  /** @deprecated */ claimBuiltFor as builtFor,
+  /** @deprecated */ versionClaimProblem as claimProblem,
   /** @deprecated */ closeRange,
-  /** @deprecated */ compareVersions,
+  /** @deprecated */ compareEnvoyVersions as compareVersions,
   /** @deprecated */ envoyOfAbi,
   /** @deprecated */ type EnvoyVersion,
   /** @deprecated */ formatEnvoyVersion,
-  /** @deprecated */ fromAbi,
+  /** @deprecated */ claimForAbi as fromAbi,
   /** @deprecated */ parseEnvoyVersion,
-  /** @deprecated */ supports,
+  /** @deprecated */ claimForRange as supports,
   /** @deprecated */ versionAnnotation,
   /** @deprecated */ type VersionClaim,
 } from "../modules/version/index.ts";
 export {
   /** @deprecated Use `claimProblem`. */
-  claimProblem as judgeClaim,
+  versionClaimProblem as judgeClaim,
 } from "../modules/version/index.ts";

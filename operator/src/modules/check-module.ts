@@ -1,11 +1,18 @@
 import { open, stat } from "node:fs/promises";
-import { expectDatabase } from "./databases/verify.ts";
+import { assertDatabase } from "./databases/verify.ts";
 import { ModuleFault } from "./fault.ts";
-import { expectHooks, readNativeModule, takesRouteConfig } from "./native.ts";
+import { assertRequiredHooks, readNativeModule, takesRouteConfig } from "./native.ts";
 import type { FileRequest, ModulePolicy, ReadyModule } from "./types.ts";
-import { builtFor, closeRange, fromAbi, claimProblem, parseEnvoyVersion, type VersionClaim } from "./version/index.ts";
+import {
+  claimBuiltFor,
+  claimForAbi,
+  closeRange,
+  parseEnvoyVersion,
+  type VersionClaim,
+  versionClaimProblem,
+} from "./version/index.ts";
 
-export type ModuleFile = {
+export type DownloadedModule = {
   readonly path: string;
   readonly sha256: string;
   /** The versions of Envoy that the module's image or manifest.yaml says it supports. */
@@ -16,7 +23,7 @@ export type CheckedModule = Pick<ReadyModule, "acceptsRouteConfig" | "startsThre
 
 /** Throws a `ModuleFault` if Envoy cannot or must not use the file. Never executes it. */
 export async function checkModule(
-  file: ModuleFile,
+  file: DownloadedModule,
   request: FileRequest,
   policy: ModulePolicy,
   architecture: string,
@@ -26,7 +33,7 @@ export async function checkModule(
     throw new ModuleFault("TooLarge", `the module has more than ${policy.maxBytes} bytes`);
   try {
     if (request.kind === "native") return await checkNative(file, request, policy, architecture);
-    await (request.kind === "wasm" ? expectWasm(file.path) : expectDatabase(file, request.kind));
+    await (request.kind === "wasm" ? assertWasm(file.path) : assertDatabase(file, request.kind));
     return { acceptsRouteConfig: false };
   } catch (error) {
     const isContent = error instanceof ModuleFault && error.reason !== "IncompatibleVersion";
@@ -36,7 +43,7 @@ export async function checkModule(
 }
 
 async function checkNative(
-  { path, claim }: ModuleFile,
+  { path, claim }: DownloadedModule,
   { use, builtForEnvoy }: FileRequest,
   { envoyVersion, enforceEnvoyVersion }: ModulePolicy,
   architecture: string,
@@ -47,34 +54,34 @@ async function checkNative(
       "IncompatiblePlatform",
       `the module is for ${native.architecture}, the proxies are ${architecture}`,
     );
-  expectHooks(native, use);
+  assertRequiredHooks(native, use);
   const checked = {
     acceptsRouteConfig: takesRouteConfig(native),
     ...(native.startsThreads && { startsThreads: true }),
   };
   const running = parseEnvoyVersion(envoyVersion);
   if (running === undefined) throw new TypeError(`"${envoyVersion}" is not an Envoy version`);
-  const ofExtension = builtForEnvoy === undefined ? undefined : builtFor(builtForEnvoy);
-  const ofAbi = native.abiVersion === undefined ? undefined : fromAbi(native.abiVersion);
-  const stated = closeRange(claim, ofAbi) ?? ofExtension ?? ofAbi;
-  const problem = claimProblem(stated, running);
+  const claimOfExtension = builtForEnvoy === undefined ? undefined : claimBuiltFor(builtForEnvoy);
+  const claimOfAbi = native.abiVersion === undefined ? undefined : claimForAbi(native.abiVersion);
+  const stated = closeRange(claim, claimOfAbi) ?? claimOfExtension ?? claimOfAbi;
+  const problem = versionClaimProblem(stated, running);
   if (problem === undefined) return checked;
   if (enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
   return { ...checked, warning: `${problem}; it is loaded all the same, since versions are not enforced` };
 }
 
-const wasmMark = Buffer.from("0061736d01000000", "hex");
+const wasmMagic = Buffer.from("0061736d01000000", "hex");
 
 /**
  * Throws unless the file starts as a wasm module does:
  * https://webassembly.github.io/spec/core/binary/modules.html#binary-module
  */
-export async function expectWasm(path: string): Promise<void> {
+export async function assertWasm(path: string): Promise<void> {
   const file = await open(path);
   try {
-    const head = Buffer.alloc(wasmMark.length);
+    const head = Buffer.alloc(wasmMagic.length);
     await file.read(head, 0, head.length, 0);
-    if (!head.equals(wasmMark)) throw new ModuleFault("InvalidModule", "it is not a WebAssembly module");
+    if (!head.equals(wasmMagic)) throw new ModuleFault("InvalidModule", "it is not a WebAssembly module");
   } finally {
     await file.close();
   }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { type Clock, createFetchStore, type Logger, systemClock } from "../core/lib/index.ts";
 import { createModuleCache, type ModuleCache } from "./cache/module-cache.ts";
 import { createFetcher, type FetcherOptions, type ModuleCounters } from "./fetcher.ts";
-import { Job } from "./job.ts";
+import { DownloadJob } from "./job.ts";
 import type { ObtainedModule } from "./obtain-module.ts";
 import { policyIdOf } from "./signatures/signer.ts";
 import type { ModuleState, ModuleStore, ReadyModule, WantedModule } from "./types.ts";
@@ -25,7 +25,7 @@ export type RunningModuleStore = ModuleStore & {
 };
 
 /** The module that one of the caller's keys wants, and the job that fetches it. */
-type Slot = {
+type ModuleSlot = {
   readonly wanted: WantedModule;
   readonly job: string;
   /** The id of the module's signature policy. */
@@ -34,7 +34,7 @@ type Slot = {
   readonly previous: ReadyModule | undefined;
 };
 
-const purgeEveryMs = 3_600_000;
+const purgeIntervalMs = 3_600_000;
 const unusedMs = 24 * 3_600_000;
 
 /** Keeps the wanted modules in a cache on this machine's disk. */
@@ -42,12 +42,12 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   const { logger, clock = systemClock } = options;
   const cache = createModuleCache(options.cacheFolder);
   const { obtain, counters } = createFetcher(cache, clock, options);
-  const store = createFetchStore<Job>(clock);
+  const store = createFetchStore<DownloadJob>(clock);
   const { jobs } = store;
-  let slots: ReadonlyMap<string, Slot> = new Map();
+  let slots: ReadonlyMap<string, ModuleSlot> = new Map();
 
-  const createJob = ({ job, wanted }: Slot, stopped: AbortSignal): Job =>
-    new Job({
+  const createJob = ({ job, wanted }: ModuleSlot, stopped: AbortSignal): DownloadJob =>
+    new DownloadJob({
       wanted,
       clock,
       logger,
@@ -62,7 +62,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
     return path;
   }
 
-  function stateOf(slot: Slot): ModuleState {
+  function stateOf(slot: ModuleSlot): ModuleState {
     const { previous } = slot;
     const progress = jobs.get(slot.job)?.progress ?? { kind: "pending" };
     if (progress.kind === "ready") return toReady(progress.module, slot);
@@ -75,7 +75,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   }
 
   /** The module that stays in use while its replacement is fetched. */
-  function readyOf(slot: Slot | undefined): ReadyModule | undefined {
+  function readyOf(slot: ModuleSlot | undefined): ReadyModule | undefined {
     const state = slot && stateOf(slot);
     return state?.kind === "ready" ? state : state?.previous;
   }
@@ -84,7 +84,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
     return new Set([...slots.values()].flatMap((slot) => readyOf(slot)?.sha256 ?? []));
   }
 
-  const stopPurging = every(clock, purgeEveryMs, () => {
+  const stopPurging = repeatEvery(clock, purgeIntervalMs, () => {
     cache
       .purge(hashesInUse(), unusedMs)
       .catch((error: unknown) => logger.warn({ err: error }, "the cache of modules could not be purged"));
@@ -100,7 +100,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
       const before = slots;
       slots = new Map(
         [...modules].map(([key, wanted]) => {
-          const job = identityOf(wanted);
+          const job = downloadKey(wanted);
           const old = before.get(key);
           const slot = { wanted, job, previous: undefined, policyId: policyIdOf(wanted.policy.signatures) };
           if (old?.job === job) return [key, { ...slot, previous: old.previous }];
@@ -113,7 +113,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
         }),
       );
       // Of the slots that share a job, the first creates it.
-      const byJob = new Map<string, Slot>();
+      const byJob = new Map<string, ModuleSlot>();
       for (const slot of slots.values()) if (!byJob.has(slot.job)) byJob.set(slot.job, slot);
       store.want(byJob, createJob);
       // An edit triggers another attempt: the author may have corrected the image, its label or its signature.
@@ -135,7 +135,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   };
 }
 
-const toReady = (module: ObtainedModule, { wanted, policyId }: Slot): ReadyModule => ({
+const toReady = (module: ObtainedModule, { wanted, policyId }: ModuleSlot): ReadyModule => ({
   kind: "ready",
   sha256: module.sha256,
   source: { kind: "file", path: module.path },
@@ -146,11 +146,11 @@ const toReady = (module: ObtainedModule, { wanted, policyId }: Slot): ReadyModul
   ...(policyId !== undefined && { verifiedUnder: policyId }),
 });
 
-const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: Slot | undefined): boolean =>
+const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: ModuleSlot | undefined): boolean =>
   slot?.policyId === undefined || slot.policyId === verifiedUnder;
 
 /** A key that is equal for requests that can share a download. */
-function identityOf({ request, policy }: WantedModule): string {
+function downloadKey({ request, policy }: WantedModule): string {
   const { requester: _, pullSecret, revision, ...rest } = request;
   // With the pull policy `Always`, each edit of the extension (`revision`) causes a new pull, unless a hash pins the
   // content.
@@ -159,7 +159,7 @@ function identityOf({ request, policy }: WantedModule): string {
   return JSON.stringify([{ ...rest, failOpen: undefined }, { ...policy, delivery: undefined }, sign, secret]);
 }
 
-function every(clock: Clock, intervalMs: number, action: () => void): () => void {
+function repeatEvery(clock: Clock, intervalMs: number, action: () => void): () => void {
   let cancel = clock.after(intervalMs, function run() {
     action();
     cancel = clock.after(intervalMs, run);

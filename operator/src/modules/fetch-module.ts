@@ -3,33 +3,33 @@ import { basename, join } from "node:path";
 import { type Clock, sumOf } from "../core/lib/index.ts";
 import { parse } from "yaml";
 import { fieldOf, textOf } from "../core/lib/index.ts";
-import { download } from "./download.ts";
+import { downloadToFile } from "./download.ts";
 import { ModuleFault } from "./fault.ts";
-import { expectOk, type HttpClient, readBody, retried } from "./http/index.ts";
+import { expectOk, type HttpClient, readBody, withRetries } from "./http/index.ts";
 import {
   type Descriptor,
   findImage,
-  formatReference,
+  formatImageReference,
   listCredentials,
   openRepository,
-  readConfig,
+  readImageConfig,
 } from "./oci/index.ts";
 import type { Signer } from "./signatures/signer.ts";
 import { parseSourceUrl, type SourceUrl } from "./source-url.ts";
 import type { FileRequest, ModulePolicy } from "./types.ts";
-import { Budget } from "./unpack/budget.ts";
-import { chooseCandidate, createCollector } from "./unpack/collector.ts";
-import { unpack } from "./unpack/unpack.ts";
+import { UnpackBudget } from "./unpack/budget.ts";
+import { chooseCandidate, createFileCollector } from "./unpack/collector.ts";
+import { unpackFile } from "./unpack/unpack.ts";
 import {
-  builtFor,
-  claimProblem,
+  claimBuiltFor,
+  claimForRange,
   parseEnvoyVersion,
-  supports,
   versionAnnotation,
   type VersionClaim,
+  versionClaimProblem,
 } from "./version/index.ts";
 
-export type Fetching = {
+export type FetchContext = {
   readonly client: HttpClient;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -42,7 +42,7 @@ export type Fetching = {
 };
 
 /** The result of a fetch. `signer` is undefined if the policy asks for no signature. */
-export type Fetched = { readonly signer: Signer | undefined } & (
+export type FetchResult = { readonly signer: Signer | undefined } & (
   | {
       readonly kind: "file";
       readonly path: string;
@@ -60,18 +60,26 @@ const loadSignatures = () => import("./signatures/index.ts");
 const maxSignatureBytes = 1024 * 1024;
 
 /** Fetches the file from its source, and verifies its hash and signature. Nothing is unpacked before that has passed. Throws a `ModuleFault`. */
-export async function fetchModule(request: FileRequest, policy: ModulePolicy, fetching: Fetching): Promise<Fetched> {
+export async function fetchFromSource(
+  request: FileRequest,
+  policy: ModulePolicy,
+  context: FetchContext,
+): Promise<FetchResult> {
   const source = parseSourceUrl(request, policy);
-  if (source.kind === "image") return fetchImage(source.reference, request, policy, fetching);
+  if (source.kind === "image") return fetchImage(source.reference, request, policy, context);
   const path =
     source.kind === "http"
-      ? await fetchFile(source.url, request, policy, fetching)
-      : await findFile(source, policy, fetching);
-  const signer = await signerOfFile(source, path, policy, fetching);
+      ? await fetchFile(source.url, request, policy, context)
+      : await readLocalFile(source, policy, context);
+  const signer = await signerOfFile(source, path, policy, context);
   const name = basename(source.kind === "http" ? source.url.pathname : source.path).replace(/\..*$/, "");
-  const collector = createCollector(fetching.folder, request.kind);
-  await unpack(path, collector, new Budget(policy.maxBytes));
-  return { ...choose(collector, { request, name, digests: [] }), claim: claimOf([], collector.manifest()), signer };
+  const collector = createFileCollector(context.folder, request.kind);
+  await unpackFile(path, collector, new UnpackBudget(policy.maxBytes));
+  return {
+    ...chooseModuleFile(collector, { request, name, digests: [] }),
+    claim: claimOf([], collector.manifest()),
+    signer,
+  };
 }
 
 /**
@@ -82,44 +90,44 @@ async function signerOfFile(
   source: Exclude<SourceUrl, { kind: "image" }>,
   path: string,
   { signatures }: ModulePolicy,
-  fetching: Fetching,
+  context: FetchContext,
 ): Promise<Signer | undefined> {
   if (signatures === undefined) return undefined;
   const { findSigner, signedFile } = await loadSignatures();
   const name = source.kind === "http" ? `${source.url.origin}${source.url.pathname}` : source.path;
 
-  async function readBeside(suffix: string): Promise<Buffer | undefined> {
+  async function readSibling(suffix: string): Promise<Buffer | undefined> {
     if (source.kind === "file") {
       const stats = await stat(name + suffix).catch(() => undefined);
       return stats?.isFile() && stats.size <= maxSignatureBytes ? readFile(name + suffix) : undefined;
     }
     const url = new URL(source.url);
     url.pathname += suffix;
-    return retried(async () => {
+    return withRetries(async () => {
       // `isPinned` permits plain HTTP. That is safe here, because a signature that was changed on the way does not
       // verify.
-      const response = await fetching.client.get(url, { signal: fetching.signal, isPinned: true });
+      const response = await context.client.get(url, { signal: context.signal, isPinned: true });
       if (response.status === 404) return void response.body.destroy();
       return readBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
-    }, fetching);
+    }, context);
   }
 
-  return findSigner(signedFile(path, name, readBeside, fetching.signal), signatures);
+  return findSigner(signedFile(path, name, readSibling, context.signal), signatures);
 }
 
 async function fetchFile(
   url: URL,
   { sha256, authorization }: FileRequest,
   { maxBytes }: ModulePolicy,
-  { client, clock, signal, folder }: Fetching,
+  { client, clock, signal, folder }: FetchContext,
 ): Promise<string> {
   const what = `${url.origin}${url.pathname}`;
   const path = join(folder, "download");
   // A hash protects the content, so the download may then use plain HTTP, unless that would expose credentials.
   const isPinned = sha256 !== undefined && authorization === undefined;
-  await retried(
+  await withRetries(
     async () =>
-      download(await expectOk(await client.get(url, { signal, isPinned, authorization }), what), {
+      downloadToFile(await expectOk(await client.get(url, { signal, isPinned, authorization }), what), {
         path,
         maxBytes,
         what,
@@ -132,10 +140,10 @@ async function fetchFile(
   return path;
 }
 
-async function findFile(
+async function readLocalFile(
   { path }: Extract<SourceUrl, { kind: "file" }>,
   { maxBytes, signatures }: ModulePolicy,
-  { folder }: Fetching,
+  { folder }: FetchContext,
 ): Promise<string> {
   const stats = await stat(path).catch(() => undefined);
   if (stats?.isFile() !== true) throw new ModuleFault("NotFound", `there is no file ${path}`);
@@ -150,10 +158,10 @@ async function fetchImage(
   reference: Extract<SourceUrl, { kind: "image" }>["reference"],
   request: FileRequest,
   policy: ModulePolicy,
-  { client, clock, signal, folder, architecture, isKnown }: Fetching,
-): Promise<Fetched> {
+  { client, clock, signal, folder, architecture, isKnown }: FetchContext,
+): Promise<FetchResult> {
   const isNative = request.kind === "native";
-  const name = formatReference(reference);
+  const name = formatImageReference(reference);
   const [credentials, ...moreCredentials] = request.pullSecret ? listCredentials(request.pullSecret, reference) : [];
   const repository = openRepository(reference, { client, clock, signal, credentials, moreCredentials });
   const tagOrDigest = reference.digest ?? reference.tag ?? "latest";
@@ -169,29 +177,33 @@ async function fetchImage(
   if (await isKnown(digests)) return { kind: "known", digests, signer };
 
   const annotations = image.annotations.map((each) => each[versionAnnotation]);
-  if (isNative) expectVersion(claimOf(annotations, undefined), policy);
-  const config = await readConfig(repository, image.config, name);
+  if (isNative) assertEnvoyVersion(claimOf(annotations, undefined), policy);
+  const config = await readImageConfig(repository, image.config, name);
   if (isNative && config?.architecture !== undefined && config.architecture !== architecture)
     throw new ModuleFault(
       "IncompatiblePlatform",
       `${name} is for linux/${config.architecture}, not linux/${architecture}`,
     );
   const versions = [...annotations, config?.labels[versionAnnotation]];
-  if (isNative) expectVersion(claimOf(versions, undefined), policy);
+  if (isNative) assertEnvoyVersion(claimOf(versions, undefined), policy);
 
   if (sumOf(image.layers, ({ size }) => size) > policy.maxBytes)
     throw new ModuleFault("TooLarge", `${name} has more than ${policy.maxBytes} bytes`);
-  const collector = createCollector(folder, request.kind);
-  const budget = new Budget(policy.maxBytes);
+  const collector = createFileCollector(folder, request.kind);
+  const budget = new UnpackBudget(policy.maxBytes);
   for (const layer of image.layers) {
     const path = join(folder, "layer");
     // Verify the layer against the manifest before unpacking it.
     await repository.blob(layer, (response) => downloadLayer(layer, path, name, response));
-    await unpack(path, collector.forLayer(layer.annotations["org.opencontainers.image.title"] ?? layer.digest), budget);
+    await unpackFile(
+      path,
+      collector.forLayer(layer.annotations["org.opencontainers.image.title"] ?? layer.digest),
+      budget,
+    );
   }
   const stem = reference.repository.split("/").at(-1) ?? "";
   return {
-    ...choose(collector, { request, name: stem, digests }),
+    ...chooseModuleFile(collector, { request, name: stem, digests }),
     claim: claimOf(versions, collector.manifest()),
     signer,
   };
@@ -201,10 +213,10 @@ async function downloadLayer(
   { digest, size }: Descriptor,
   path: string,
   name: string,
-  response: Parameters<typeof download>[0],
+  response: Parameters<typeof downloadToFile>[0],
 ): Promise<void> {
   const what = `a layer of ${name}`;
-  const sha256 = await download(response, { path, maxBytes: size, what });
+  const sha256 = await downloadToFile(response, { path, maxBytes: size, what });
   if (`sha256:${sha256}` !== digest)
     throw new ModuleFault(
       "ChecksumMismatch",
@@ -213,9 +225,12 @@ async function downloadLayer(
 }
 
 /** Throws if a module's metadata names another version of Envoy. That can spare a large download. */
-function expectVersion(claim: VersionClaim | undefined, { envoyVersion, enforceEnvoyVersion }: ModulePolicy): void {
+function assertEnvoyVersion(
+  claim: VersionClaim | undefined,
+  { envoyVersion, enforceEnvoyVersion }: ModulePolicy,
+): void {
   const running = parseEnvoyVersion(envoyVersion);
-  const problem = claim && running && claimProblem(claim, running);
+  const problem = claim && running && versionClaimProblem(claim, running);
   if (problem !== undefined && enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
 }
 
@@ -225,7 +240,7 @@ function expectVersion(claim: VersionClaim | undefined, { envoyVersion, enforceE
  */
 function claimOf(versions: readonly (string | undefined)[], manifest: string | undefined): VersionClaim | undefined {
   const stated = versions.find((version) => version !== undefined);
-  if (stated !== undefined) return builtFor(stated);
+  if (stated !== undefined) return claimBuiltFor(stated);
   return manifest === undefined ? undefined : claimInManifest(manifest);
 }
 
@@ -238,16 +253,16 @@ function claimInManifest(text: string): VersionClaim | undefined {
     return undefined;
   }
   const field = (name: string): string | undefined => textOf(fieldOf(manifest, name)) || undefined;
-  return supports(field("minEnvoyVersion"), field("maxEnvoyVersion"));
+  return claimForRange(field("minEnvoyVersion"), field("maxEnvoyVersion"));
 }
 
-type Choosing = { readonly request: FileRequest; readonly name: string; readonly digests: readonly string[] };
+type ModuleChoice = { readonly request: FileRequest; readonly name: string; readonly digests: readonly string[] };
 
 /**
  * Chooses the module among an image's files, and checks the request's `sha256`. That may be the hash of the file or a
  * digest of the image. A digest suffices, because the manifest and the layers were verified against it.
  */
-function choose(collector: ReturnType<typeof createCollector>, { request, name, digests }: Choosing) {
+function chooseModuleFile(collector: ReturnType<typeof createFileCollector>, { request, name, digests }: ModuleChoice) {
   const { path, sha256 } = chooseCandidate(collector.candidates(), {
     kind: request.kind,
     sha256: request.sha256,

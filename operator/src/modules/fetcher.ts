@@ -3,7 +3,7 @@ import type { ModuleCache } from "./cache/module-cache.ts";
 import type { PeerCache } from "./cache/peer-cache.ts";
 import { ModuleFault } from "./fault.ts";
 import { createHttpClient, type HttpClient } from "./http/index.ts";
-import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
+import type { ObtainContext, ObtainedModule } from "./obtain-module.ts";
 import { Semaphore } from "./semaphore.ts";
 import type { FetchPolicy, FileRequest, ModuleFailureReason, ModulePolicy } from "./types.ts";
 
@@ -24,7 +24,7 @@ export type FetcherOptions = {
 
 /** Totals since the start, for metrics. */
 export type ModuleCounters = {
-  /** Lookups that the cache answered. */
+  /** Cache hits. */
   hits: number;
   /** Lookups that went to the module's source. */
   fetches: number;
@@ -40,7 +40,11 @@ type WantedFile = {
 };
 
 export type Fetcher = {
-  readonly obtain: (wanted: WantedFile, signal: AbortSignal, onFetch: Obtaining["onFetch"]) => Promise<ObtainedModule>;
+  readonly obtain: (
+    wanted: WantedFile,
+    signal: AbortSignal,
+    onFetch: ObtainContext["onFetch"],
+  ) => Promise<ObtainedModule>;
   readonly counters: ModuleCounters;
 };
 
@@ -50,7 +54,7 @@ export type Fetcher = {
  */
 const maxDownloads = 4;
 
-export const ownArchitecture: string = process.arch === "x64" ? "amd64" : process.arch;
+export const hostArchitecture: string = process.arch === "x64" ? "amd64" : process.arch;
 
 /** Makes single attempts to get a module, and counts them. */
 export function createFetcher(cache: ModuleCache, clock: Clock, options: FetcherOptions): Fetcher {
@@ -99,27 +103,27 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   async function obtain(
     { request, policy, isFallback = false, wrapClient = (client) => client }: WantedFile,
     signal: AbortSignal,
-    onFetch: Obtaining["onFetch"],
+    onFetch: ObtainContext["onFetch"],
   ): Promise<ObtainedModule> {
     // Imported late, so that a process without modules never loads the readers of images, archives and ELF files.
     const { obtainModule } = await import("./obtain-module.ts");
     const pullSecret = request.pullSecret ?? (await options.defaultCredentials?.());
     let isHit = true;
-    const obtaining: Obtaining = {
+    const context: ObtainContext = {
       cache,
       clock,
       signal,
       onFetch,
       isFallback,
       client: wrapClient(options.clientFor?.(request.url) ?? clientOf(policy.fetch)),
-      architecture: options.architecture ?? policy.architecture ?? ownArchitecture,
+      architecture: options.architecture ?? policy.architecture ?? hostArchitecture,
       peer: options.peer?.(),
       throttle: (download) => {
         isHit = false;
         return limited(request, download);
       },
     };
-    const module = await obtainModule({ ...request, ...(pullSecret && { pullSecret }) }, policy, obtaining);
+    const module = await obtainModule({ ...request, ...(pullSecret && { pullSecret }) }, policy, context);
     if (isHit) counters.hits++;
     return module;
   }

@@ -10,10 +10,17 @@ export {
   maxDatabaseBytes,
   type RunningDatabaseStore,
 } from "./databases/store.ts";
-export { download } from "./download.ts";
+export { downloadToFile } from "./download.ts";
 export { isSignatureReason, ModuleFault } from "./fault.ts";
-export { ownArchitecture } from "./fetcher.ts";
-export { createHttpClient, expectOk, type HttpClient, type HttpResponse, readBody, type Via } from "./http/index.ts";
+export { hostArchitecture } from "./fetcher.ts";
+export {
+  createHttpClient,
+  expectOk,
+  type FixedUpstream,
+  type HttpClient,
+  type HttpResponse,
+  readBody,
+} from "./http/index.ts";
 export { createModuleProbe, type ModuleProbe } from "./probe.ts";
 export { signaturePolicyProblems } from "./signatures/policy-problems.ts";
 export { failureReasons } from "./types.ts";
@@ -40,4 +47,11 @@ export { restrictCalls } from "./wasm/restrict-calls.ts";
 export const loadAuthoring = () => import("./authoring/index.ts");
 export const loadSigning = () => import("./authoring/signing.ts");
 export type { ModuleValues } from "./types.ts";
-export { canFill, effectiveSettings, filledOf, filledSettings, keepingValues, withoutSecrets } from "./values.ts";
+export {
+  effectiveSettings,
+  filledSettings,
+  hasAllValues,
+  toFilledFields,
+  withEarlierValues,
+  withoutSecrets,
+} from "./values.ts";

@@ -1,10 +1,10 @@
 import { type Clock, type FetchJob, type Logger, messageOf, type NextAttempt } from "../core/lib/index.ts";
 import { isSignatureReason, ModuleFault } from "./fault.ts";
-import type { ObtainedModule, Obtaining } from "./obtain-module.ts";
+import type { ObtainContext, ObtainedModule } from "./obtain-module.ts";
 import type { ModuleFailureReason, WantedModule } from "./types.ts";
 
 /** The state of one download. */
-export type Progress =
+export type DownloadProgress =
   | { readonly kind: "pending" }
   | { readonly kind: "ready"; readonly module: ObtainedModule }
   | {
@@ -18,7 +18,7 @@ export type Progress =
     };
 
 export type JobOptions = {
-  readonly obtain: (signal: AbortSignal, onFetch: Obtaining["onFetch"]) => Promise<ObtainedModule>;
+  readonly obtain: (signal: AbortSignal, onFetch: ObtainContext["onFetch"]) => Promise<ObtainedModule>;
   readonly wanted: WantedModule;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -30,17 +30,17 @@ export type JobOptions = {
  * A download that takes longer is reported as failed, although it continues, so that no Gateway's listener waits longer
  * for it.
  */
-const patienceMs = 10_000;
+const slowDownloadMs = 10_000;
 /** The timeout for one attempt, even if data still arrives. */
-const attemptMs = 600_000;
-const soon = { firstMs: 2_000, maxMs: 60_000 };
+const attemptTimeoutMs = 600_000;
+const transientBackoff = { firstMs: 2_000, maxMs: 60_000 };
 /** The backoff for failures that a person has to fix. */
-const later = { firstMs: 30_000, maxMs: 600_000 };
+const permanentBackoff = { firstMs: 30_000, maxMs: 600_000 };
 
 /** Gets one module, and asks for further attempts until it has it. */
-export class Job implements FetchJob {
+export class DownloadJob implements FetchJob {
   readonly #options: JobOptions;
-  #progress: Progress = { kind: "pending" };
+  #progress: DownloadProgress = { kind: "pending" };
   #isBusy = false;
   #cancelTimer: (() => void) | undefined;
 
@@ -48,7 +48,7 @@ export class Job implements FetchJob {
     this.#options = options;
   }
 
-  get progress(): Progress {
+  get progress(): DownloadProgress {
     return this.#progress;
   }
 
@@ -59,16 +59,16 @@ export class Job implements FetchJob {
 
   async attempt(): Promise<NextAttempt> {
     const { obtain, stopped } = this.#options;
-    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptMs)]);
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptTimeoutMs)]);
     let cached: ObtainedModule | undefined;
     this.#isBusy = true;
     try {
       const module = await obtain(signal, (earlier) => this.#awaitSource((cached = earlier)));
-      this.#rest();
+      this.#endAttempt();
       if (!stopped.aborted) this.#succeed(module);
       return {};
     } catch (error) {
-      this.#rest();
+      this.#endAttempt();
       return stopped.aborted ? {} : this.#fail(error, cached);
     }
   }
@@ -80,15 +80,15 @@ export class Job implements FetchJob {
    */
   #awaitSource(earlier: ObtainedModule | undefined): void {
     if (/^file:/i.test(this.#options.wanted.request.url)) return;
-    const message = `the download has not finished after ${patienceMs / 1000} s and continues`;
-    this.#cancelTimer = this.#options.clock.after(patienceMs, () => {
+    const message = `the download has not finished after ${slowDownloadMs / 1000} s and continues`;
+    this.#cancelTimer = this.#options.clock.after(slowDownloadMs, () => {
       if (this.#progress.kind !== "pending" || this.#options.stopped.aborted) return;
       if (earlier === undefined) this.#set({ kind: "failed", reason: "FetchFailed", message });
       else this.#succeed({ ...earlier, warning: `an earlier download is in use: ${message}` });
     });
   }
 
-  #rest(): void {
+  #endAttempt(): void {
     this.#isBusy = false;
     this.#cancelTimer?.();
   }
@@ -107,14 +107,17 @@ export class Job implements FetchJob {
     const fault =
       error instanceof ModuleFault ? error : new ModuleFault("FetchFailed", messageOf(error), { isPassing: true });
     const { reason, message } = fault;
-    const isNews = this.#progress.kind !== "failed" || this.#progress.message !== message;
-    if (isNews) logger.warn({ extension: requester, url, reason, problem: message }, "the module cannot be used");
+    const hasChanged = this.#progress.kind !== "failed" || this.#progress.message !== message;
+    if (hasChanged) logger.warn({ extension: requester, url, reason, problem: message }, "the module cannot be used");
     this.#set({ kind: "failed", reason, message, ...(earlier && isSignatureReason(reason) && { earlier }) });
     if (fault.isFinal) return {};
-    return { withinMs: later.maxMs, retry: { ...(fault.isPassing ? soon : later), minPauseMs: fault.retryAfterMs } };
+    return {
+      withinMs: permanentBackoff.maxMs,
+      retry: { ...(fault.isPassing ? transientBackoff : permanentBackoff), minPauseMs: fault.retryAfterMs },
+    };
   }
 
-  #set(progress: Progress): void {
+  #set(progress: DownloadProgress): void {
     this.#progress = progress;
     this.#options.onProgress();
   }

@@ -9,10 +9,10 @@ import { buildModule } from "../../../test/support/native-module.ts";
 import { packLayer } from "../../../test/support/push-image.ts";
 import { readSharedLibrary } from "./elf/elf-file.ts";
 import { ModuleFault } from "./fault.ts";
-import { parseChallenge } from "./oci/challenge.ts";
-import { parseReference } from "./oci/reference.ts";
-import { Budget } from "./unpack/budget.ts";
-import { unpack } from "./unpack/unpack.ts";
+import { parseChallenge } from "./oci/authorization.ts";
+import { parseImageReference } from "./oci/reference.ts";
+import { UnpackBudget } from "./unpack/budget.ts";
+import { unpackFile } from "./unpack/unpack.ts";
 import { parseEnvoyVersion } from "./version/index.ts";
 
 /** Only our own errors are acceptable. */
@@ -61,7 +61,7 @@ describe("A module's content", () => {
       },
     };
     for (const form of [archive, gzipSync(archive)])
-      await damage(form, fc.nat(form.length - 1), (path) => unpack(path, taker, new Budget(100_000)));
+      await damage(form, fc.nat(form.length - 1), (path) => unpackFile(path, taker, new UnpackBudget(100_000)));
   });
 
   it("may be any text", () => {
@@ -69,7 +69,7 @@ describe("A module's content", () => {
     fuzz(textOf("1", ".", "40", "v", "-", "+"), parseEnvoyVersion);
     fuzz(textOf("a", "/", ":", "@", "sha256:", "localhost", "5000", "__", "..", "[::1]", "0".repeat(64)), (text) => {
       try {
-        parseReference(text);
+        parseImageReference(text);
       } catch (error) {
         refusal(error);
       }

@@ -74,7 +74,7 @@ export async function readNativeModule(path: string): Promise<NativeModule> {
 }
 
 /** Throws if a module lacks a hook that Envoy requires for this use. */
-export function expectHooks({ hooks }: NativeModule, use: ModuleRequest["use"]): void {
+export function assertRequiredHooks({ hooks }: NativeModule, use: ModuleRequest["use"]): void {
   const missing = requiredHooks[use].filter((hook) => !hooks.has(hook));
   if (missing.length === 0) return;
   const [first = ""] = missing;

@@ -4,13 +4,13 @@ import type { CachedModule, ModuleCache } from "./cache/module-cache.ts";
 import { copyFromPeer, type PeerCache } from "./cache/peer-cache.ts";
 import { type CheckedModule, checkModule } from "./check-module.ts";
 import { ModuleFault } from "./fault.ts";
-import { fetchModule } from "./fetch-module.ts";
+import { fetchFromSource } from "./fetch-module.ts";
 import type { HttpClient } from "./http/index.ts";
-import { accepts } from "./signatures/signer.ts";
-import { expandUrl, parseSourceUrl } from "./source-url.ts";
+import { policyAcceptsSigner } from "./signatures/signer.ts";
+import { expandEnvoyVersion, parseSourceUrl } from "./source-url.ts";
 import type { FileRequest, ModulePolicy } from "./types.ts";
 
-export type Obtaining = {
+export type ObtainContext = {
   readonly cache: ModuleCache;
   readonly client: HttpClient;
   readonly clock: Clock;
@@ -38,20 +38,20 @@ const maxSigners = 8;
 export async function obtainModule(
   request: FileRequest,
   policy: ModulePolicy,
-  obtaining: Obtaining,
+  context: ObtainContext,
 ): Promise<ObtainedModule> {
-  const { cache, architecture, throttle, peer, signal } = obtaining;
+  const { cache, architecture, throttle, peer, signal } = context;
   const check = async (module: CachedModule): Promise<ObtainedModule> => ({
     ...module,
     ...(await checkModule(module, request, policy, architecture)),
   });
-  const key = keyOf(request, policy, architecture);
+  const key = moduleCacheKey(request, policy, architecture);
   const found =
     (await cache.find(key)) ??
     (peer && (await copyFromPeer(peer, cache, { key, kind: request.kind, maxBytes: policy.maxBytes, signal })));
-  const known = found && isAskedFor(found, request) && isSigned(found, policy) ? found : undefined;
-  const isPinnedFallback = obtaining.isFallback === true && request.sha256 !== undefined;
-  if (known !== undefined && (!looksForNews(request, policy) || isPinnedFallback)) {
+  const known = found && matchesRequestedHash(found, request) && isSigned(found, policy) ? found : undefined;
+  const isPinnedFallback = context.isFallback === true && request.sha256 !== undefined;
+  if (known !== undefined && (!mustRecheckSource(request, policy) || isPinnedFallback)) {
     try {
       return await check(known);
     } catch (error) {
@@ -60,9 +60,9 @@ export async function obtainModule(
       if (!(error instanceof ModuleFault) || error.reason !== "IncompatibleVersion") throw error;
     }
   }
-  obtaining.onFetch(known && (await check(known).catch(() => undefined)));
+  context.onFetch(known && (await check(known).catch(() => undefined)));
   try {
-    return await check(await throttle(() => fetchIntoCache(key, found, request, policy, obtaining)));
+    return await check(await throttle(() => fetchIntoCache(key, found, request, policy, context)));
   } catch (error) {
     if (known === undefined || !(error instanceof ModuleFault) || !error.isPassing) throw error;
     return { ...(await check(known)), warning: `an earlier download is in use: ${error.message}` };
@@ -74,18 +74,18 @@ async function fetchIntoCache(
   before: CachedModule | undefined,
   request: FileRequest,
   policy: ModulePolicy,
-  { cache, client, clock, signal, architecture }: Obtaining,
+  { cache, client, clock, signal, architecture }: ObtainContext,
 ): Promise<CachedModule> {
   return cache.inWorkFolder(async (folder) => {
     const isKnown = async (digests: readonly string[]): Promise<boolean> =>
-      (await cache.find(imageKeyOf(request, policy, digests))) !== undefined;
-    const fetched = await fetchModule(request, policy, { client, clock, signal, architecture, folder, isKnown });
+      (await cache.find(imageCacheKey(request, policy, digests))) !== undefined;
+    const fetched = await fetchFromSource(request, policy, { client, clock, signal, architecture, folder, isKnown });
     const signersOf = ({ sha256, digests }: CachedModule) => {
       const { signer } = fetched;
       const others = before?.sha256 === sha256 && deepEqual(before.digests, digests) ? (before.signers ?? []) : [];
       return signer && [signer, ...others.filter((other) => !deepEqual(other, signer))].slice(0, maxSigners);
     };
-    const imageKey = imageKeyOf(request, policy, fetched.digests);
+    const imageKey = imageCacheKey(request, policy, fetched.digests);
     if (fetched.kind === "file") {
       // A cached module is valid for some Envoy version. Compatibility with this one is checked on every use.
       await checkModule(fetched, request, { ...policy, enforceEnvoyVersion: false }, architecture);
@@ -100,11 +100,11 @@ async function fetchIntoCache(
   });
 }
 
-const isAskedFor = ({ sha256, digests }: CachedModule, request: FileRequest): boolean =>
+const matchesRequestedHash = ({ sha256, digests }: CachedModule, request: FileRequest): boolean =>
   request.sha256 === undefined || [sha256, ...digests].includes(request.sha256);
 
 const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy): boolean =>
-  signatures === undefined || signers.some((signer) => accepts(signatures, signer));
+  signatures === undefined || signers.some((signer) => policyAcceptsSigner(signatures, signer));
 
 /**
  * The key of a module in the cache.
@@ -115,8 +115,12 @@ const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy):
  * It says whether signatures are required, so that an unsigned build for one GatewayClass cannot replace the last
  * signed build of another.
  */
-function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePolicy, architecture: string): string {
-  const parts = [kind, expandUrl(url, policy.envoyVersion), architecture, sha256 ?? pullSecret?.reveal()];
+function moduleCacheKey(
+  { kind, url, sha256, pullSecret }: FileRequest,
+  policy: ModulePolicy,
+  architecture: string,
+): string {
+  const parts = [kind, expandEnvoyVersion(url, policy.envoyVersion), architecture, sha256 ?? pullSecret?.reveal()];
   if (policy.signatures) parts.push("signed");
   return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
 }
@@ -125,7 +129,7 @@ function keyOf({ kind, url, sha256, pullSecret }: FileRequest, policy: ModulePol
  * The cache key of a module in an image with known digests. The digests alone are not enough: an image can have several
  * files, and the request's kind, hash and repository name decide which is the module.
  */
-function imageKeyOf(request: FileRequest, policy: ModulePolicy, digests: readonly string[]): string {
+function imageCacheKey(request: FileRequest, policy: ModulePolicy, digests: readonly string[]): string {
   const source = parseSourceUrl(request, policy);
   const { registry, repository } = source.kind === "image" ? source.reference : {};
   const parts = [digests, registry, repository, request.kind, request.sha256];
@@ -133,7 +137,7 @@ function imageKeyOf(request: FileRequest, policy: ModulePolicy, digests: readonl
 }
 
 /** Whether to ask the source although the cache has the module. */
-function looksForNews(request: FileRequest, policy: ModulePolicy): boolean {
+function mustRecheckSource(request: FileRequest, policy: ModulePolicy): boolean {
   const source = parseSourceUrl(request, policy);
   if (source.kind === "file") return true;
   const { tag, digest } = source.kind === "image" ? source.reference : {};

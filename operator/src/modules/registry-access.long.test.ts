@@ -13,7 +13,7 @@ import { pushImage } from "../../../test/support/push-image.ts";
 import { type Registry, startRegistry } from "../../../test/support/registry.ts";
 import { Sensitive, systemClock } from "../core/lib/index.ts";
 import { ModuleFault } from "./fault.ts";
-import { fetchModule } from "./fetch-module.ts";
+import { fetchFromSource } from "./fetch-module.ts";
 import { createHttpClient } from "./http/index.ts";
 import type { ModuleRequest } from "./types.ts";
 
@@ -75,7 +75,7 @@ describe("A pull of a module", function () {
     const fetching = { client, clock: systemClock, signal, architecture: "amd64", folder, isKnown: async () => false };
     seen.length = 0;
     try {
-      assert.partialDeepStrictEqual(await fetchModule(request, policy, fetching), { sha256: sha256Of(plugin) });
+      assert.partialDeepStrictEqual(await fetchFromSource(request, policy, fetching), { sha256: sha256Of(plugin) });
       return "pulled";
     } catch (error) {
       if (!(error instanceof ModuleFault)) throw error;

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { ModuleFault } from "./fault.ts";
-import { type ImageReference, parseReference } from "./oci/index.ts";
+import { type ImageReference, parseImageReference } from "./oci/index.ts";
 import type { ModulePolicy, ModuleRequest } from "./types.ts";
 
 /** Where a module comes from. */
@@ -9,18 +9,19 @@ export type SourceUrl =
   | { readonly kind: "http"; readonly url: URL }
   | { readonly kind: "file"; readonly path: string };
 
-export const expandUrl = (url: string, envoyVersion: string): string => url.replaceAll("{ENVOY_VERSION}", envoyVersion);
+export const expandEnvoyVersion = (url: string, envoyVersion: string): string =>
+  url.replaceAll("{ENVOY_VERSION}", envoyVersion);
 
 /** Reads the URL as users write it: without a scheme it is an image. `{ENVOY_VERSION}` becomes the proxy's version. */
 export function parseSourceUrl(
   { url: written }: Pick<ModuleRequest, "url">,
   { envoyVersion }: Pick<ModulePolicy, "envoyVersion">,
 ): SourceUrl {
-  const url = expandUrl(written, envoyVersion);
+  const url = expandEnvoyVersion(written, envoyVersion);
   const [, scheme = "oci", rest = url] = /^([A-Za-z][A-Za-z0-9+.-]*):\/\/(.*)$/s.exec(url) ?? [];
   switch (scheme.toLowerCase()) {
     case "oci":
-      return { kind: "image", reference: parseReference(rest) };
+      return { kind: "image", reference: parseImageReference(rest) };
     case "http":
     case "https":
       if (!URL.canParse(url)) break;

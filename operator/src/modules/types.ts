@@ -41,7 +41,7 @@ export type FileRequest = Omit<ModuleRequest, "kind"> & {
   readonly authorization?: Sensitive;
 };
 
-export const suffixes: Readonly<Record<FileKind, string>> = {
+export const fileSuffixes: Readonly<Record<FileKind, string>> = {
   native: ".so",
   wasm: ".wasm",
   country: ".mmdb",
@@ -63,7 +63,7 @@ export type WantedModule = {
   readonly proxies?: readonly string[];
   /** A value that changes with each edit of the extension. */
   readonly edition?: string;
-  /** Tells the extension from an earlier one of the same name. */
+  /** Distinguishes the extension from an earlier one of the same name. */
   readonly uid?: string;
   /** How the GatewayClass runs its Envoys. The Envoy of the module's trial runs in the same way. */
   readonly envoy?: {
@@ -237,7 +237,7 @@ export type ModuleSource =
   | { readonly kind: "http"; readonly url: string; readonly cluster: string };
 
 export const failureReasons = [
-  // No answer, or an error of the server.
+  // No response, or an error of the server.
   "FetchFailed",
   "Unauthorized",
   "NotFound",
@@ -262,7 +262,7 @@ export const failureReasons = [
   "TimedOut",
   // An Envoy crashed soon after it got the module.
   "CrashedInTraffic",
-  // The first Envoy that got it answered clearly more requests with 5xx than the others.
+  // The first Envoy that got it returned clearly more 5xx responses than the others.
   "FailedInTraffic",
 ] as const;
 

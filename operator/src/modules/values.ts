@@ -3,52 +3,53 @@
 import { fillField, stepsOfField } from "../core/lib/index.ts";
 import type { ModuleFailure, ModuleValues, WantedModule } from "./types.ts";
 
-type Filled = { readonly fields: readonly string[]; readonly version: string };
-type Settings = { readonly config?: string; readonly filled?: Filled };
+type FilledFields = { readonly fields: readonly string[]; readonly version: string };
+type StoredSettings = { readonly config?: string; readonly filled?: FilledFields };
 
 /** Parses only the settings that have such fields. Few do, and this runs at each event of a module. */
-const read = (settings: string): Settings => (settings.includes('"filled":') ? JSON.parse(settings) : {});
+const parseSettings = (settings: string): StoredSettings =>
+  settings.includes('"filled":') ? JSON.parse(settings) : {};
 
 /** What settings store in place of the values. */
-export const filledOf = ({ version, byVersion }: ModuleValues): Filled => ({
+export const toFilledFields = ({ version, byVersion }: ModuleValues): FilledFields => ({
   fields: Object.keys(byVersion[version] ?? {}),
   version,
 });
 
 /** A process that has never seen the values of a revision gives it the current ones. */
-const versionFor = ({ version }: Filled, values: ModuleValues): string =>
+const versionFor = ({ version }: FilledFields, values: ModuleValues): string =>
   version in values.byVersion ? version : values.version;
 
-const valueOf = (field: string, filled: Filled, values: ModuleValues | undefined) =>
+const valueOf = (field: string, filled: FilledFields, values: ModuleValues | undefined) =>
   values?.byVersion[versionFor(filled, values)]?.[field];
 
 /** Whether there is a value for each field that these settings leave open. */
-export function canFill(settings: string, values: ModuleValues | undefined): boolean {
-  const { filled } = read(settings);
+export function hasAllValues(settings: string, values: ModuleValues | undefined): boolean {
+  const { filled } = parseSettings(settings);
   return filled?.fields.every((field) => valueOf(field, filled, values) !== undefined) ?? true;
 }
 
 /** The settings with the version of the values that they would get. */
 export function effectiveSettings(settings: string, values: ModuleValues | undefined): string {
-  const { filled, ...rest } = read(settings);
+  const { filled, ...rest } = parseSettings(settings);
   if (filled === undefined || values === undefined) return settings;
   return JSON.stringify({ ...rest, filled: { ...filled, version: versionFor(filled, values) } });
 }
 
 /** Adds to the current values those earlier ones that any of these settings need. */
-export function keepingValues(
+export function withEarlierValues(
   values: ModuleValues,
   earlier: ModuleValues | undefined,
   settings: readonly string[],
 ): ModuleValues {
-  const needed = new Set(settings.map((each) => read(each).filled?.version));
+  const needed = new Set(settings.map((each) => parseSettings(each).filled?.version));
   const kept = Object.entries(earlier?.byVersion ?? {}).filter(([version]) => needed.has(version));
   return { ...values, byVersion: { ...Object.fromEntries(kept), ...values.byVersion } };
 }
 
 /** The settings as an Envoy gets them. */
 export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "settings" | "values">): string {
-  const { filled, ...rest } = read(settings);
+  const { filled, ...rest } = parseSettings(settings);
   if (filled === undefined) return settings;
   const config: object = JSON.parse(rest.config || "{}");
   for (const field of filled.fields)
@@ -56,10 +57,10 @@ export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "
   return JSON.stringify({ ...rest, config: JSON.stringify(config) });
 }
 
-const unquoted = "the error is not shown, since it may quote a Secret of valuesFrom; run gatewright module test";
+const redactedError = "the error is not shown, since it may quote a Secret of valuesFrom; run gatewright module test";
 
 /** Removes the module's own output from a failure, since it may contain a secret in any encoding. */
 export const withoutSecrets = (failure: ModuleFailure, { values }: WantedModule): ModuleFailure =>
   values?.hasSecrets && ["Rejected", "Crashed", "CrashedInTraffic"].includes(failure.reason)
-    ? { ...failure, message: failure.message.replace(/: .*/s, `: ${unquoted}`) }
+    ? { ...failure, message: failure.message.replace(/: .*/s, `: ${redactedError}`) }
     : failure;

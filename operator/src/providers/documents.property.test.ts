@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzz } from "../../../test/support/fuzz.ts";
 import { makeSigningKey } from "../../../test/support/key-provider.ts";
-import { parseDiscovery, parseFetched, parseKeySet } from "./documents.ts";
+import { parseDiscovery, parseKeySet, parseSavedProvider } from "./documents.ts";
 
 describe("the documents of a provider", () => {
   const { jwk } = makeSigningKey("good");
@@ -16,18 +16,18 @@ describe("the documents of a provider", () => {
 
   it("open with more keys than a fetch accepts, if they were saved", () => {
     const keys = JSON.stringify({ keys: Array.from({ length: 101 }, (_, index) => ({ ...jwk, kid: `k${index}` })) });
-    assert.match(parseFetched(JSON.stringify({ provider: { keys }, atMs: 1 }))?.provider.keys ?? "", /"k100"/);
+    assert.match(parseSavedProvider(JSON.stringify({ provider: { keys }, atMs: 1 }))?.provider.keys ?? "", /"k100"/);
   });
 
   it("may have any value in any field, and saved keys read back unchanged", () => {
     const names = [...Object.keys(jwk), "issuer", "jwks_uri", "token_endpoint", "provider", "atMs"];
     fuzz(fc.dictionary(fc.constantFrom(...names), fc.jsonValue(), { maxKeys: 3 }), (fields) => {
       parseDiscovery(JSON.stringify({ issuer: "i", ...fields }), "i");
-      parseFetched(JSON.stringify(fields));
+      parseSavedProvider(JSON.stringify(fields));
       const set = parse({ ...jwk, ...fields });
       if (set.kind === "invalid") return;
       const fetched = { provider: { keys: set.keys }, atMs: 1 };
-      assert.deepEqual(parseFetched(JSON.stringify(fetched)), fetched);
+      assert.deepEqual(parseSavedProvider(JSON.stringify(fetched)), fetched);
     });
   });
 });

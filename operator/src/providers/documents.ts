@@ -3,9 +3,9 @@ import { type Provider, tenantPlaceholder } from "../core/ir/index.ts";
 import { compareText, type Fields, fieldOf, fieldsOf, isFields, listOf, parseJson, textOf } from "../core/lib/index.ts";
 
 /** What is wrong with a document, as the end of a sentence about it. */
-type Invalid = { readonly kind: "invalid"; readonly message: string };
+type InvalidDocument = { readonly kind: "invalid"; readonly message: string };
 
-const invalid = (message: string): Invalid => ({ kind: "invalid", message });
+const invalid = (message: string): InvalidDocument => ({ kind: "invalid", message });
 
 /** The maximum size of a provider's keys. It is limited because each route with the filter carries a copy of them. */
 const maxKeysBytes = 64 * 1024;
@@ -30,7 +30,7 @@ const algorithms: ReadonlyMap<string, readonly string[]> = new Map([
 export function parseKeySet(
   text: string,
   maxCount = maxKeys,
-): { readonly kind: "keys"; readonly keys: string } | Invalid {
+): { readonly kind: "keys"; readonly keys: string } | InvalidDocument {
   const listed = fieldOf(parseJson(text), "keys");
   if (!Array.isArray(listed)) return invalid("is not a JSON Web Key Set");
   if (listed.length > maxCount) return invalid(`has more than ${maxCount} keys`);
@@ -67,7 +67,7 @@ export type Discovered = {
   readonly endpoints: Omit<Provider, "keys">;
 };
 
-export function parseDiscovery(text: string, issuer: string): Discovered | Invalid {
+export function parseDiscovery(text: string, issuer: string): Discovered | InvalidDocument {
   const document = parseJson(text);
   if (!isFields(document) || typeof document["issuer"] !== "string")
     return invalid("is not an OIDC discovery document");
@@ -101,9 +101,9 @@ const urlOf = (value: unknown): string | undefined =>
   typeof value === "string" && /^https?:\/\/[!-~]{1,2048}$/.test(value) && URL.canParse(value) ? value : undefined;
 
 /** The result of a successful fetch, as it is saved. */
-export type Fetched = { readonly provider: Provider; readonly atMs: number };
+export type FetchedProvider = { readonly provider: Provider; readonly atMs: number };
 
-export function parseFetched(text: string): Fetched | undefined {
+export function parseSavedProvider(text: string): FetchedProvider | undefined {
   const { provider, atMs } = fieldsOf(parseJson(text));
   // An earlier release may have saved more keys than a fetch accepts.
   const set = parseKeySet(textOf(fieldOf(provider, "keys")), Infinity);

@@ -1,10 +1,17 @@
 import { type PeerCertificate, checkServerIdentity } from "node:tls";
 import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
 import { machineAuthorities, trusting } from "../core/lib/index.ts";
-import { createHttpClient, expectOk, type FetchPolicy, type HttpClient, readBody, type Via } from "../modules/index.ts";
+import {
+  createHttpClient,
+  expectOk,
+  type FetchPolicy,
+  type FixedUpstream,
+  type HttpClient,
+  readBody,
+} from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
-export type Rules = { readonly policies: readonly FetchPolicy[]; readonly allowsLoopback: boolean };
+export type ProviderFetchRules = { readonly policies: readonly FetchPolicy[]; readonly allowsLoopback: boolean };
 
 const maxDocumentBytes = 1024 * 1024;
 
@@ -42,9 +49,13 @@ export async function fetchProvider(
 
 /**
  * Creates an HTTP client that obeys the administrator's fetch policies. If the provider is reached through a Service,
- * `turn` (the number of the attempt) selects its endpoints in rotation.
+ * the number of the `attempt` selects its endpoints in rotation.
  */
-export function clientFor({ authorities, backend }: WantedProvider, rules: Rules, turn: number): HttpClient {
+export function createProviderClient(
+  { authorities, backend }: WantedProvider,
+  rules: ProviderFetchRules,
+  attempt: number,
+): HttpClient {
   const { policies, allowsLoopback } = rules;
   return createHttpClient({
     content: "keys",
@@ -58,12 +69,15 @@ export function clientFor({ authorities, backend }: WantedProvider, rules: Rules
     insecureHosts: policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*"),
     proxiedHosts: policies.flatMap(({ proxiedHosts = [] }) => proxiedHosts),
     authorities: [...policies.map(({ caCertificates }) => caCertificates), authorities].flatMap((pem) => pem ?? []),
-    ...(backend && { via: viaOf(backend, turn) }),
+    ...(backend && { via: fixedUpstreamOf(backend, attempt) }),
   });
 }
 
-function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>, turn: number): Via {
-  const server = servers[turn % servers.length];
+function fixedUpstreamOf(
+  { service, servers, tls }: NonNullable<WantedProvider["backend"]>,
+  attempt: number,
+): FixedUpstream {
+  const server = servers[attempt % servers.length];
   if (server === undefined) throw new Error(`Service ${service} has no ready endpoint, or an invalid BackendTLSPolicy`);
   const host = `${server.address.includes(":") ? `[${server.address}]` : server.address}:${server.port}`;
   if (tls === undefined) return { origin: `http://${host}` };
@@ -75,7 +89,7 @@ function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>
       rejectUnauthorized: authorities.kind !== "unverified",
       secureContext: trusting([authorities.kind === "bundle" ? authorities.pem : machineAuthorities()]),
       checkServerIdentity: (_, certificate) =>
-        hasName(certificate, tls)
+        hasExpectedSan(certificate, tls)
           ? undefined
           : new Error("its certificate has none of the names that the BackendTLSPolicy expects"),
     },
@@ -86,7 +100,7 @@ function viaOf({ service, servers, tls }: NonNullable<WantedProvider["backend"]>
  * Whether a certificate has one of the expected names. As in Envoy, only subject alternative names count. Splitting
  * their list at commas is safe, because Node escapes commas within a name.
  */
-function hasName(certificate: PeerCertificate, { subjectAltNames }: UpstreamTls): boolean {
+function hasExpectedSan(certificate: PeerCertificate, { subjectAltNames }: UpstreamTls): boolean {
   const names = certificate.subjectaltname?.split(", ") ?? [];
   return subjectAltNames.some(({ kind, value }) =>
     kind === "uri"

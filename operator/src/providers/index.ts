@@ -1,2 +1,2 @@
-export { clientFor, fetchProvider } from "./fetch-provider.ts";
-export { createProviderStore, type ProviderMemory, type ProviderStore } from "./store.ts";
+export { createProviderClient, fetchProvider } from "./fetch-provider.ts";
+export { createProviderStore, type ProviderCache, type ProviderStore } from "./store.ts";

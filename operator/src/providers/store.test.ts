@@ -61,7 +61,7 @@ describe("createProviderStore()", () => {
     assert.deepEqual(delays(), []);
   });
 
-  it("fetches for a token with an unknown key, and tells a failure from an unknown provider", async () => {
+  it("fetches for a token with an unknown key, and distinguishes a failure from an unknown provider", async () => {
     await want();
     provider.keys = [two];
     assert.deepEqual((await store.fetchKeys("a"))?.match(/"kid":"\w+"/g), ['"kid":"two"']);

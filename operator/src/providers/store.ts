@@ -12,7 +12,7 @@
 //
 // Keys are parsed on the thread that serves all tenants, so each namespace has a quota of providers and fetches. The
 // quota depends only on the objects, so `check` can report it and all replicas agree. With a token bucket, no status
-// could show the pause, and a shared provider would let one namespace empty another's bucket. A worker thread would
+// could show the delay, and a shared provider would let one namespace empty another's bucket. A worker thread would
 // still share the CPU. A higher minimum for `refreshInterval` would invalidate stored filters, and would not limit
 // retries. An edited provider is fetched at once, and only the API server limits the rate of such edits.
 import { setImmediate as nextTick } from "node:timers/promises";
@@ -31,21 +31,21 @@ import {
 } from "../core/lib/index.ts";
 import type { MetricDefinition } from "../core/telemetry/index.ts";
 import { type FetchPolicy, ModuleFault } from "../modules/index.ts";
-import { type Fetched, parseFetched } from "./documents.ts";
-import { clientFor, fetchProvider } from "./fetch-provider.ts";
+import { type FetchedProvider, parseSavedProvider } from "./documents.ts";
+import { createProviderClient, fetchProvider } from "./fetch-provider.ts";
 
 /**
  * Saves the last good fetch of each provider, so that it outlasts the process. Its functions log their failures instead
  * of throwing.
  */
-export type ProviderMemory = {
+export type ProviderCache = {
   readonly read: (id: string) => string | undefined;
   readonly write: (id: string, text: string) => void;
 };
 
 export type ProviderStoreOptions = {
   readonly logger: Logger;
-  readonly memory: ProviderMemory;
+  readonly memory: ProviderCache;
   readonly allowsLoopback?: boolean;
   readonly clock?: Clock;
   /** Milliseconds since 1970. Default: `Date.now`. */
@@ -71,9 +71,9 @@ export type ProviderStore = {
   readonly close: () => void;
 };
 
-type Job = FetchJob & {
+type ProviderJob = FetchJob & {
   wanted: WantedProvider;
-  fetched: Fetched | undefined;
+  fetched: FetchedProvider | undefined;
   savedAtMs: number;
   /** The result of the last attempt. Undefined before the first. */
   outcome?: { readonly failure?: string };
@@ -87,17 +87,17 @@ type Job = FetchJob & {
 };
 
 const timeoutMs = 10_000;
-const retryPauses = { firstMs: 500, maxMs: 10_000, hasJitter: true } as const;
+const retryBackoff = { firstMs: 500, maxMs: 10_000, hasJitter: true } as const;
 /** Anybody can send a token with an unknown key, so such fetches are at least this far apart. */
-const demandPauseMs = 5_000;
-const patienceMs = 2_000;
+const minOnDemandIntervalMs = 5_000;
+const firstFetchWaitMs = 2_000;
 /** How often unchanged keys are saved again, so that the time of their last fetch stays current. */
-const saveMs = 60_000;
+const saveIntervalMs = 60_000;
 
 /** Keeps the keys of providers fresh. */
 export function createProviderStore(options: ProviderStoreOptions): ProviderStore {
   const { logger, memory, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
-  const store = createFetchStore<Job>(clock);
+  const store = createFetchStore<ProviderJob>(clock);
   const { jobs } = store;
   const counts = { Success: 0, Failure: 0 };
   let policies: readonly FetchPolicy[] = [];
@@ -109,27 +109,27 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
    */
   const nextTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => nextTick()));
 
-  async function attempt(job: Job): Promise<NextAttempt> {
+  async function attempt(job: ProviderJob): Promise<NextAttempt> {
     const before = [job.fetched?.provider, job.outcome];
     const { demand } = job;
     const result = await fetchOnce(job, job.attempts++);
     if (job.stopped.aborted) return {};
-    if (result.kind === "fetched") noteSuccess(job, { provider: result.provider, atMs: nowMs() });
-    else noteFailure(job, result.message);
+    if (result.kind === "fetched") recordSuccess(job, { provider: result.provider, atMs: nowMs() });
+    else recordFailure(job, result.message);
     // Also notify after each failure, even a repeated one, because the keys may have passed their maximum age by now.
     if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome])) store.notify();
     job.tried.resolve();
     demand?.done.resolve();
     const { refreshMs: withinMs, minPauseMs = 0 } = job.wanted;
     if (result.kind === "fetched") return { withinMs };
-    return { withinMs, retry: { ...retryPauses, minPauseMs: Math.max(result.retryAfterMs, minPauseMs) } };
+    return { withinMs, retry: { ...retryBackoff, minPauseMs: Math.max(result.retryAfterMs, minPauseMs) } };
   }
 
-  async function fetchOnce({ wanted, stopped }: Job, turn: number) {
+  async function fetchOnce({ wanted, stopped }: ProviderJob, turn: number) {
     const late = new AbortController();
     const cancel = clock.after(timeoutMs, () => late.abort());
     try {
-      const client = clientFor(wanted, { policies, allowsLoopback }, turn);
+      const client = createProviderClient(wanted, { policies, allowsLoopback }, turn);
       const provider = await fetchProvider(wanted, client, AbortSignal.any([stopped, late.signal]), nextTurn);
       return { kind: "fetched", provider } as const;
     } catch (error) {
@@ -142,38 +142,38 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     }
   }
 
-  function noteSuccess(job: Job, fetched: Fetched): void {
+  function recordSuccess(job: ProviderJob, fetched: FetchedProvider): void {
     counts.Success++;
     const isNew = !deepEqual(fetched.provider, job.fetched?.provider);
     if (isNew || job.outcome?.failure !== undefined) logger.info({ url: sourceOf(job.wanted) }, "fetched keys");
     job.fetched = fetched;
     job.outcome = {};
-    if (!isNew && fetched.atMs - job.savedAtMs < saveMs) return;
+    if (!isNew && fetched.atMs - job.savedAtMs < saveIntervalMs) return;
     job.savedAtMs = fetched.atMs;
     memory.write(job.wanted.id, JSON.stringify(fetched));
   }
 
-  function noteFailure(job: Job, failure: string): void {
+  function recordFailure(job: ProviderJob, failure: string): void {
     counts.Failure++;
     if (job.outcome?.failure === undefined)
       logger.warn({ url: sourceOf(job.wanted), reason: failure }, "keys cannot be fetched");
     job.outcome = { failure };
     // Take the saved keys if they are newer, since another replica may still reach the provider.
-    const saved = recall(job.wanted.id);
+    const saved = restoreSaved(job.wanted.id);
     if (saved !== undefined && saved.atMs > (job.fetched?.atMs ?? 0)) job.fetched = saved;
   }
 
-  const recall = (id: string) => parseFetched(memory.read(id) ?? "");
+  const restoreSaved = (id: string) => parseSavedProvider(memory.read(id) ?? "");
 
-  function createJob(wanted: WantedProvider, stopped: AbortSignal): Job {
+  function createJob(wanted: WantedProvider, stopped: AbortSignal): ProviderJob {
     const state = {
       wanted,
-      fetched: recall(wanted.id),
+      fetched: restoreSaved(wanted.id),
       savedAtMs: 0,
       attempts: 0,
       tried: Promise.withResolvers<void>(),
     };
-    const job: Job = { ...state, stopped, turn: nextTurn, attempt: () => attempt(job) };
+    const job: ProviderJob = { ...state, stopped, turn: nextTurn, attempt: () => attempt(job) };
     stopped.addEventListener("abort", () => job.demand?.done.resolve());
     return job;
   }
@@ -197,9 +197,9 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   async function fetchKeys(id: string): Promise<string | undefined> {
     const job = jobs.get(id);
     if (job === undefined) return undefined;
-    const pauseMs = Math.max(demandPauseMs, job.wanted.minPauseMs ?? 0);
+    const delayMs = Math.max(minOnDemandIntervalMs, job.wanted.minPauseMs ?? 0);
     // A failing provider needs no extra fetch, since it is already retried as often as is allowed.
-    if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= pauseMs) {
+    if (job.outcome?.failure === undefined && Math.abs(nowMs() - (job.demand?.atMs ?? -Infinity)) >= delayMs) {
       job.demand = { atMs: nowMs(), done: Promise.withResolvers() };
       store.wake(id);
     }
@@ -226,7 +226,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
       const done = new AbortController();
       await Promise.race([
         Promise.all(jobs.values().map(({ tried }) => tried.promise)),
-        pause(patienceMs, done.signal),
+        pause(firstFetchWaitMs, done.signal),
       ]);
       done.abort();
     },

@@ -24,9 +24,9 @@ export type PushModuleOptions = ExtensionOptions & {
 /** Pushes one build, or one for each CPU architecture. Returns the TrafficExtension that runs them, as YAML. */
 export async function pushModule(image: string, files: readonly string[], options: PushModuleOptions): Promise<string> {
   const { env, tell, caFile, insecure: isInsecure } = options;
-  const { packImage, parseReference, pushImage, versionAnnotation } = await loadAuthoring();
+  const { packImage, parseImageReference, pushImage, versionAnnotation } = await loadAuthoring();
   const target = image.replace(/^oci:\/\//, "");
-  const stem = parseReference(target).repository.split("/").at(-1);
+  const stem = parseImageReference(target).repository.split("/").at(-1);
   const sign = options.key === undefined ? undefined : await signerFor(options.key, env);
   const builds = await Promise.all(files.map(readBuild));
   const { form, sha256 } = firstOf(builds);

@@ -22,7 +22,7 @@ import {
   textOf,
 } from "../../core/lib/index.ts";
 import { patchRefusal } from "../../gatewayapi/index.ts";
-import { type ModuleFailure, ownArchitecture } from "../../modules/index.ts";
+import { hostArchitecture, type ModuleFailure } from "../../modules/index.ts";
 import { type Candidate, trialConfiguration, type TryModule } from "../../serve/delivery/index.ts";
 import { timedOut, trialArguments, trialBootstrap, trialFailure, timeoutOf } from "../../serve/envoy/index.ts";
 import { createTrialQueue } from "./trial-queue.ts";
@@ -103,7 +103,7 @@ async function runPod(run: Run, candidate: Candidate) {
   const spec = trialPodSpec({
     secretName: name,
     sha256,
-    architecture: candidate.architecture ?? wanted.policy.architecture ?? ownArchitecture,
+    architecture: candidate.architecture ?? wanted.policy.architecture ?? hostArchitecture,
     operator,
     envoy: { ...(proxyImage && { image: proxyImage }), ...wanted.envoy, args: trialArguments(trialFiles.bootstrap) },
     assignsUsers,

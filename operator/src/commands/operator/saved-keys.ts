@@ -1,10 +1,10 @@
 import type { Change } from "../../core/store/index.ts";
-import type { ProviderMemory } from "../../providers/index.ts";
+import type { ProviderCache } from "../../providers/index.ts";
 import { createSavedData, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
 
 export type SavedKeysOptions = SavedDataOptions & { readonly isWanted: (id: string) => boolean };
 
-export type SavedKeys = ProviderMemory & {
+export type SavedKeys = ProviderCache & {
   readonly observe: (changes: readonly Change[]) => void;
   /** Call it when the leader may have changed. */
   readonly update: () => void;

@@ -6,7 +6,7 @@ import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
 import { configurationOf, gatewayOf, heapLimitOf } from "../../core/ir/index.ts";
 import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
-import { ownArchitecture, userStoreOptions } from "../../modules/index.ts";
+import { hostArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
 import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
@@ -79,7 +79,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     logger,
     sharesDisk: true,
     tryModule: async (candidate, signal) => {
-      if (!("plugin" in candidate) && candidate.architecture !== ownArchitecture)
+      if (!("plugin" in candidate) && candidate.architecture !== hostArchitecture)
         throw new Error(`this machine cannot try the build for ${candidate.architecture}`);
       return tryModule(options.envoy, candidate, { signal, watchdog: options.guard });
     },

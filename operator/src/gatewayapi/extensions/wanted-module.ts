@@ -4,12 +4,12 @@ import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewri
 import { configText, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
 import {
-  canFill,
-  filledOf,
   filledSettings,
+  hasAllValues,
   type ModuleRequest,
   type ModuleValues,
   type ReadyModule,
+  toFilledFields,
   type WantedModule,
 } from "../../modules/index.ts";
 import { keyOf, objectKey } from "../../core/store/index.ts";
@@ -61,7 +61,7 @@ export function wantedModule(
     ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
     ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
-    settings: JSON.stringify({ ...source.settings, filled: values && filledOf(values) }),
+    settings: JSON.stringify({ ...source.settings, filled: values && toFilledFields(values) }),
     ...(values && { values }),
   };
 }
@@ -82,7 +82,7 @@ export function codeOf(
   { settings, source, sha256, startsThreads }: ReadyModule,
   values?: ModuleValues,
 ): NativeCode | WasmCode | undefined {
-  if (settings === undefined || source.kind !== "http" || !canFill(settings, values)) return undefined;
+  if (settings === undefined || source.kind !== "http" || !hasAllValues(settings, values)) return undefined;
   const parsed: CodeSettings = JSON.parse(filledSettings({ settings, ...(values && { values }) }));
   return {
     ...parsed,

@@ -92,9 +92,9 @@ export function listExposureEntries(configuration: Configuration): readonly Expo
   );
   const served = usual.flatMap(entriesOfClass);
   // Unusual requests get their own line only if they pass without a guard, and the usual ones do not.
-  const routeKeyOf = ({ listenerHost, line }: ExposureEntry) => `${listenerHost} ${line.rule} ${line.access}`;
-  const routeKeys = new Set(served.map(routeKeyOf));
-  const leaks = unusual.flatMap(entriesOfClass).filter((each) => isUnguarded(each) && !routeKeys.has(routeKeyOf(each)));
+  const lineKey = ({ listenerHost, line }: ExposureEntry) => `${listenerHost} ${line.rule} ${line.access}`;
+  const lineKeys = new Set(served.map(lineKey));
+  const leaks = unusual.flatMap(entriesOfClass).filter((each) => isUnguarded(each) && !lineKeys.has(lineKey(each)));
   // Classes that differ only in what they leave out share a line, which leaves out what none of them has.
   const all = Map.groupBy([...served, ...leaks], ({ line }) => JSON.stringify({ ...line, except: [] }));
   const merged = [...all.values()].map((same) =>
@@ -117,7 +117,7 @@ export function buildExposureTable(
   served: readonly ExposureEntry[],
   maxLines: number,
 ): Omit<Exposure, "gaps" | "notes"> {
-  const routeKeys = Map.groupBy(
+  const byBackend = Map.groupBy(
     served.flatMap((each) => distinct(each.backends.map(kindAndKey)).map((backend) => ({ backend, each }))),
     ({ backend }) => backend,
   );
@@ -127,7 +127,7 @@ export function buildExposureTable(
     ),
     ({ pods }) => pods,
   );
-  const partlyGuarded = [...routeKeys].flatMap(([backend, own]) => {
+  const partlyGuarded = [...byBackend].flatMap(([backend, own]) => {
     const urlsOf = (isOpen: boolean) =>
       distinct(own.flatMap(({ each }) => (isUnguarded(each) === isOpen ? each.line.url : [])));
     const pods = own.flatMap(({ each }) =>

@@ -33,26 +33,26 @@ export type IssuedKeys = {
   readonly issued: () => Promise<void>;
 };
 
-type Options = { readonly logger: Logger; readonly clock: Clock; readonly now?: () => number };
+type IssuedKeysOptions = { readonly logger: Logger; readonly clock: Clock; readonly now?: () => number };
 
 export const lifetimeMs = 24 * 3_600_000;
 const renewalMs = 8 * 3_600_000;
 
 /**
- * The key of one SPIFFE ID. `resource` is undefined until the key is first issued, and `term` is undefined while the
- * key waits to be issued.
+ * The key of one SPIFFE ID. `resource` is undefined until the key is first issued, and `validity` is undefined while
+ * the key waits to be issued.
  */
-type Key = { readonly id: string; resource?: Resource; term?: Term | undefined };
+type IssuedKey = { readonly id: string; resource?: Resource; validity?: Term | undefined };
 
-/** An expired term, for a key that could not be issued, so that the next tick tries again. */
+/** An expired validity period, for a key that could not be issued, so that the next tick tries again. */
 const overdue: Term = { fromMs: 0, untilMs: 0 };
 
-type Holder = SecretsClient & { readonly keys: Map<string, Key> };
+type KeyHolder = SecretsClient & { readonly keys: Map<string, IssuedKey> };
 
-export function createIssuedKeys({ logger, clock, now = Date.now }: Options): IssuedKeys {
-  const holders = new Set<Holder>();
+export function createIssuedKeys({ logger, clock, now = Date.now }: IssuedKeysOptions): IssuedKeys {
+  const holders = new Set<KeyHolder>();
   /** The SPIFFE IDs of each node's pods and their Services. */
-  const ofNodes = new Map<string, readonly string[]>();
+  const idsByNode = new Map<string, readonly string[]>();
   let trustDomain: string | undefined;
   let authority: KeyPair | undefined;
   /** Keys are issued one at a time, so that a thousand nodes that connect at once do not starve the loop. */
@@ -67,12 +67,12 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
     const own = ownKeyName(trustDomain);
     if (proxy !== nodesConfiguration) return new Map([[own, gatewayId(trustDomain, gatewayOf(proxy))]]);
     if (node === undefined) return new Map();
-    return new Map([[own, nodeId(trustDomain, node)], ...(ofNodes.get(node) ?? []).map((id) => [id, id] as const)]);
+    return new Map([[own, nodeId(trustDomain, node)], ...(idsByNode.get(node) ?? []).map((id) => [id, id] as const)]);
   }
 
-  function issue(holder: Holder, name: string, key: Key): void {
+  function issue(holder: KeyHolder, name: string, key: IssuedKey): void {
     const isWanted = () => holder.keys.get(name) === key;
-    key.term = undefined;
+    key.validity = undefined;
     async function sign(): Promise<void> {
       if (authority === undefined || !isWanted()) return;
       // An SVID must have both usages: https://github.com/spiffe/spiffe/blob/main/standards/X509-SVID.md#44-extended-key-usage
@@ -83,16 +83,16 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
       const { encoded } = buildSecret({ name, certificateChain: certificate, privateKey });
       if (encoded === undefined || !isWanted()) return;
       key.resource = { name, ...encoded };
-      key.term = { fromMs: lifetime.notBefore.getTime(), untilMs: nowMs + renewalMs };
+      key.validity = { fromMs: lifetime.notBefore.getTime(), untilMs: nowMs + renewalMs };
       holder.onChange(name);
     }
     work = work.then(sign).catch((error: unknown) => {
       logger.error({ identity: key.id, err: messageOf(error) }, "a key of the mesh cannot be issued; trying again");
-      key.term = overdue;
+      key.validity = overdue;
     });
   }
 
-  function grant(holder: Holder, grants = grantsOf(holder)): void {
+  function grant(holder: KeyHolder, grants = grantsOf(holder)): void {
     for (const [name, key] of holder.keys) {
       if (grants.get(name) === key.id) continue;
       holder.keys.delete(name);
@@ -110,12 +110,12 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
   onEachTick(clock, () => {
     const nowMs = now();
     for (const holder of holders)
-      for (const [name, key] of holder.keys) if (key.term && isDue(key.term, nowMs)) issue(holder, name, key);
+      for (const [name, key] of holder.keys) if (key.validity && isDue(key.validity, nowMs)) issue(holder, name, key);
   });
 
   return {
     open: (client) => {
-      const holder: Holder = { ...client, keys: new Map() };
+      const holder: KeyHolder = { ...client, keys: new Map() };
       holders.add(holder);
       grant(holder);
       return {
@@ -136,8 +136,8 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: Options): Is
         const changed = changedNodes.take();
         for (const name of changed) {
           const node = meshNodes.get(name);
-          if (node === undefined) ofNodes.delete(name);
-          else ofNodes.set(name, keysOfNode(node));
+          if (node === undefined) idsByNode.delete(name);
+          else idsByNode.set(name, keysOfNode(node));
         }
         const before = trustDomain;
         trustDomain = enrolments.trust.get(nodesConfiguration)?.trustDomain;

@@ -14,7 +14,12 @@ import {
   termOf,
   tickMs,
 } from "../../core/lib/index.ts";
-import { askOperator, type OperatorAddress, type Reply, type SharedFiles } from "./ask-operator.ts";
+import {
+  type CertificateReply,
+  type OperatorAddress,
+  requestNodeCertificate,
+  type SharedFiles,
+} from "./request-certificate.ts";
 import { nodeOfCommonName } from "./protocol.ts";
 
 export type NodeIdentityOptions = {
@@ -45,7 +50,7 @@ export type NodeIdentity = {
   readonly close: () => void;
 };
 
-const renewAt = 1 / 3;
+const renewalFraction = 1 / 3;
 
 /**
  * Gets a certificate that names this node, and renews it with a new key. Resolves at once if a valid one is stored,
@@ -54,7 +59,7 @@ const renewAt = 1 / 3;
 export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { secretFolder, folder, logger, clock = systemClock, now = Date.now } = options;
   const pairFile = join(folder, "identity", "pair.pem");
-  // These are the pauses with which Envoy itself tries to connect.
+  // The same backoff as that of Envoy's own connection to the operator.
   const backoff = createBackoff({ firstMs: 200, maxMs: 2_000 });
   let pair = await readFile(pairFile, "utf8").catch(() => "");
   let problem: string | undefined;
@@ -70,28 +75,28 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   /** Replaces the file with the certificate and key by a rename, which makes Envoy read it again. */
   async function store(next: string): Promise<void> {
     if (next === pair) return;
-    const draft = join(folder, "pair.new");
-    await writeFile(draft, next, { mode: 0o600 });
-    await rename(draft, pairFile);
+    const tempFile = join(folder, "pair.new");
+    await writeFile(tempFile, next, { mode: 0o600 });
+    await rename(tempFile, pairFile);
     pair = next;
   }
 
   const isValid = ({ authorities }: SharedFiles): boolean =>
     nodeOf(pair) !== undefined && ageOf(pair, now()) < 1 && isIssuedBy(pair, authorities);
 
-  async function exchange(shared: SharedFiles): Promise<Reply> {
+  async function exchange(shared: SharedFiles): Promise<CertificateReply> {
     const { publicKey, privateKey } = generateKeyPairSync("ec", {
       namedCurve: "P-256",
       publicKeyEncoding: { type: "spki", format: "pem" },
       privateKeyEncoding: { type: "pkcs8", format: "pem" },
     });
     const token = new Sensitive((await readFile(options.tokenFile, "utf8")).trim());
-    const reply = await askOperator(options.operator, shared, { token, publicKey });
+    const reply = await requestNodeCertificate(options.operator, shared, { token, publicKey });
     if (reply.kind === "issued") await store(`${reply.certificate}${privateKey}`);
     return reply;
   }
 
-  function note(reply: Reply, isProven: boolean): void {
+  function logFailure(reply: CertificateReply, isProven: boolean): void {
     const failure =
       "message" in reply
         ? `${reply.kind === "refused" ? "the node gets no certificate" : "the operator cannot be reached"}: ${reply.message}`
@@ -100,33 +105,34 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
     else if (reply.kind === "refused" || problem !== undefined) problem = failure;
     // Log a failure only if it is new. Failed connections all count as the same, because their messages differ only in
     // the time.
-    const news = reply.kind === "refused" ? failure : reply.kind;
+    const failureKey = reply.kind === "refused" ? failure : reply.kind;
     if (reply.kind === "issued") logger.info({ node: nodeOf(pair) }, "got a certificate for this node");
-    else if (news !== logged) logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
-    logged = news;
+    else if (failureKey !== logged)
+      logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
+    logged = failureKey;
   }
 
-  /** Renews the certificate if that is due. Resolves to the pause before the next check. */
+  /** Renews the certificate if that is due. Resolves to the delay before the next check. */
   async function check(): Promise<number> {
     const shared = await readShared();
-    if (isValid(shared) && !isDue(termOf(pair, renewAt), now())) {
+    if (isValid(shared) && !isDue(termOf(pair, renewalFraction), now())) {
       problem = undefined;
       return tickMs;
     }
     const reply = await exchange(shared).catch(refusal);
     const isProven = reply.kind === "issued" || isValid(shared);
-    note(reply, isProven);
+    logFailure(reply, isProven);
     if (isProven) backoff.reset();
     else await store(`${shared.certificate.trim()}\n${shared.key}`);
     return isProven || reply.kind === "refused" ? tickMs : backoff.next();
   }
 
   async function keep(): Promise<void> {
-    const pauseMs = await check().catch((error: unknown) => {
-      note(refusal(error), false);
+    const delayMs = await check().catch((error: unknown) => {
+      logFailure(refusal(error), false);
       return tickMs;
     });
-    if (!isClosed) cancel = clock.after(pauseMs, () => void keep());
+    if (!isClosed) cancel = clock.after(delayMs, () => void keep());
   }
 
   await mkdir(dirname(pairFile), { recursive: true, mode: 0o700 });
@@ -145,7 +151,7 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   };
 }
 
-const refusal = (error: unknown): Reply => ({ kind: "refused", message: messageOf(error) });
+const refusal = (error: unknown): CertificateReply => ({ kind: "refused", message: messageOf(error) });
 
 /**
  * The node that a certificate names. Undefined if it names none, or if a crash of the machine has cut the file short.

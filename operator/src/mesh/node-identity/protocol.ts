@@ -22,12 +22,12 @@ export type CertificateRequest = {
   readonly publicKey: string;
 };
 
-export const formatRequest = ({ token, publicKey }: CertificateRequest): Buffer =>
+export const formatCertificateRequest = ({ token, publicKey }: CertificateRequest): Buffer =>
   Buffer.from(JSON.stringify({ token: token.reveal(), publicKey }));
 
 const maxRequestBytes = 16 * 1024;
 
-export function parseRequest(message: Buffer): CertificateRequest | undefined {
+export function parseCertificateRequest(message: Buffer): CertificateRequest | undefined {
   if (message.length > maxRequestBytes) return undefined;
   const fields = fieldsOf(parseJson(message.toString()));
   const [token, publicKey] = [textOf(fields["token"]), textOf(fields["publicKey"])];
@@ -41,7 +41,7 @@ const prefix = "node:";
  * same as in the shared certificate, so that an operator of an earlier release accepts the certificate after a
  * rollback.
  */
-export const commonNameOf = (node: string): string => `${prefix}${node}`;
+export const nodeCommonName = (node: string): string => `${prefix}${node}`;
 
 /** The node in a certificate's common name. Undefined for the certificate that all nodes share. */
 export const nodeOfCommonName = (commonName: string): string | undefined =>

@@ -1,1 +1,1 @@
-export { createNodes, type Nodes } from "./nodes.ts";
+export { createMeshNodeManager, type MeshNodeManager } from "./nodes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
 import type { MeshNodes } from "../../gatewayapi/index.ts";
-import { createNodeCount } from "./mesh-pods.ts";
+import { createNodeCounter } from "./mesh-pods.ts";
 
 const pod = (name: string, nodeName: string, isReady: boolean): ObjectEvent => ({
   kind: "present",
@@ -28,7 +28,7 @@ const tested = (name: string, component: string, isReady: boolean, second: numbe
   },
 });
 
-describe("createNodeCount()", () => {
+describe("createNodeCounter()", () => {
   it("counts a node once its capture test passes, and names it when the test has had its time", () => {
     let [last, nowMs]: [MeshNodes | undefined, number] = [undefined, 100_000];
     const timers = new Set<() => void>();
@@ -38,7 +38,7 @@ describe("createNodeCount()", () => {
       for (const action of Array.from(timers)) if (timers.delete(action)) action();
       return last;
     };
-    const take = createNodeCount(
+    const take = createNodeCounter(
       "mesh",
       clock,
       (nodes) => (last = nodes),
@@ -64,7 +64,7 @@ describe("createNodeCount()", () => {
         return () => undefined;
       },
     };
-    const take = createNodeCount("mesh", clock, (nodes) => counts.push(nodes));
+    const take = createNodeCounter("mesh", clock, (nodes) => counts.push(nodes));
     take([]);
     take([pod("old", "one", false), pod("new", "one", true), pod("b", "two", false)]);
     take([pod("b", "two", true)]);

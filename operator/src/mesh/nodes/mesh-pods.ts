@@ -4,7 +4,7 @@ import { type MeshPod, meshPodOf, type NodeState, nodeStates } from "../../clust
 import { type Clock, deepEqual } from "../../core/lib/index.ts";
 import type { MeshNodes } from "../../gatewayapi/index.ts";
 
-export const notInstalled: MeshNodes = {
+export const meshNotInstalled: MeshNodes = {
   kind: "none",
   message: "its DaemonSet is not installed; install Gatewright with the value mesh=true",
 };
@@ -13,22 +13,22 @@ export const notInstalled: MeshNodes = {
  * The minimum time between two counts of nodes. The count is in the status of every route of the mesh, so each change
  * costs many writes.
  */
-const pauseMs = 10_000;
+const minCountIntervalMs = 10_000;
 
 /**
  * Returns a function that takes the changes of the mesh's pods, and reports the number of nodes to `onCount`. It counts
  * pods instead of reading the DaemonSet's status, which counts only the older of two pods on a node. Counting
  * connections would miss the Envoys of other replicas, and those that serve while they are disconnected.
  */
-export function createNodeCount(
+export function createNodeCounter(
   namespace: string,
   clock: Clock,
   onCount: (nodes: MeshNodes) => void,
   now: () => number = Date.now,
 ): (events: readonly ObjectEvent[]) => void {
   const pods = new Map<string, MeshPod>();
-  let told: MeshNodes | undefined;
-  let isPausing = false;
+  let lastReported: MeshNodes | undefined;
+  let isThrottled = false;
   let cancelRecount: (() => void) | undefined;
 
   function count(states: readonly NodeState[]): MeshNodes {
@@ -41,21 +41,21 @@ export function createNodeCount(
     return { kind: "none", message: `DaemonSet ${namespace}/gatewright-node has no ${lack}` };
   }
 
-  function tell(): void {
+  function report(): void {
     const states = nodeStates([...pods.values()], now());
     cancelRecount?.();
     // A test that keeps failing changes nothing in its pod, so no event would trigger the next count.
-    if (states.some(isTesting)) cancelRecount = clock.after(pauseMs, tell);
+    if (states.some(isTesting)) cancelRecount = clock.after(minCountIntervalMs, report);
     const nodes = count(states);
-    const isRecount = nodes.kind === "some" && told?.kind === "some";
-    if (deepEqual(nodes, told) || (isRecount && isPausing)) return;
-    told = nodes;
+    const isRecount = nodes.kind === "some" && lastReported?.kind === "some";
+    if (deepEqual(nodes, lastReported) || (isRecount && isThrottled)) return;
+    lastReported = nodes;
     onCount(nodes);
     if (!isRecount) return;
-    isPausing = true;
-    clock.after(pauseMs, () => {
-      isPausing = false;
-      tell();
+    isThrottled = true;
+    clock.after(minCountIntervalMs, () => {
+      isThrottled = false;
+      report();
     });
   }
 
@@ -64,7 +64,7 @@ export function createNodeCount(
       if (event.kind === "present" && isPod(event.object)) pods.set(event.key, meshPodOf(event.object));
       else pods.delete(event.key);
     }
-    tell();
+    report();
   };
 }
 

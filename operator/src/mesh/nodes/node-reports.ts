@@ -1,7 +1,28 @@
 // Each replica asks the testing pod of each node what the node enforces: commands/capture-test/dial-test.ts
+import type { Pod } from "@gatewright/crd-types/core/v1";
+import { meshPodOf } from "../../cluster/discovery/index.ts";
 import { enrolledPortKey, type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, getText, messageOf } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+
+/** The default port of `gatewright capture-test`, which the charts use. */
+const captureTestPort = 15_020;
+
+/**
+ * The nodes with a ready proxy, each with its testing pod. During an update a node has two testing pods, and a ready
+ * one is preferred.
+ */
+export function testersOf(pods: Iterable<Pod>): readonly Tester[] {
+  const all = [...pods].map((pod) => ({ ...meshPodOf(pod), pod }));
+  return [...Map.groupBy(all, ({ node }) => node)].flatMap(([node, own]) => {
+    if (!own.some(({ role, isReady }) => role !== "test" && isReady)) return [];
+    const [host] = own
+      .filter(({ role, pod }) => role === "test" && pod.metadata.deletionTimestamp === undefined)
+      .toSorted((left, right) => Number(right.isReady) - Number(left.isReady) || right.sinceMs - left.sinceMs)
+      .flatMap(({ pod }) => pod.status?.podIP ?? []);
+    return { node, at: host === undefined ? undefined : { host, port: captureTestPort } };
+  });
+}
 
 /** A node with a ready Envoy, and where its testing pod listens. */
 export type Tester = {
@@ -9,7 +30,7 @@ export type Tester = {
   readonly at: { readonly host: string; readonly port: number } | undefined;
 };
 
-type Options = {
+type NodeReportOptions = {
   readonly reconciler: Pick<Reconciler, "onRound" | "translation" | "reportNodes">;
   readonly testers: () => readonly Tester[];
   readonly clock: Clock;
@@ -31,24 +52,24 @@ const isGood = ({ problem, targets }: NodeReport): boolean =>
  * Asks the nodes for their reports while a port is enrolled, and gives them to the reconciler. Returns a function that
  * stops it.
  */
-export function followNodeReports({ reconciler, testers, clock }: Options): () => void {
+export function followNodeReports({ reconciler, testers, clock }: NodeReportOptions): () => void {
   const {
     meshNodes,
     enrolments: { ports },
   } = reconciler.translation;
   const changedPorts = ports.watch();
   const known = new Map<string, { readonly report: NodeReport; readonly failures: number }>();
-  const asking = new Set<string>();
-  let told: ReadonlyMap<string, NodeReport> = new Map();
+  const polling = new Set<string>();
+  let lastReported: ReadonlyMap<string, NodeReport> = new Map();
   let ticks = 0;
   /** Up to this tick, every node is asked at every tick. */
   let busyUntil = 0;
   let cancel: (() => void) | undefined;
 
-  async function ask({ node, at }: Tester): Promise<void> {
-    asking.add(node);
-    const report = await reportAt(at);
-    asking.delete(node);
+  async function poll({ node, at }: Tester): Promise<void> {
+    polling.add(node);
+    const report = await fetchNodeReport(at);
+    polling.delete(node);
     const before = known.get(node);
     const failures = isGood(report) ? 0 : (before?.failures ?? 0) + 1;
     const isKept = before !== undefined && failures > 0 && failures < maxFailures && isGood(before.report);
@@ -56,10 +77,14 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
     known.set(node, { report: isSame ? before.report : report, failures });
   }
 
-  function tell(all: readonly Tester[]): void {
+  function publish(all: readonly Tester[]): void {
     const reports = new Map(all.map(({ node }) => [node, known.get(node)?.report ?? untested]));
-    if (reports.size === told.size && reports.entries().every(([node, report]) => told.get(node) === report)) return;
-    reconciler.reportNodes((told = reports));
+    if (
+      reports.size === lastReported.size &&
+      reports.entries().every(([node, report]) => lastReported.get(node) === report)
+    )
+      return;
+    reconciler.reportNodes((lastReported = reports));
   }
 
   /** Whether a node's last report is good, and covers every enrolled port that has a pod on the node. */
@@ -74,12 +99,12 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
     const all = ports.size() === 0 ? [] : testers();
     const nodes = new Set(all.map(({ node }) => node));
     for (const node of known.keys()) if (!nodes.has(node)) known.delete(node);
-    tell(all);
+    publish(all);
     cancel = ports.size() === 0 ? undefined : clock.after(tickMs, tick);
-    const isMoving = [...ports.keys()].some((key) => ports.get(key)?.step !== "enforced");
-    const isDue = isMoving || ticks < busyUntil || ticks % quietTicks === 0;
+    const isSwitching = [...ports.keys()].some((key) => ports.get(key)?.step !== "enforced");
+    const isDue = isSwitching || ticks < busyUntil || ticks % quietTicks === 0;
     ticks++;
-    for (const each of all) if (!asking.has(each.node) && (isDue || !passes(each.node))) void ask(each);
+    for (const each of all) if (!polling.has(each.node) && (isDue || !passes(each.node))) void poll(each);
   }
 
   const unsubscribe = reconciler.onRound(() => {
@@ -94,7 +119,7 @@ export function followNodeReports({ reconciler, testers, clock }: Options): () =
   };
 }
 
-async function reportAt(at: Tester["at"]): Promise<NodeReport> {
+async function fetchNodeReport(at: Tester["at"]): Promise<NodeReport> {
   if (at === undefined) return silentReport("no pod of the DaemonSet gatewright-capture-test runs");
   try {
     return parseNodeReport(await getText({ ...at, path: reportPath }, timeoutMs));

@@ -13,11 +13,11 @@ import {
   type SharedCertificateOptions,
 } from "../node-identity/kubernetes/index.ts";
 import { createPodAddresses } from "./pod-addresses.ts";
-import { createNodeCount, isPod, notInstalled } from "./mesh-pods.ts";
+import { createNodeCounter, isPod, meshNotInstalled } from "./mesh-pods.ts";
 import { followNodeReports } from "./node-reports.ts";
-import { testersOf } from "./testers.ts";
+import { testersOf } from "./node-reports.ts";
 
-export type NodesOptions = SharedCertificateOptions & {
+export type MeshNodeManagerOptions = SharedCertificateOptions & {
   /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
   readonly meshNamespace?: string;
   readonly namespaces: Namespaces;
@@ -27,7 +27,7 @@ export type NodesOptions = SharedCertificateOptions & {
 };
 
 /** What the nodes' proxies need from the cluster: a certificate, and the addresses of pods. */
-export type Nodes = {
+export type MeshNodeManager = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Resolves when the pods are listed, if they are needed. */
   readonly synced: () => Promise<void>;
@@ -41,9 +41,9 @@ export type Nodes = {
 /** How long a node keeps its xDS stream after its certificate has stopped being accepted. */
 const reauthorizeMs = 10_000;
 
-export function createNodes(options: NodesOptions): Nodes | undefined {
+export function createMeshNodeManager(options: MeshNodeManagerOptions): MeshNodeManager | undefined {
   if (options.meshNamespace === undefined) {
-    options.reconciler.countMeshNodes(notInstalled);
+    options.reconciler.countMeshNodes(meshNotInstalled);
     return undefined;
   }
   const count = countNodes(options, options.meshNamespace);
@@ -67,11 +67,11 @@ export function createNodes(options: NodesOptions): Nodes | undefined {
   };
 }
 
-function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "observe" | "renew"> {
+function countNodes(options: MeshNodeManagerOptions, namespace: string): Omit<MeshNodeManager, "observe" | "renew"> {
   const { api, logger, reconciler, nodeAuthorizer } = options;
-  const count = createNodeCount(namespace, systemClock, reconciler.countMeshNodes);
+  const count = createNodeCounter(namespace, systemClock, reconciler.countMeshNodes);
   const pods = new Map<string, Pod>();
-  const stopAsking = followNodeReports({ reconciler, testers: () => testersOf(pods.values()), clock: systemClock });
+  const stopPolling = followNodeReports({ reconciler, testers: () => testersOf(pods.values()), clock: systemClock });
   const listed = Promise.withResolvers<void>();
   const watch = createListWatch({
     api,
@@ -102,7 +102,7 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
         .map(meshPodOf)
         .flatMap(({ node, role, isReady }) => (role === "test" ? [] : [{ nodeId: node, isReady }])),
     close: () => {
-      stopAsking();
+      stopPolling();
       watch.close();
     },
   };
@@ -112,7 +112,13 @@ function countNodes(options: NodesOptions, namespace: string): Omit<Nodes, "obse
  * Watches pods, and gives each node's Envoy the addresses of the pods on that node. Only consumer routes need them, so
  * the watch runs only while such routes are allowed.
  */
-function watchPods({ api, namespaces, logger, reconciler, ads }: NodesOptions): Pick<Nodes, "synced" | "close"> {
+function watchPods({
+  api,
+  namespaces,
+  logger,
+  reconciler,
+  ads,
+}: MeshNodeManagerOptions): Pick<MeshNodeManager, "synced" | "close"> {
   const onEvents = createPodAddresses((node, pods) =>
     ads.adapt(node, "pods", pods === undefined ? [] : [addingPods(pods)]),
   );

@@ -4,24 +4,24 @@ import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import { compareText, deepEqual, fieldOf } from "../../core/lib/index.ts";
 import { restartsIn } from "../../core/store/index.ts";
 
-type Pod = { readonly node: string; readonly startedAt: string; readonly addresses: readonly PodAddress[] };
+type PodOnNode = { readonly node: string; readonly startedAt: string; readonly addresses: readonly PodAddress[] };
 
 /** Returns a function that takes events of pods and calls `locate` for each node whose pods have changed. */
 export function createPodAddresses(
   locate: (node: string, addresses: readonly PodAddress[] | undefined) => void,
 ): (events: readonly ObjectEvent[]) => void {
-  const pods = new Map<string, Pod>();
-  const byNode = new Map<string, Set<Pod>>();
-  const changed = new Map<string, ReadonlySet<Pod>>();
+  const pods = new Map<string, PodOnNode>();
+  const byNode = new Map<string, Set<PodOnNode>>();
+  const changed = new Map<string, ReadonlySet<PodOnNode>>();
 
-  function neighboursOf({ node }: Pod): Set<Pod> {
+  function neighboursOf({ node }: PodOnNode): Set<PodOnNode> {
     const neighbours = byNode.get(node) ?? new Set();
     byNode.set(node, neighbours);
     changed.set(node, neighbours);
     return neighbours;
   }
 
-  function replace(key: string, pod: Pod | undefined): void {
+  function replace(key: string, pod: PodOnNode | undefined): void {
     const old = pods.get(key);
     if (deepEqual(old, pod)) return;
     pods.delete(key);
@@ -45,7 +45,7 @@ export function createPodAddresses(
  * The addresses of these pods. A pod's object can outlive its address, so an address that several pods report belongs
  * to the one that started last.
  */
-function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
+function addressesOf(pods: ReadonlySet<PodOnNode>): readonly PodAddress[] {
   const claims = [...pods]
     .toSorted((left, right) => compareText(left.startedAt, right.startedAt))
     .flatMap(({ addresses }) => addresses);
@@ -57,7 +57,7 @@ function addressesOf(pods: ReadonlySet<Pod>): readonly PodAddress[] {
  * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: a finished pod
  * still reports the address that it has released.
  */
-function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject): Pod | undefined {
+function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject): PodOnNode | undefined {
   const [phase, podIPs, startTime] = ["phase", "podIPs", "startTime"].map((name) => fieldOf(status, name));
   if (fieldOf(spec, "hostNetwork") === true || phase === "Succeeded" || phase === "Failed" || !Array.isArray(podIPs))
     return undefined;

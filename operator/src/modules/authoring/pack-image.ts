@@ -2,9 +2,9 @@
 import { gzipSync } from "node:zlib";
 import { packTar } from "modern-tar";
 import type { LocalImage } from "../oci/index.ts";
-import { digestOf } from "../oci/registry.ts";
+import { sha256Digest } from "../oci/registry.ts";
 
-export type Build = { readonly architecture: string; readonly bytes: Buffer };
+export type ArchitectureBuild = { readonly architecture: string; readonly bytes: Buffer };
 
 /**
  * Packs a build into an OCI image, as the file `name`. Several builds give an index with an image for each. The same
@@ -12,12 +12,12 @@ export type Build = { readonly architecture: string; readonly bytes: Buffer };
  */
 export async function packImage(
   name: string,
-  builds: readonly Build[],
+  builds: readonly ArchitectureBuild[],
   annotations: Readonly<Record<string, string>>,
 ): Promise<LocalImage> {
   const parts = new Map<string, Buffer>();
   function put(type: string, bytes: Buffer) {
-    const digest = digestOf(bytes);
+    const digest = sha256Digest(bytes);
     parts.set(digest, bytes);
     return { mediaType: `application/vnd.oci.image.${type}`, digest, size: bytes.length };
   }
@@ -29,7 +29,7 @@ export async function packImage(
     builds.map(async ({ architecture, bytes }) => {
       const platform = { architecture, os: "linux" };
       const tar = await packTar([{ header: { name, size: bytes.length, mtime: new Date(0) }, body: bytes }]);
-      const rootfs = { type: "layers", diff_ids: [digestOf(tar)] };
+      const rootfs = { type: "layers", diff_ids: [sha256Digest(tar)] };
       const config = putJson("config.v1+json", { ...platform, config: { Labels: annotations }, rootfs });
       const layers = [put("layer.v1.tar+gzip", gzipSync(tar))];
       return { ...putManifest("manifest.v1+json", { config, layers }), platform };

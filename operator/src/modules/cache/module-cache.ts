@@ -2,11 +2,10 @@ import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { fieldOf, fieldsOf, listOf, parseJson, textOf } from "../../core/lib/index.ts";
+import { fieldOf, fieldsOf, isFields, listOf, parseJson, textOf } from "../../core/lib/index.ts";
 import { readSigner, type Signer } from "../signatures/signer.ts";
-import { type FileKind, suffixes } from "../types.ts";
-import type { VersionClaim } from "../version/index.ts";
-import { formatClaim, parseClaim } from "./claim-record.ts";
+import { type FileKind, fileSuffixes } from "../types.ts";
+import { claimForRange, formatEnvoyVersion, type VersionClaim } from "../version/index.ts";
 
 export type CachedModule = {
   readonly path: string;
@@ -45,7 +44,7 @@ export type ModuleCache = {
   readonly inWorkFolder: <T>(action: (folder: string) => Promise<T>) => Promise<T>;
 };
 
-const isKind = (text: string): text is FileKind => Object.hasOwn(suffixes, text);
+const isKind = (text: string): text is FileKind => Object.hasOwn(fileSuffixes, text);
 const isKey = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
 /** Whether the cache has created the file with this name. Its folder may also hold other people's files. */
 const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|json)|\.work-\w{6})$/.test(name);
@@ -54,11 +53,11 @@ type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
 
 export function createModuleCache(folder: string): ModuleCache {
   /** The path and state of each file when it was last hashed, by its hash. */
-  const marks = new Map<string, { readonly path: string; readonly mark: string }>();
+  const fileStamps = new Map<string, { readonly path: string; readonly mark: string }>();
   const recordPath = (key: string): string => join(folder, `${key}.json`);
 
   async function readRecord(key: string): Promise<KnownModule | undefined> {
-    return isKey(key) ? parseRecord(await readFile(recordPath(key), "utf8").catch(() => "")) : undefined;
+    return isKey(key) ? parseCacheRecord(await readFile(recordPath(key), "utf8").catch(() => "")) : undefined;
   }
 
   async function writeRecord(key: string, record: string): Promise<void> {
@@ -90,13 +89,13 @@ export function createModuleCache(folder: string): ModuleCache {
     if (record === undefined) return undefined;
     const { file, ...known } = record;
     const path = join(folder, file);
-    const mark = markOf(path);
+    const stamp = fileStamp(path);
     if ((await hashFile(path)) === known.sha256) {
       const now = new Date();
       // Record the use, for `purge`, in the record's modification time. Touching the module's file would make it look
       // changed.
       await utimes(recordPath(key), now, now);
-      marks.set(known.sha256, { path, mark });
+      fileStamps.set(known.sha256, { path, mark: stamp });
       return { path, ...known };
     }
     await Promise.all([rm(path, { force: true }), rm(recordPath(key), { force: true })]);
@@ -118,11 +117,11 @@ export function createModuleCache(folder: string): ModuleCache {
     find,
     recordPath,
     intactPath: (sha256) => {
-      const seen = marks.get(sha256);
-      return seen !== undefined && seen.mark !== "" && seen.mark === markOf(seen.path) ? seen.path : undefined;
+      const seen = fileStamps.get(sha256);
+      return seen !== undefined && seen.mark !== "" && seen.mark === fileStamp(seen.path) ? seen.path : undefined;
     },
     keep: async ({ path: from, kind, aliases, sha256, digests, claim, signers }) => {
-      const path = join(folder, `${sha256}${suffixes[kind]}`);
+      const path = join(folder, `${sha256}${fileSuffixes[kind]}`);
       const file = await open(from, "r+");
       try {
         // Readable for an Envoy that runs as another user, writable for nobody else.
@@ -132,7 +131,7 @@ export function createModuleCache(folder: string): ModuleCache {
         await file.close();
       }
       await rename(from, path);
-      marks.set(sha256, { path, mark: markOf(path) });
+      fileStamps.set(sha256, { path, mark: fileStamp(path) });
       const record = { kind, sha256, digests, claim: claim && formatClaim(claim) };
       for (const key of new Set([sha256, ...digests, ...aliases]))
         await writeRecord(key, JSON.stringify({ ...record, ...(aliases.includes(key) && { signers }) }));
@@ -150,7 +149,7 @@ export function createModuleCache(folder: string): ModuleCache {
       const kept = inUse.union(new Set(entries.filter(({ usedAt }) => usedAt >= oldest).map(({ sha256 }) => sha256)));
       for (const { path, sha256 } of entries) {
         if (kept.has(sha256)) continue;
-        marks.delete(sha256);
+        fileStamps.delete(sha256);
         await rm(path, { recursive: true, force: true });
       }
     },
@@ -158,30 +157,45 @@ export function createModuleCache(folder: string): ModuleCache {
   };
 }
 
-/** A mark that changes whenever a file's content does. It includes the ctime, which nobody can set. */
-function markOf(path: string): string {
+/** A stamp that changes whenever a file's content does. It includes the ctime, which nobody can set. */
+function fileStamp(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false });
   return stats === undefined ? "" : `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
 }
 
 /** Reads what the cache records about a module. Undefined if the text is not such a record. */
-export function parseRecord(text: string): KnownModule | undefined {
+export function parseCacheRecord(text: string): KnownModule | undefined {
   const record = parseJson(text);
   const [sha256, kind] = [textOf(fieldOf(record, "sha256")), textOf(fieldOf(record, "kind"))];
   if (!isKey(sha256) || !isKind(kind)) return undefined;
   const digests = listOf(fieldOf(record, "digests")).map(textOf).filter(isKey);
   const signers = listOf(fieldOf(record, "signers")).flatMap((signer) => readSigner(signer) ?? []);
   const claim = parseClaim(fieldOf(record, "claim"));
-  return { sha256, digests, claim, file: `${sha256}${suffixes[kind]}`, ...(signers.length > 0 && { signers }) };
+  return { sha256, digests, claim, file: `${sha256}${fileSuffixes[kind]}`, ...(signers.length > 0 && { signers }) };
 }
 
 /** The SHA-256 of a file; undefined if it cannot be read. */
 async function hashFile(path: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   try {
-    for await (const piece of createReadStream(path)) hash.update(piece);
+    for await (const chunk of createReadStream(path)) hash.update(chunk);
   } catch {
     return undefined;
   }
   return hash.digest("hex");
+}
+
+/** Turns the range of Envoy versions that a module declares into the JSON that the cache stores. */
+const formatClaim = (claim: VersionClaim): Readonly<Record<string, string>> =>
+  claim.kind === "unreadable"
+    ? { unreadable: claim.text }
+    : {
+        ...(claim.oldest && { oldest: formatEnvoyVersion(claim.oldest) }),
+        ...(claim.newest && { newest: formatEnvoyVersion(claim.newest) }),
+      };
+
+function parseClaim(record: unknown): VersionClaim | undefined {
+  if (!isFields(record)) return undefined;
+  if (typeof record["unreadable"] === "string") return { kind: "unreadable", text: record["unreadable"] };
+  return claimForRange(textOf(record["oldest"]) || undefined, textOf(record["newest"]) || undefined);
 }

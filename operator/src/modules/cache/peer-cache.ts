@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import { download } from "../download.ts";
+import { downloadToFile } from "../download.ts";
 import { expectOk, type HttpResponse, readBody } from "../http/index.ts";
 import type { FileKind } from "../types.ts";
-import { type CachedModule, type ModuleCache, parseRecord } from "./module-cache.ts";
+import { type CachedModule, type ModuleCache, parseCacheRecord } from "./module-cache.ts";
 
 /** Gets an entry of another replica's cache: its record, or the module itself. */
 export type PeerCache = (key: string, part: "record" | "file", signal: AbortSignal) => Promise<HttpResponse>;
 
-type Wanted = {
+type PeerRequest = {
   readonly key: string;
   readonly kind: FileKind;
   readonly maxBytes: number;
@@ -17,19 +17,23 @@ type Wanted = {
 const what = "the module of another replica";
 const maxRecordBytes = 64 * 1024;
 
-/** Copies a module into the cache. Undefined if the peer lacks it or does not answer. */
+/** Copies a module into the cache. Undefined if the peer lacks it or does not respond. */
 export async function copyFromPeer(
   peer: PeerCache,
   cache: ModuleCache,
-  { key, kind, maxBytes, signal }: Wanted,
+  { key, kind, maxBytes, signal }: PeerRequest,
 ): Promise<CachedModule | undefined> {
   try {
     const text = await readBody(await expectOk(await peer(key, "record", signal), what), maxRecordBytes, what);
-    const record = parseRecord(text.toString());
+    const record = parseCacheRecord(text.toString());
     if (record === undefined) return undefined;
     return await cache.inWorkFolder(async (folder) => {
       const path = join(folder, "module");
-      const sha256 = await download(await expectOk(await peer(key, "file", signal), what), { path, maxBytes, what });
+      const sha256 = await downloadToFile(await expectOk(await peer(key, "file", signal), what), {
+        path,
+        maxBytes,
+        what,
+      });
       return sha256 === record.sha256 ? cache.keep({ ...record, path, kind, aliases: [key] }) : undefined;
     });
   } catch {

@@ -1,7 +1,16 @@
 // Decodes the data of a MaxMind DB: https://maxmind.github.io/MaxMind-DB/
 import { ModuleFault } from "../fault.ts";
 
-export const types = { pointer: 1, text: 2, uint16: 5, uint32: 6, map: 7, uint64: 9, array: 11, boolean: 14 } as const;
+export const mmdbTypes = {
+  pointer: 1,
+  text: 2,
+  uint16: 5,
+  uint32: 6,
+  map: 7,
+  uint64: 9,
+  array: 11,
+  boolean: 14,
+} as const;
 
 /** Whether a number or a byte string may have this size, by the code of its type. */
 const widths: Readonly<Record<number, (size: number) => boolean>> = {
@@ -19,7 +28,7 @@ const widths: Readonly<Record<number, (size: number) => boolean>> = {
  * A value whose content begins at `start`. For a map or an array, `size` counts the entries; for a pointer, it is the
  * target.
  */
-export type Field = { readonly type: number; readonly size: number; readonly start: number };
+export type MmdbField = { readonly type: number; readonly size: number; readonly start: number };
 
 /** The deepest nesting that is accepted. Real records are nested four deep. */
 const maxDepth = 32;
@@ -28,7 +37,7 @@ export const invalidDatabase = (why: string): ModuleFault =>
   new ModuleFault("InvalidModule", `it is not a valid MaxMind database: ${why}`);
 
 /** Reads one section of a file, and throws a `ModuleFault` at whatever is malformed. Its work is linear in the size of the section. */
-export class Decoder {
+export class MmdbDecoder {
   readonly #bytes: Buffer;
   /** A bit for each offset whose value has passed `expectValue`. */
   readonly #passed: Uint8Array;
@@ -52,22 +61,22 @@ export class Decoder {
   }
 
   /** The field at an offset, or the one that it points to. */
-  fieldAt(offset: number): Field {
+  fieldAt(offset: number): MmdbField {
     const field = this.#head(offset);
-    const target = field.type === types.pointer ? this.#head(field.size) : field;
-    if (target.type === types.pointer) throw invalidDatabase("a pointer leads to a pointer");
+    const target = field.type === mmdbTypes.pointer ? this.#head(field.size) : field;
+    if (target.type === mmdbTypes.pointer) throw invalidDatabase("a pointer leads to a pointer");
     return target;
   }
 
   /** The entries of an array, or the keys and values of a map in turn. */
-  *partsOf({ type, size, start }: Field): Generator<Field, undefined> {
-    const count = type === types.map ? 2 * size : type === types.array ? size : 0;
+  *partsOf({ type, size, start }: MmdbField): Generator<MmdbField, undefined> {
+    const count = type === mmdbTypes.map ? 2 * size : type === mmdbTypes.array ? size : 0;
     for (let [index, at] = [0, start]; index < count; index++, at = this.#endOf(at, 0)) yield this.fieldAt(at);
   }
 
   /** The value of a key in a map. Undefined unless the field is a map with this key. */
-  memberOf(map: Field | undefined, key: string): Field | undefined {
-    if (map?.type !== types.map) return undefined;
+  memberOf(map: MmdbField | undefined, key: string): MmdbField | undefined {
+    if (map?.type !== mmdbTypes.map) return undefined;
     const parts = this.partsOf(map);
     for (let name = parts.next().value; name !== undefined; name = parts.next().value) {
       const { value } = parts.next();
@@ -76,27 +85,27 @@ export class Decoder {
     return undefined;
   }
 
-  textOf({ start, size }: Field): string {
+  textOf({ start, size }: MmdbField): string {
     return this.#bytes.toString("utf8", start, start + size);
   }
 
-  numberOf({ start, size }: Pick<Field, "start" | "size">): number {
+  numberOf({ start, size }: Pick<MmdbField, "start" | "size">): number {
     if (start + size > this.#bytes.length) throw invalidDatabase("a value lies beyond its section");
     let number = 0;
     for (let at = start; at < start + size; at++) number = number * 256 + (this.#bytes[at] ?? 0);
     return number;
   }
 
-  #head(offset: number): Field {
+  #head(offset: number): MmdbField {
     if (this.#stepsLeft-- < 0) throw invalidDatabase("its records overlap");
     let start = offset;
     const take = (size: number) => this.numberOf({ start: (start += size) - size, size });
     const control = take(1);
-    if (control >>> 5 === types.pointer) {
+    if (control >>> 5 === mmdbTypes.pointer) {
       const width = ((control >>> 3) & 3) + 1;
       const high = width === 4 ? 0 : (control & 7) * 256 ** width;
       const size = high + take(width) + ([0, 2_048, 526_336, 0][width - 1] ?? 0);
-      return { type: types.pointer, size, start };
+      return { type: mmdbTypes.pointer, size, start };
     }
     const type = control >>> 5 === 0 ? take(1) + 7 : control >>> 5;
     if (control >>> 5 === 0 && type < 8) throw invalidDatabase("a value has an unknown type");
@@ -108,22 +117,24 @@ export class Decoder {
   #endOf(offset: number, depth: number): number {
     if (depth > maxDepth) throw invalidDatabase(`its values are nested more than ${maxDepth} deep`);
     const { type, size, start } = this.#head(offset);
-    if (type === types.pointer) {
+    if (type === mmdbTypes.pointer) {
       this.fieldAt(offset);
       this.expectValue(size, depth + 1);
       return start;
     }
-    if (type === types.map || type === types.array) {
+    if (type === mmdbTypes.map || type === mmdbTypes.array) {
       let at = start;
       for (let index = 0; index < size; index++) {
-        if (type === types.map && this.fieldAt(at).type !== types.text) throw invalidDatabase("a key is not a string");
-        if (type === types.map) at = this.#endOf(at, depth + 1);
+        if (type === mmdbTypes.map && this.fieldAt(at).type !== mmdbTypes.text)
+          throw invalidDatabase("a key is not a string");
+        if (type === mmdbTypes.map) at = this.#endOf(at, depth + 1);
         at = this.#endOf(at, depth + 1);
       }
       return at;
     }
-    if (type === types.boolean && size <= 1) return start;
-    if (type !== types.text && widths[type]?.(size) !== true) throw invalidDatabase("a value has a wrong type or size");
+    if (type === mmdbTypes.boolean && size <= 1) return start;
+    if (type !== mmdbTypes.text && widths[type]?.(size) !== true)
+      throw invalidDatabase("a value has a wrong type or size");
     if (start + size > this.#bytes.length) throw invalidDatabase("a value lies beyond its section");
     return start + size;
   }

@@ -13,9 +13,9 @@ import { createModuleCache, type ModuleCache } from "../cache/module-cache.ts";
 import type { ModuleStoreOptions } from "../create-store.ts";
 import { ModuleFault } from "../fault.ts";
 import { createFetcher } from "../fetcher.ts";
+import type { HttpClient, HttpResponse } from "../http/index.ts";
 import type { ObtainedModule } from "../obtain-module.ts";
 import type { FetchPolicy, FileRequest, ModulePolicy } from "../types.ts";
-import { UnchangedError, unlessUnchanged } from "./conditional-download.ts";
 
 /** A GeoIP database that the settings of a GatewayClass name. */
 export type WantedDatabase = {
@@ -67,13 +67,13 @@ export type RunningDatabaseStore = DatabaseStore & {
 /** The largest database that is accepted: twice the size of a City database. The operator reads it into memory. */
 export const maxDatabaseBytes = 256 * 1024 * 1024;
 
-const attemptMs = 600_000;
-const soon = { firstMs: 2_000, maxMs: 300_000 };
-/** These pauses between failed fetches are long, because providers allow only a few downloads a day. */
-const later = { firstMs: 60_000, maxMs: 7_200_000 };
+const attemptTimeoutMs = 600_000;
+const transientBackoff = { firstMs: 2_000, maxMs: 300_000 };
+/** The delays between failed fetches are long, because providers allow only a few downloads a day. */
+const downloadBackoff = { firstMs: 60_000, maxMs: 7_200_000 };
 const unusedMs = 3_600_000;
 
-type Slot = {
+type DatabaseSlot = {
   wanted: WantedDatabase;
   good?: StoredDatabase;
   failure?: string | undefined;
@@ -92,10 +92,10 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   const cache = createModuleCache(folder);
   const { obtain } = createFetcher(cache, clock, options);
   const store = createFetchStore(clock);
-  let slots: ReadonlyMap<string, Slot> = new Map();
-  let byGateway: ReadonlyMap<string, Slot> = new Map();
+  let slots: ReadonlyMap<string, DatabaseSlot> = new Map();
+  let byGateway: ReadonlyMap<string, DatabaseSlot> = new Map();
 
-  function conclude(slot: Slot, failure: string | undefined): void {
+  function recordResult(slot: DatabaseSlot, failure: string | undefined): void {
     const { className, kind } = slot.wanted;
     if (failure !== undefined && failure !== slot.failure)
       logger.warn({ class: className, database: kind, problem: failure }, "the database cannot be fetched");
@@ -103,7 +103,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     store.notify();
   }
 
-  async function keep(slot: Slot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
+  async function keep(slot: DatabaseSlot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
     const { className, kind } = slot.wanted;
     const offerPath = join(folder, `${hash("sha256", databaseKey(slot.wanted))}.offer`);
     await cache.inWorkFolder(async (work) => {
@@ -117,7 +117,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   }
 
   async function attempt(
-    slot: Slot,
+    slot: DatabaseSlot,
     stated: DatabaseSource,
     stopped: AbortSignal,
     wrapClient: ReturnType<typeof unlessUnchanged>,
@@ -127,13 +127,13 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     const request: FileRequest = { ...source, kind, use: "http", pullPolicy: "Always", requester: className };
     const policy: ModulePolicy = { ...anyEnvoy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
     let cached: Promise<void> | undefined;
-    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptMs)]);
+    const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptTimeoutMs)]);
     // A cached download is used while the source is asked for a newer one.
     const wanted = { request, policy, ...(/^https?:/i.test(source.url) && { wrapClient }) };
     const obtained = await obtain(wanted, signal, (earlier) => {
       if (earlier === undefined || slot.good !== undefined) return;
       cached = keep(slot, earlier, 0, stopped).then(
-        () => conclude(slot, slot.failure),
+        () => recordResult(slot, slot.failure),
         () => undefined,
       );
     }).finally(() => cached);
@@ -144,7 +144,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   }
 
   /** Returns a function that makes an attempt, but repeats the last outcome if the source still has that version. */
-  function createRefresh(slot: Slot, source: DatabaseSource, signal: AbortSignal): () => Promise<void> {
+  function createRefresh(slot: DatabaseSlot, source: DatabaseSource, signal: AbortSignal): () => Promise<void> {
     let last: { readonly version: string | undefined; readonly refusal?: ModuleFault } | undefined;
     return async () => {
       if (last?.refusal === undefined && cache.intactPath(slot.good?.sha256 ?? "") === undefined) last = undefined;
@@ -162,10 +162,10 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     };
   }
 
-  function createJob(slot: Slot, stopped: AbortSignal): FetchJob {
+  function createJob(slot: DatabaseSlot, stopped: AbortSignal): FetchJob {
     const { source } = slot.wanted;
     if (typeof source === "string") {
-      conclude(slot, source);
+      recordResult(slot, source);
       return { attempt: async () => ({}) };
     }
     slot.failure = undefined;
@@ -174,13 +174,13 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
       attempt: async () => {
         try {
           await refresh();
-          if (!stopped.aborted) conclude(slot, undefined);
+          if (!stopped.aborted) recordResult(slot, undefined);
           return { withinMs: source.refreshMs };
         } catch (error) {
-          if (!stopped.aborted) conclude(slot, messageOf(error).replace(/^the module\b/, "it"));
+          if (!stopped.aborted) recordResult(slot, messageOf(error).replace(/^the module\b/, "it"));
           const { isPassing = false, retryAfterMs = 0 } = error instanceof ModuleFault ? error : {};
-          const pauses = isPassing && slot.good === undefined ? soon : later;
-          return { withinMs: source.refreshMs, retry: { ...pauses, minPauseMs: retryAfterMs } };
+          const backoff = isPassing && slot.good === undefined ? transientBackoff : downloadBackoff;
+          return { withinMs: source.refreshMs, retry: { ...backoff, minPauseMs: retryAfterMs } };
         }
       },
     };
@@ -196,7 +196,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     byGateway = new Map(
       kept.flatMap((slot) => slot.wanted.gateways.map((each) => [`${each} ${slot.wanted.kind}`, slot])),
     );
-    store.want(new Map(kept.map((slot) => [identityOf(slot.wanted), slot])), createJob);
+    store.want(new Map(kept.map((slot) => [downloadKey(slot.wanted), slot])), createJob);
   }
 
   return {
@@ -218,9 +218,37 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
 
 const anyEnvoy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
 
-const identityOf = ({ className, kind, source }: WantedDatabase): string =>
+const downloadKey = ({ className, kind, source }: WantedDatabase): string =>
   JSON.stringify([
     className,
     kind,
     typeof source === "string" ? source : [source, source.pullSecret?.reveal(), source.authorization?.reveal()],
   ]);
+
+/** Thrown instead of a download, if the server still has the version that the caller knows. */
+class UnchangedError extends Error {}
+
+/** What a server's headers say about the version of a file. Undefined if they say nothing. */
+const versionOf = ({ status, headers: { etag, "last-modified": modified } }: HttpResponse): string | undefined =>
+  status === 200 && (etag ?? modified) !== undefined ? JSON.stringify([etag, modified]) : undefined;
+
+/**
+ * Wraps a client so that it downloads a file only if its version is not `known`, and passes the downloaded version to
+ * `onVersion`. It asks with HEAD instead of a conditional GET, because MaxMind counts no HEAD against its limit of
+ * downloads.
+ */
+const unlessUnchanged =
+  (known: string | undefined, onVersion: (version: string | undefined) => void) =>
+  (client: HttpClient): HttpClient => ({
+    ...client,
+    get: async (url, options) => {
+      if (known !== undefined) {
+        const head = await client.get(url, { ...options, method: "HEAD" });
+        head.body.destroy();
+        if (versionOf(head) === known) throw new UnchangedError();
+      }
+      const response = await client.get(url, options);
+      onVersion(versionOf(response));
+      return response;
+    },
+  });

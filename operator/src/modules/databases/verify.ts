@@ -9,9 +9,9 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DatabaseKind } from "../../core/lib/index.ts";
 import type { CachedModule } from "../cache/module-cache.ts";
 import { ModuleFault } from "../fault.ts";
-import { Decoder, type Field, invalidDatabase, types } from "./decoder.ts";
+import { invalidDatabase, MmdbDecoder, type MmdbField, mmdbTypes } from "./decoder.ts";
 
-const metadataMark = Buffer.from("\xab\xcd\xefMaxMind.com", "latin1");
+const metadataMarker = Buffer.from("\xab\xcd\xefMaxMind.com", "latin1");
 const maxMetadataBytes = 128 * 1024;
 const separatorBytes = 16;
 /** How long the work may block the event loop. */
@@ -21,23 +21,24 @@ const sliceMs = 8;
  * For each kind of database: the path of the value that Envoy reads in a record, and a test of whether Envoy can put
  * that value into a header.
  */
-const results: {
+const lookupResults: {
   readonly [kind in DatabaseKind]: {
     readonly path: readonly string[];
-    readonly isValid: (data: Decoder, field: Field) => boolean;
+    readonly isValid: (data: MmdbDecoder, field: MmdbField) => boolean;
   };
 } = {
   country: {
     path: ["country", "iso_code"],
-    isValid: (data, field) => field.type === types.text && field.size === 2 && /^[A-Z0-9]+$/.test(data.textOf(field)),
+    isValid: (data, field) =>
+      field.type === mmdbTypes.text && field.size === 2 && /^[A-Z0-9]+$/.test(data.textOf(field)),
   },
-  asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === types.uint32 },
+  asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === mmdbTypes.uint32 },
 };
 
 /** The files that have passed already. Each fetch checks its file several times, and a large database takes seconds. */
 const verified = new Set<string>();
 
-export async function expectDatabase(
+export async function assertDatabase(
   { path, sha256 }: Pick<CachedModule, "path" | "sha256">,
   kind: DatabaseKind,
 ): Promise<void> {
@@ -51,8 +52,8 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
   const treeBytes = (nodeCount * recordBits) / 4;
   // Envoy's library also rejects a data section of fewer than three bytes.
   if (treeBytes + separatorBytes + 3 > end) throw invalidDatabase("it is shorter than its metadata says");
-  const data = new Decoder(file.subarray(treeBytes + separatorBytes, end));
-  const { path, isValid } = results[kind];
+  const data = new MmdbDecoder(file.subarray(treeBytes + separatorBytes, end));
+  const { path, isValid } = lookupResults[kind];
   const seen = new Uint8Array((end >>> 3) + 1);
   let hasResult = false;
   let dueMs = performance.now() + sliceMs;
@@ -61,7 +62,7 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
       await nextTurn();
       dueMs = performance.now() + sliceMs;
     }
-    const record = recordOf(file, recordBits, index);
+    const record = readTreeRecord(file, recordBits, index);
     if (record > 0 && record <= nodeCount) continue;
     const offset = record - nodeCount - separatorBytes;
     if (offset < 0 || offset >= end) throw invalidDatabase(`node ${index >>> 1} leads nowhere`);
@@ -69,7 +70,7 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
     if ((marks & mark) !== 0) continue;
     seen[offset >>> 3] = marks | mark;
     data.expectValue(offset);
-    const result = path.reduce<Field | undefined>((map, key) => data.memberOf(map, key), data.fieldAt(offset));
+    const result = path.reduce<MmdbField | undefined>((map, key) => data.memberOf(map, key), data.fieldAt(offset));
     if (result !== undefined && !isValid(data, result)) throw invalidDatabase(`a record has a wrong ${path.join(".")}`);
     hasResult ||= result !== undefined;
   }
@@ -84,7 +85,7 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
  * Reads one record of the search tree, in which each node has two. With 28 bits, the node's middle byte has the high
  * bits of both.
  */
-function recordOf(file: Buffer, bits: number, index: number): number {
+function readTreeRecord(file: Buffer, bits: number, index: number): number {
   if (bits !== 28) return file.readUIntBE((index * bits) / 8, bits / 8);
   const node = (index >>> 1) * 7;
   const middle = file.readUInt8(node + 3);
@@ -95,29 +96,29 @@ function recordOf(file: Buffer, bits: number, index: number): number {
 
 /** Reads a database's metadata, and demands of it what libmaxminddb demands when it opens a file. */
 function readMetadata(file: Buffer) {
-  const end = file.lastIndexOf(metadataMark);
+  const end = file.lastIndexOf(metadataMarker);
   if (end === -1 || file.length - end > maxMetadataBytes) throw invalidDatabase("it has no metadata at its end");
-  const metadata = new Decoder(file.subarray(end + metadataMark.length));
+  const metadata = new MmdbDecoder(file.subarray(end + metadataMarker.length));
   metadata.expectValue(0);
   const root = metadata.fieldAt(0);
-  function stated(key: string, type: number, isValid: (field: Field) => boolean = () => true): Field {
+  function stated(key: string, type: number, isValid: (field: MmdbField) => boolean = () => true): MmdbField {
     const field = metadata.memberOf(root, key);
     if (field?.type !== type || !isValid(field)) throw invalidDatabase(`its metadata has no valid ${key}`);
     return field;
   }
   const number = (key: string, type: number, isValid: (value: number) => boolean): number =>
     metadata.numberOf(stated(key, type, (field) => isValid(metadata.numberOf(field))));
-  const hasOnlyText = (field: Field) => metadata.partsOf(field).every(({ type }) => type === types.text);
-  number("binary_format_major_version", types.uint16, (version) => version === 2);
-  number("ip_version", types.uint16, (version) => version === 4 || version === 6);
-  number("build_epoch", types.uint64, (seconds) => seconds > 0);
-  stated("binary_format_minor_version", types.uint16);
-  stated("database_type", types.text);
-  stated("languages", types.array, hasOnlyText);
-  stated("description", types.map, hasOnlyText);
+  const hasOnlyText = (field: MmdbField) => metadata.partsOf(field).every(({ type }) => type === mmdbTypes.text);
+  number("binary_format_major_version", mmdbTypes.uint16, (version) => version === 2);
+  number("ip_version", mmdbTypes.uint16, (version) => version === 4 || version === 6);
+  number("build_epoch", mmdbTypes.uint64, (seconds) => seconds > 0);
+  stated("binary_format_minor_version", mmdbTypes.uint16);
+  stated("database_type", mmdbTypes.text);
+  stated("languages", mmdbTypes.array, hasOnlyText);
+  stated("description", mmdbTypes.map, hasOnlyText);
   return {
     end,
-    nodeCount: number("node_count", types.uint32, (count) => count > 0),
-    recordBits: number("record_size", types.uint16, (bits) => [24, 28, 32].includes(bits)),
+    nodeCount: number("node_count", mmdbTypes.uint32, (count) => count > 0),
+    recordBits: number("record_size", mmdbTypes.uint16, (bits) => [24, 28, 32].includes(bits)),
   };
 }

@@ -58,11 +58,11 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   const dynamic = segments.find(({ type }) => type === segment.dynamic);
   if (dynamic === undefined || dynamic.bytes > maxNamesBytes) throw invalid("it has no dynamic section");
   const entries = parseDynamic(await read(dynamic.offset, dynamic.bytes, "the dynamic section"));
-  const places = new Map(entries);
+  const valuesByTag = new Map(entries);
 
   /** Converts a virtual address to a file offset. */
   function offsetOf(tag: number, what: string): number {
-    const address = places.get(tag);
+    const address = valuesByTag.get(tag);
     const found =
       address === undefined
         ? undefined
@@ -74,7 +74,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   }
 
   async function countSymbols(): Promise<number> {
-    if (!places.has(tags.gnuHash)) {
+    if (!valuesByTag.has(tags.gnuHash)) {
       const table = await read(offsetOf(tags.hash, "symbol hashes"), 8, "the symbol hashes");
       return table.readUInt32LE(4);
     }
@@ -96,7 +96,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   }
 
   const symbolCount = await countSymbols();
-  const namesBytes = places.get(tags.stringsSize) ?? 0;
+  const namesBytes = valuesByTag.get(tags.stringsSize) ?? 0;
   if (symbolCount > maxSymbols || namesBytes > maxNamesBytes) throw invalid("it has too many symbols");
   const symbols = await read(offsetOf(tags.symbols, "symbols"), symbolCount * symbolBytes, "the list of symbols");
   const names = await read(offsetOf(tags.strings, "names of symbols"), namesBytes, "the list of names");
@@ -109,7 +109,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   return { architecture, libraries, glibcMinor, ...parseSymbols(symbols, names) };
 }
 
-type Segment = { readonly type: number; readonly offset: number; readonly address: number; readonly bytes: number };
+type ElfSegment = { readonly type: number; readonly offset: number; readonly address: number; readonly bytes: number };
 
 /**
  * Reads a 64-bit number. Precision does not matter beyond JavaScript's safe integers, since such an offset is outside
@@ -117,8 +117,8 @@ type Segment = { readonly type: number; readonly offset: number; readonly addres
  */
 const numberAt = (buffer: Buffer, at: number): number => Number(buffer.readBigUInt64LE(at));
 
-function parseSegments(list: Buffer): readonly Segment[] {
-  const segments: Segment[] = [];
+function parseSegments(list: Buffer): readonly ElfSegment[] {
+  const segments: ElfSegment[] = [];
   for (let at = 0; at < list.length; at += segmentBytes)
     segments.push({
       type: list.readUInt32LE(at),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import { Sensitive, systemClock } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { openRepository, parseReference } from "../oci/index.ts";
+import { openRepository, parseImageReference } from "../oci/index.ts";
 import { createHttpClient, type HttpClientOptions } from "./client.ts";
 import type { HttpRequest, Transport } from "./transport.ts";
 
@@ -122,7 +122,7 @@ describe("A registry that requires a token", () => {
     headers: { "www-authenticate": `Bearer realm="${realm}",service="registry",scope="repository:team/module:pull"` },
   });
   const open = (client: ReturnType<typeof network>["client"], clock = systemClock) =>
-    openRepository(parseReference("registry.example/team/module:v1"), {
+    openRepository(parseImageReference("registry.example/team/module:v1"), {
       client,
       clock,
       signal,

@@ -9,14 +9,14 @@ import {
   type Sensitive,
 } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { createDestinations, type DestinationRules } from "./destination.ts";
+import { createDestinationResolver, type DestinationRules } from "./destination.ts";
 import { type HttpRequest, type HttpResponse, sendRequest, type ServerTls, type Transport } from "./transport.ts";
 
 /** A server that gets all requests, whatever host their URLs name, and never through a forward proxy. */
-export type Via = { readonly origin: string; readonly tls?: ServerTls };
+export type FixedUpstream = { readonly origin: string; readonly tls?: ServerTls };
 
 export type HttpClientOptions = DestinationRules & {
-  readonly via?: Via;
+  readonly via?: FixedUpstream;
   /** CAs in PEM beside those of the system. */
   readonly authorities?: readonly string[];
   /** How the user can allow plain HTTP, for messages. Default: by the MeshConfig. */
@@ -26,7 +26,7 @@ export type HttpClientOptions = DestinationRules & {
   readonly transport?: Transport;
 };
 
-export type Get = {
+export type HttpGetOptions = {
   /** Default: GET. */
   readonly method?: HttpRequest["method"];
   readonly body?: Uint8Array;
@@ -49,7 +49,7 @@ export type Get = {
 
 export type HttpClient = {
   /** Returns the response after redirects, whatever its status. Throws a `ModuleFault` if there is none. */
-  readonly get: (url: URL, options: Get) => Promise<HttpResponse>;
+  readonly get: (url: URL, options: HttpGetOptions) => Promise<HttpResponse>;
   readonly isInsecure: (url: URL) => boolean;
 };
 
@@ -57,11 +57,11 @@ export type HttpClient = {
 const maxRedirects = 10;
 
 /** Parsing the CAs takes longer than a handshake, so clients that add none share one context. */
-let machineTrust: SecureContext | undefined;
+let systemTrust: SecureContext | undefined;
 
 const trustWith = (authorities: readonly string[]): SecureContext =>
   authorities.length === 0
-    ? (machineTrust ??= trusting([machineAuthorities()]))
+    ? (systemTrust ??= trusting([machineAuthorities()]))
     : trusting([machineAuthorities(), ...authorities]);
 
 /**
@@ -71,8 +71,8 @@ const trustWith = (authorities: readonly string[]): SecureContext =>
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
   const { transport: direct = sendRequest, content = "modules", via } = options;
-  const transport = via === undefined ? direct : through(via, direct);
-  const destinationOf = createDestinations(via === undefined ? options : { ...options, env: {} });
+  const transport = via === undefined ? direct : withFixedUpstream(via, direct);
+  const destinationOf = createDestinationResolver(via === undefined ? options : { ...options, env: {} });
   let trust: SecureContext | undefined;
   const isInsecure = (url: URL): boolean => isListedHost(url, insecureHosts);
 
@@ -82,7 +82,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
     return { ...destination, trust };
   }
 
-  async function send(url: URL, get: Get, start: URL): Promise<HttpResponse> {
+  async function send(url: URL, get: HttpGetOptions, start: URL): Promise<HttpResponse> {
     validateUrl(url, content);
     const connection = await connectionTo(via === undefined ? url : new URL(via.origin));
     const { form, signal, headers = {}, isPinned, method = "GET", body = form?.reveal() } = get;
@@ -139,8 +139,8 @@ function validateUrl(url: URL, content: string): void {
     throw new ModuleFault("Forbidden", `${url.host}: credentials belong in a Secret, not in the URL`);
 }
 
-const through =
-  ({ origin, tls }: Via, transport: Transport): Transport =>
+const withFixedUpstream =
+  ({ origin, tls }: FixedUpstream, transport: Transport): Transport =>
   ({ url, headers, ...request }) =>
     transport({
       ...request,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import { messageOf } from "../../core/lib/index.ts";
-import { createDestinations, type DestinationRules } from "./destination.ts";
+import { createDestinationResolver, type DestinationRules } from "./destination.ts";
 
 const env = { HTTPS_PROXY: "ann:secret@proxy.example:3128", HTTP_PROXY: "proxy.example", NO_PROXY: ".corp.example" };
 
@@ -12,7 +12,7 @@ async function resolve(host: string): Promise<readonly string[]> {
 }
 
 const wayTo = (url: string, rules: DestinationRules) =>
-  createDestinations({ env, resolve, ...rules })(new URL(url)).then(
+  createDestinationResolver({ env, resolve, ...rules })(new URL(url)).then(
     ({ proxy, addresses }) => (proxy ? `proxy gets ${addresses[0] ?? "the host"}` : "direct"),
     messageOf,
   );
@@ -39,11 +39,12 @@ describe("destinations behind a forward proxy", () => {
     ["http://unknown.example", {}, /proxiedHosts/],
     ["http://unknown.example", { insecureHosts: ["unknown.example"] }, /^proxy gets the host/],
   ];
-  for (const [url, rules, way] of cases)
-    it(`${url} with ${JSON.stringify(rules)}: ${way.source}`, async () => assert.match(await wayTo(url, rules), way));
+  for (const [url, rules, expected] of cases)
+    it(`${url} with ${JSON.stringify(rules)}: ${expected.source}`, async () =>
+      assert.match(await wayTo(url, rules), expected));
 
   it("never shows the password", async () => {
-    const destination = await createDestinations({ env, resolve })(new URL("https://known.example"));
+    const destination = await createDestinationResolver({ env, resolve })(new URL("https://known.example"));
     assert.equal(destination.proxy?.authorization?.reveal(), `Basic ${btoa("ann:secret")}`);
     assert.doesNotMatch(inspect(destination), /secret|Basic/);
     for (const url of ["socks5://ann:secret@proxy", "http://ann:12/secret@proxy", "http://ann:secret#@proxy"])

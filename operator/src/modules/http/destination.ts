@@ -32,7 +32,7 @@ export type DestinationRules = {
   readonly resolve?: (host: string) => Promise<readonly string[]>;
 };
 
-export type Destination = {
+export type ResolvedDestination = {
   /** The host's checked addresses. The connection uses only these. Empty if the proxy gets the host of the URL. */
   readonly addresses: readonly string[];
   readonly proxy?: ForwardProxy;
@@ -45,7 +45,7 @@ const resolveHost = async (host: string): Promise<readonly string[]> =>
   (await lookup(host, { all: true })).map(({ address }) => address);
 
 /** Returns a function that says where the connection for a URL goes, or throws a `ModuleFault` if it may go nowhere. */
-export function createDestinations(rules: DestinationRules): (url: URL) => Promise<Destination> {
+export function createDestinationResolver(rules: DestinationRules): (url: URL) => Promise<ResolvedDestination> {
   const {
     content = "modules",
     insecureHosts = [],

@@ -6,12 +6,12 @@
 export { type AddressRules, createAddressGuard } from "../../core/lib/index.ts";
 export {
   createHttpClient,
-  type Get,
+  type FixedUpstream,
   type HttpClient,
   type HttpClientOptions,
+  type HttpGetOptions,
   UnreachableFault,
-  type Via,
 } from "./client.ts";
-export { brokenOff, expectOk, readBody } from "./response.ts";
-export { retried, type Retrying } from "./retry.ts";
+export { expectOk, interruptedDownloadFault, readBody } from "./response.ts";
+export { type RetryContext, withRetries } from "./retry.ts";
 export type { HttpRequest, HttpResponse, Transport } from "./transport.ts";

@@ -52,13 +52,13 @@ export async function readBody({ body }: HttpResponse, maxBytes: number, what: s
       pieces.push(piece);
     }
   } catch (error) {
-    throw brokenOff(error, what);
+    throw interruptedDownloadFault(error, what);
   }
   return Buffer.concat(pieces);
 }
 
 /** The fault for a download that broke off, which may be transient. */
-export const brokenOff = (error: unknown, what: string): ModuleFault =>
+export const interruptedDownloadFault = (error: unknown, what: string): ModuleFault =>
   error instanceof ModuleFault
     ? error
     : new ModuleFault("FetchFailed", `${what}: the download broke off: ${messageOf(error)}`, { isPassing: true });

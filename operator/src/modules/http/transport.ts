@@ -5,14 +5,14 @@ import type { Readable } from "node:stream";
 import { setTimeout } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext } from "node:tls";
 import { type ForwardProxy, messageOf, serverOf } from "../../core/lib/index.ts";
-import { type Destination, proxyAdvice } from "./destination.ts";
+import { proxyAdvice, type ResolvedDestination } from "./destination.ts";
 
 export type ServerTls = Pick<
   ConnectionOptions,
   "servername" | "rejectUnauthorized" | "secureContext" | "checkServerIdentity"
 >;
 
-export type HttpRequest = Destination & {
+export type HttpRequest = ResolvedDestination & {
   readonly url: URL;
   readonly method: "GET" | "HEAD" | "POST" | "PUT";
   readonly headers: Readonly<Record<string, string>>;
@@ -50,42 +50,45 @@ export const sendRequest: Transport = async (request) => {
     ...request.tls,
   };
   if (proxy === undefined)
-    return exchange(open(url, { method, headers, signal, agent: false, lookup: lookupIn(addresses), ...tls }), request);
+    return exchange(
+      open(url, { method, headers, signal, agent: false, lookup: pinnedLookup(addresses), ...tls }),
+      request,
+    );
   const blameProxy = (error: unknown): never => {
     throw new Error(`forward proxy ${proxy.hostname}:${proxy.port}: ${messageOf(error)}`);
   };
   // Most proxies open tunnels only to port 443, so plain HTTP uses a tunnel only if we must choose the address
   // ourselves.
-  if (!isTls && addresses.length === 0) return forward(proxy, request).catch(blameProxy);
+  if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(blameProxy);
   const socket = await openTunnel(proxy, request).catch(blameProxy);
-  const createConnection = () => (isTls ? connect({ socket, ...namesOf(serverOf(url).hostname), ...tls }) : socket);
+  const createConnection = () => (isTls ? connect({ socket, ...tlsNamesOf(serverOf(url).hostname), ...tls }) : socket);
   return exchange(open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }), request);
 };
 
 const exchange = (sent: ClientRequest, { stallMs, body }: HttpRequest): Promise<HttpResponse> =>
   new Promise((resolve, reject) => {
     // The timeout also covers the body.
-    endIfStalled(sent, stallMs).on("error", reject);
+    withIdleTimeout(sent, stallMs).on("error", reject);
     sent.on("response", (response) =>
       resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
     sent.end(body);
   });
 
-const endIfStalled = (sent: ClientRequest, stallMs: number): ClientRequest =>
+const withIdleTimeout = (sent: ClientRequest, stallMs: number): ClientRequest =>
   sent.setTimeout(stallMs, () => sent.destroy(new Error(`nothing was received for ${stallMs / 1_000} s`)));
 
 /** The name that a certificate must have, and the SNI, which cannot be an address. */
-const namesOf = (host: string) => ({ host, servername: isIP(host) === 0 ? host : "" });
+const tlsNamesOf = (host: string) => ({ host, servername: isIP(host) === 0 ? host : "" });
 
-const askProxy = (
+const requestToProxy = (
   { hostname, port, isTls, authorization }: ForwardProxy,
   { signal, trust, stallMs }: HttpRequest,
   { headers, ...line }: { method: string; path: string; headers: HttpRequest["headers"] },
 ): ClientRequest =>
   (isTls ? httpsRequest : httpRequest)({
     ...line,
-    ...namesOf(hostname),
+    ...tlsNamesOf(hostname),
     ...(trust && { secureContext: trust }),
     port,
     signal,
@@ -96,10 +99,10 @@ const askProxy = (
 
 const wrongCredentials = "it asks for other credentials (HTTP 407)";
 
-async function forward(proxy: ForwardProxy, request: HttpRequest): Promise<HttpResponse> {
+async function sendThroughProxy(proxy: ForwardProxy, request: HttpRequest): Promise<HttpResponse> {
   const { url, method, headers } = request;
   const path = url.origin + url.pathname + url.search;
-  const sent = askProxy(proxy, request, { method, path, headers: { host: url.host, ...headers } });
+  const sent = requestToProxy(proxy, request, { method, path, headers: { host: url.host, ...headers } });
   const response = await exchange(sent, request);
   if (response.status !== 407) return response;
   response.body.destroy();
@@ -107,7 +110,7 @@ async function forward(proxy: ForwardProxy, request: HttpRequest): Promise<HttpR
 }
 
 /** A proxy can take long to give up on an address, so after this time the next address is tried in parallel. */
-const headStartMs = 1_000;
+const fallbackDelayMs = 1_000;
 
 /** Asks the proxy for each checked address in turn, IPv4 first, and takes the first tunnel that opens. */
 async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
@@ -115,7 +118,7 @@ async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<So
   const attempts = [tunnelTo(first, proxy, request)];
   const opened = () => Promise.any(attempts).catch(() => undefined);
   for (const address of others) {
-    if (await Promise.race([opened(), setTimeout(headStartMs, undefined, { ref: false })])) break;
+    if (await Promise.race([opened(), setTimeout(fallbackDelayMs, undefined, { ref: false })])) break;
     attempts.push(tunnelTo(address, proxy, request));
   }
   // If none opens, the race rejects with the first error.
@@ -131,10 +134,10 @@ async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<So
 async function tunnelTo(address: string | undefined, proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
   const { url, stallMs } = request;
   const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${serverOf(url).port}`;
-  const sent = askProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
+  const sent = requestToProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
   const [{ statusCode = 0 }, socket] = await new Promise<[IncomingMessage, Socket]>((resolve, reject) => {
     sent.on("connect", (response, opened) => resolve([response, opened]));
-    endIfStalled(sent, stallMs).on("error", reject).end();
+    withIdleTimeout(sent, stallMs).on("error", reject).end();
   });
   if (statusCode >= 200 && statusCode < 300) return socket.setTimeout(0);
   socket.destroy();
@@ -143,7 +146,7 @@ async function tunnelTo(address: string | undefined, proxy: ForwardProxy, reques
 }
 
 /** A replacement for the DNS lookup, which returns the addresses that were already resolved and checked. */
-const lookupIn =
+const pinnedLookup =
   (addresses: readonly string[]): LookupFunction =>
   (_host, { all }, callback) => {
     const found = addresses.map((address) => ({ address, family: isIP(address) }));

@@ -1,12 +1,11 @@
 import { fieldOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { expectOk, type HttpClient, readBody } from "../http/index.ts";
-import { type Challenge, parseChallenge } from "./challenge.ts";
-import type { Credentials } from "./credentials.ts";
+import type { RegistryCredentials } from "./credentials.ts";
 
-export type Authorizing = {
+export type RegistryAuthOptions = {
   readonly client: HttpClient;
-  readonly credentials: Credentials | undefined;
+  readonly credentials: RegistryCredentials | undefined;
   /** The scope to ask for if the challenge names none. */
   readonly scope: string;
   readonly signal: AbortSignal;
@@ -15,14 +14,14 @@ export type Authorizing = {
 const maxTokenBytes = 1024 * 1024;
 
 /**
- * The `Authorization` header that answers a registry's challenge. Undefined if there are no credentials to send.
+ * The `Authorization` header for a registry's challenge. Undefined if there are no credentials to send.
  *
  * https://distribution.github.io/distribution/spec/auth/token/
  */
-export async function authorize(
+export async function authorizeAtRegistry(
   registry: URL,
   header: string | undefined,
-  options: Authorizing,
+  options: RegistryAuthOptions,
 ): Promise<Sensitive | undefined> {
   const { credentials } = options;
   if (credentials?.kind === "registry token") return bearer(credentials.token.reveal());
@@ -34,12 +33,12 @@ export async function authorize(
 
 const bearer = (token: string): Sensitive => new Sensitive(`Bearer ${token}`);
 
-const basic = ({ user, password }: Extract<Credentials, { kind: "password" }>): Sensitive =>
+const basic = ({ user, password }: Extract<RegistryCredentials, { kind: "password" }>): Sensitive =>
   new Sensitive(`Basic ${Buffer.from(`${user}:${password.reveal()}`).toString("base64")}`);
 
 type Bearer = Extract<Challenge, { scheme: "bearer" }>;
 
-async function fetchToken(registry: URL, challenge: Bearer, options: Authorizing): Promise<string> {
+async function fetchToken(registry: URL, challenge: Bearer, options: RegistryAuthOptions): Promise<string> {
   const { client, credentials, scope, signal } = options;
   const realm = URL.canParse(challenge.realm) ? new URL(challenge.realm) : undefined;
   const what = `the token server of ${registry.host}`;
@@ -56,8 +55,8 @@ async function fetchToken(registry: URL, challenge: Bearer, options: Authorizing
           authorization: credentials?.kind === "password" ? basic(credentials) : undefined,
         });
   const body = await readBody(await expectOk(response, what), maxTokenBytes, what);
-  const answer = parseJson(body.toString("utf8"));
-  const token = textOf(fieldOf(answer, "token")) || textOf(fieldOf(answer, "access_token"));
+  const tokenResponse = parseJson(body.toString("utf8"));
+  const token = textOf(fieldOf(tokenResponse, "token")) || textOf(fieldOf(tokenResponse, "access_token"));
   if (!/^[\x21-\x7e]+$/.test(token)) throw new ModuleFault("FetchFailed", `${what} gives no token`);
   return token;
 }
@@ -79,4 +78,43 @@ function refreshForm(parameters: URLSearchParams, token: Sensitive): Sensitive {
   form.set("client_id", "gatewright");
   form.set("refresh_token", token.reveal());
   return new Sensitive(form.toString());
+}
+
+/** A server's authentication challenge, from its header `WWW-Authenticate`. */
+type Challenge =
+  | { readonly scheme: "basic" }
+  | {
+      readonly scheme: "bearer";
+      readonly realm: string;
+      readonly service: string | undefined;
+      readonly scope: string | undefined;
+    };
+
+/**
+ * Reads the first challenge that we support, preferring tokens to passwords.
+ *
+ * https://www.rfc-editor.org/rfc/rfc9110#section-11.6.1
+ */
+export function parseChallenge(header: string): Challenge | undefined {
+  const schemes = new Map<string, Map<string, string>>();
+  let parameters: Map<string, string> | undefined;
+  // A word that no `=` follows begins the next challenge.
+  for (const { groups = {} } of header.matchAll(
+    /(?<name>[\w!#$%&'*+.^`|~-]+)(?:\s*=\s*(?:"(?<quoted>(?:[^"\\]|\\.)*)"|(?<plain>[^\s,"]+)))?/g,
+  )) {
+    const { name = "", quoted, plain } = groups;
+    const value = quoted?.replaceAll(/\\(.)/g, "$1") ?? plain;
+    if (value === undefined) schemes.set(name.toLowerCase(), (parameters = new Map()));
+    else parameters?.set(name.toLowerCase(), value);
+  }
+  const bearerParameters = schemes.get("bearer");
+  const realm = bearerParameters?.get("realm");
+  if (realm !== undefined)
+    return {
+      scheme: "bearer",
+      realm,
+      service: bearerParameters?.get("service"),
+      scope: bearerParameters?.get("scope"),
+    };
+  return schemes.has("basic") ? { scheme: "basic" } : undefined;
 }

@@ -2,7 +2,7 @@ import { compareText, fieldsOf, isFields, Sensitive, textOf } from "../../core/l
 import { ModuleFault } from "../fault.ts";
 
 /** A user's credentials for a registry. */
-export type Credentials =
+export type RegistryCredentials =
   | { readonly kind: "password"; readonly user: string; readonly password: Sensitive }
   /** Exchanged for a token at the registry's token server. */
   | { readonly kind: "identity token"; readonly token: Sensitive }
@@ -11,24 +11,27 @@ export type Credentials =
 
 const unreadable = (why: string) => new ModuleFault("Unauthorized", `the pull secret cannot be used: ${why}`);
 
-type Image = { readonly registry: string; readonly repository: string };
+type ImageName = { readonly registry: string; readonly repository: string };
 
 /**
  * Lists the credentials for an image in a `.dockerconfigjson`: those for the longest path first, and a host before a pattern.
  *
  * https://kubernetes.io/docs/concepts/containers/images/#config-json
  */
-export function listCredentials(config: Sensitive, { registry, repository }: Image): readonly Credentials[] {
+export function listCredentials(
+  config: Sensitive,
+  { registry, repository }: ImageName,
+): readonly RegistryCredentials[] {
   const auths = memberOf(parseJson(config.reveal()), "auths");
   if (!isFields(auths)) throw unreadable("it has no field auths");
   return Object.entries(auths)
-    .map(([key, entry]) => ({ ...placeOf(key), entry }))
+    .map(([key, entry]) => ({ ...parseAuthKey(key), entry }))
     .filter(({ host, path }) => matchesHost(host, registry) && isPrefix(path, repository))
     .toSorted((one, other) => other.path.length - one.path.length || compareText(other.host, one.host))
     .flatMap(({ entry }) => credentialsOf(entry) ?? []);
 }
 
-export const findCredentials = (config: Sensitive, image: Image): Credentials | undefined =>
+export const findCredentials = (config: Sensitive, image: ImageName): RegistryCredentials | undefined =>
   listCredentials(config, image)[0];
 
 /** Reads a member of a JSON object regardless of its name's case, as the kubelet does with Go's JSON parser. */
@@ -48,7 +51,7 @@ function parseJson(text: string): unknown {
  * The host and path that a key in `auths` stands for. Some keys are URLs with an API version, such as
  * `https://index.docker.io/v1/`; that version is not part of the path.
  */
-function placeOf(key: string): { readonly host: string; readonly path: string } {
+function parseAuthKey(key: string): { readonly host: string; readonly path: string } {
   const [host = "", ...path] = key.replace(/^https?:\/\//, "").split("/");
   const isHub = ["docker.io", "index.docker.io"].includes(host);
   return {
@@ -75,7 +78,7 @@ function matchesLabel(pattern: string, label: string): boolean {
 const isPrefix = (path: string, repository: string): boolean =>
   path === "" || path === repository || repository.startsWith(`${path}/`);
 
-function credentialsOf(entry: unknown): Credentials | undefined {
+function credentialsOf(entry: unknown): RegistryCredentials | undefined {
   if (!isFields(entry)) throw unreadable("an entry of auths is not an object");
   const field = (name: string): string | undefined => textOf(memberOf(entry, name)) || undefined;
   const registryToken = field("registrytoken");

@@ -5,14 +5,14 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { fieldOf, isFields, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { type Credentials, findCredentials } from "./credentials.ts";
+import { findCredentials, type RegistryCredentials } from "./credentials.ts";
 import type { ImageReference } from "./reference.ts";
 
-const fileOf = (env: NodeJS.ProcessEnv): string =>
+const dockerConfigPath = (env: NodeJS.ProcessEnv): string =>
   join(env["DOCKER_CONFIG"] || join(env["HOME"] ?? homedir(), ".docker"), "config.json");
 
 const readConfig = async (env: NodeJS.ProcessEnv): Promise<unknown> =>
-  parseJson(await readFile(fileOf(env), "utf8").catch(() => "{}"));
+  parseJson(await readFile(dockerConfigPath(env), "utf8").catch(() => "{}"));
 
 /** The credentials in Docker's config.json itself, without asking credential helpers, in the form of a pull secret. */
 export async function readDockerAuths(env: NodeJS.ProcessEnv): Promise<Sensitive | undefined> {
@@ -21,22 +21,29 @@ export async function readDockerAuths(env: NodeJS.ProcessEnv): Promise<Sensitive
 }
 
 /** The credentials that Docker would use: those of the registry's helper or of the default one, else those in the file. */
-export async function findDockerLogin(image: ImageReference, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
+export async function findDockerLogin(
+  image: ImageReference,
+  env: NodeJS.ProcessEnv,
+): Promise<RegistryCredentials | undefined> {
   const config = await readConfig(env);
-  if (!isFields(config)) throw new ModuleFault("Unauthorized", `${fileOf(env)} is not a JSON object`);
+  if (!isFields(config)) throw new ModuleFault("Unauthorized", `${dockerConfigPath(env)} is not a JSON object`);
   const server = image.registry === "registry-1.docker.io" ? "https://index.docker.io/v1/" : image.registry;
   const helper = textOf(fieldOf(config["credHelpers"], server) ?? config["credsStore"]);
-  const stored = helper === "" ? undefined : await askHelper(`docker-credential-${helper}`, server, env);
+  const stored = helper === "" ? undefined : await runCredentialHelper(`docker-credential-${helper}`, server, env);
   const auths = await readDockerAuths(env);
   return stored ?? (auths && findCredentials(auths, image));
 }
 
 /** Asks a credential helper of Docker: https://github.com/docker/docker-credential-helpers#development */
-function askHelper(program: string, server: string, env: NodeJS.ProcessEnv): Promise<Credentials | undefined> {
+function runCredentialHelper(
+  program: string,
+  server: string,
+  env: NodeJS.ProcessEnv,
+): Promise<RegistryCredentials | undefined> {
   return new Promise((resolve, reject) => {
     const helper = execFile(program, ["get"], { env }, (error, stdout, stderr) => {
-      const answer = parseJson(stdout);
-      const [user, secret] = [textOf(fieldOf(answer, "Username")), textOf(fieldOf(answer, "Secret"))];
+      const output = parseJson(stdout);
+      const [user, secret] = [textOf(fieldOf(output, "Username")), textOf(fieldOf(output, "Secret"))];
       const token = new Sensitive(secret);
       if (secret !== "")
         return resolve(
@@ -44,7 +51,9 @@ function askHelper(program: string, server: string, env: NodeJS.ProcessEnv): Pro
         );
       if (error === null || stdout.includes("credentials not found")) return resolve(undefined);
       const why = error.code === "ENOENT" ? "it is not in PATH" : (stderr.trim() || stdout.trim()).slice(0, 300);
-      reject(new ModuleFault("Unauthorized", `${fileOf(env)} names the helper ${program}, which fails: ${why}`));
+      reject(
+        new ModuleFault("Unauthorized", `${dockerConfigPath(env)} names the helper ${program}, which fails: ${why}`),
+      );
     });
     // The write may fail, because a helper may exit before it reads.
     helper.stdin?.on("error", () => undefined).end(server);

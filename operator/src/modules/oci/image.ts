@@ -1,11 +1,10 @@
 import { fieldOf, fieldsOf, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { readBody } from "../http/index.ts";
-import { chooseManifest } from "./choose-manifest.ts";
-import { type Annotations, parseJson, parseManifest } from "./manifest.ts";
-import { type Descriptor, digestOf, type Repository } from "./registry.ts";
+import { type Annotations, type IndexEntry, parseImageDocument, parseOciManifest } from "./manifest.ts";
+import { type Descriptor, type Repository, sha256Digest } from "./registry.ts";
 
-export type Image = {
+export type ResolvedImage = {
   /** The digests of the index, if any, and of the manifest. Each was verified against the one before. */
   readonly digests: readonly string[];
   /** The annotations of the manifest, then those of its entry in the index. */
@@ -21,13 +20,13 @@ export async function findImage(
   repository: Repository,
   tagOrDigest: string,
   { architecture, name }: { readonly architecture: string | undefined; readonly name: string },
-): Promise<Image> {
+): Promise<ResolvedImage> {
   const digests: string[] = [];
   let ofEntry: readonly Annotations[] = [];
   for (let next = tagOrDigest; digests.length < maxNesting; ) {
     const { bytes, digest } = await repository.manifest(next);
     digests.push(digest);
-    const manifest = parseManifest(bytes, name);
+    const manifest = parseOciManifest(bytes, name);
     if (manifest.kind === "image") {
       const { annotations, config, layers } = manifest;
       return { digests, annotations: [annotations, ...ofEntry], config, layers };
@@ -44,7 +43,7 @@ export type ImageConfig = { readonly architecture: string | undefined; readonly 
 const maxConfigBytes = 4 * 1024 * 1024;
 
 /** The image's configuration. Undefined for an artifact without one. */
-export async function readConfig(
+export async function readImageConfig(
   repository: Repository,
   config: Descriptor,
   name: string,
@@ -52,12 +51,36 @@ export async function readConfig(
   if (!/image\.(config\.)?v1\+json$/.test(config.mediaType)) return undefined;
   const what = `the configuration of ${name}`;
   const bytes = await repository.blob(config, (response) => readBody(response, maxConfigBytes, what));
-  if (digestOf(bytes) !== config.digest)
+  if (sha256Digest(bytes) !== config.digest)
     throw new ModuleFault("ChecksumMismatch", `${what} does not have the digest that its manifest states`);
-  const parsed = parseJson(bytes, name);
+  const parsed = parseImageDocument(bytes, name);
   const labels = Object.entries(fieldsOf(fieldOf(fieldOf(parsed, "config"), "Labels")));
   return {
     architecture: textOf(fieldOf(parsed, "architecture")) || undefined,
     labels: Object.fromEntries(labels.filter((label): label is [string, string] => typeof label[1] === "string")),
   };
+}
+
+/**
+ * Chooses the image for a processor architecture from an index. Skips the attestations that builders also list there:
+ * https://docs.docker.com/build/metadata/attestations/attestation-storage/
+ */
+function chooseManifest(manifests: readonly IndexEntry[], architecture: string | undefined, name: string): IndexEntry {
+  const images = manifests.filter(
+    ({ annotations, platform }) =>
+      annotations["vnd.docker.reference.type"] === undefined && platform?.architecture !== "unknown",
+  );
+  const wanted = architecture ?? "amd64";
+  const matching = images.filter(({ platform }) => platform?.os === "linux" && platform.architecture === wanted);
+  // Prefer the baseline variant of the architecture: none, `v8` for arm64, or `v1` for amd64.
+  const usual = matching.find(({ platform }) => ["", "v8", "v1"].includes(platform?.variant ?? ""));
+  const found = usual ?? matching[0] ?? images.find(({ platform }) => platform === undefined);
+  // If the module needs no particular architecture, as with wasm, any image will do.
+  const chosen = found ?? (architecture === undefined ? images[0] : undefined);
+  if (chosen !== undefined) return chosen;
+  const offered = images.map(({ platform }) => `${platform?.os}/${platform?.architecture}`);
+  throw new ModuleFault(
+    "IncompatiblePlatform",
+    `${name} has no build for linux/${wanted}, only for ${[...new Set(offered)].slice(0, 8).join(", ") || "no platform"}`,
+  );
 }

@@ -2,11 +2,11 @@ import { fieldOf, type Fields, fieldsOf, isFields, listOf, textOf } from "../../
 import { ModuleFault } from "../fault.ts";
 import type { Descriptor } from "./registry.ts";
 
-export type Platform = { readonly os: string; readonly architecture: string; readonly variant: string };
+export type OciPlatform = { readonly os: string; readonly architecture: string; readonly variant: string };
 
-export type IndexEntry = Descriptor & { readonly platform: Platform | undefined; readonly artifactType?: string };
+export type IndexEntry = Descriptor & { readonly platform: OciPlatform | undefined; readonly artifactType?: string };
 
-export type Manifest =
+export type OciManifest =
   | { readonly kind: "index"; readonly manifests: readonly IndexEntry[]; readonly annotations: Annotations }
   | {
       readonly kind: "image";
@@ -20,25 +20,25 @@ export type Annotations = Readonly<Record<string, string>>;
 const maxParts = 1_000;
 
 /** Parses an OCI or Docker manifest. They differ only in media types. */
-export function parseManifest(bytes: Buffer, name: string): Manifest {
-  const manifest = parseJson(bytes, name);
+export function parseOciManifest(bytes: Buffer, name: string): OciManifest {
+  const manifest = parseImageDocument(bytes, name);
   const annotations = annotationsOf(manifest);
   const [manifests, layers] = [fieldOf(manifest, "manifests"), fieldOf(manifest, "layers")];
   if (Math.max(listOf(manifests).length, listOf(layers).length) > maxParts)
     throw new ModuleFault("InvalidModule", `${name} has more than ${maxParts} parts`);
   if (Array.isArray(manifests) && layers === undefined)
-    return { kind: "index", annotations, manifests: manifests.map((entry) => entryOf(entry, name)) };
+    return { kind: "index", annotations, manifests: manifests.map((entry) => parseIndexEntry(entry, name)) };
   if (!Array.isArray(layers) || manifests !== undefined)
     throw new ModuleFault("InvalidModule", `${name} is not an image: its manifest has no layers`);
   return {
     kind: "image",
     annotations,
-    config: descriptorOf(fieldOf(manifest, "config"), name),
-    layers: layers.map((layer) => descriptorOf(layer, name)),
+    config: parseDescriptor(fieldOf(manifest, "config"), name),
+    layers: layers.map((layer) => parseDescriptor(layer, name)),
   };
 }
 
-export function parseJson(bytes: Buffer, name: string): Fields {
+export function parseImageDocument(bytes: Buffer, name: string): Fields {
   try {
     const value: unknown = JSON.parse(bytes.toString("utf8"));
     if (isFields(value)) return value;
@@ -48,10 +48,10 @@ export function parseJson(bytes: Buffer, name: string): Fields {
   throw new ModuleFault("InvalidModule", `${name} is not an image: the registry sends something other than a manifest`);
 }
 
-function entryOf(entry: unknown, name: string): IndexEntry {
+function parseIndexEntry(entry: unknown, name: string): IndexEntry {
   const { platform, artifactType } = fieldsOf(entry);
   return {
-    ...descriptorOf(entry, name),
+    ...parseDescriptor(entry, name),
     ...(typeof artifactType === "string" && { artifactType }),
     platform: isFields(platform)
       ? {
@@ -63,7 +63,7 @@ function entryOf(entry: unknown, name: string): IndexEntry {
   };
 }
 
-function descriptorOf(value: unknown, name: string): Descriptor {
+function parseDescriptor(value: unknown, name: string): Descriptor {
   const digest = textOf(fieldOf(value, "digest"));
   const size = fieldOf(value, "size");
   if (!/^sha256:[a-f0-9]{64}$/.test(digest) || !Number.isSafeInteger(size) || Number(size) < 0)

@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { type Registry, startRegistry } from "../../../../test/support/registry.ts";
 import { type LocalImage, pushImage, requirePushAccess } from "./push.ts";
-import { digestOf } from "./registry.ts";
+import { sha256Digest } from "./registry.ts";
 
 function imageOf(content: string): LocalImage {
   const parts = new Map<string, Buffer>();
   function put(type: string, value: object) {
     const mediaType = `application/vnd.oci.image.${type}.v1+json`;
     const bytes = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, ...value }));
-    parts.set(digestOf(bytes), bytes);
-    return { mediaType, digest: digestOf(bytes), size: bytes.length };
+    parts.set(sha256Digest(bytes), bytes);
+    return { mediaType, digest: sha256Digest(bytes), size: bytes.length };
   }
   const manifest = put("manifest", { config: put("config", {}), layers: [put("layer", { content })] });
   return { root: put("index", { manifests: [manifest] }), read: (digest) => parts.get(digest) ?? assert.fail(digest) };

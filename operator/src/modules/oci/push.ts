@@ -1,18 +1,18 @@
 // https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#push
 import { fieldOf, listOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { expectOk, retried } from "../http/index.ts";
-import { type Connection, connect } from "./connection.ts";
-import { parseJson, parseManifest } from "./manifest.ts";
-import { formatReference, parseReference } from "./reference.ts";
-import { type Descriptor, digestOf, openRepository, referrersTag, type Repository } from "./registry.ts";
+import { expectOk, withRetries } from "../http/index.ts";
+import { connectToRegistry, type RegistryConnection } from "./connection.ts";
+import { parseImageDocument, parseOciManifest } from "./manifest.ts";
+import { formatImageReference, parseImageReference } from "./reference.ts";
+import { type Descriptor, openRepository, referrersTag, type Repository, sha256Digest } from "./registry.ts";
 import { createUserClient, type UserClientOptions } from "./user-client.ts";
 
-type Part = Pick<Descriptor, "mediaType" | "digest">;
+type BlobRef = Pick<Descriptor, "mediaType" | "digest">;
 
 export type LocalImage = {
   /** The image's manifest or index. */
-  readonly root: Part;
+  readonly root: BlobRef;
   /** Returns the part with a digest, such as `sha256:…`. */
   readonly read: (digest: string) => Buffer | Promise<Buffer>;
 };
@@ -37,11 +37,11 @@ const indexType = "application/vnd.oci.image.index.v1+json";
 
 /** Throws a `ModuleFault` unless the user may push to `repository`. It starts an upload, which the registry later discards. */
 export async function requirePushAccess(repository: string, options: UserClientOptions): Promise<void> {
-  const reference = parseReference(repository);
+  const reference = parseImageReference(repository);
   const user = await createUserClient(reference, options);
-  const { send } = connect(reference, "pull,push", user);
+  const { send } = connectToRegistry(reference, "pull,push", user);
   const start = async () => expectOk(await send("blobs/uploads/", { method: "POST" }), repository, 202);
-  (await retried(start, user)).body.destroy();
+  (await withRetries(start, user)).body.destroy();
 }
 
 /**
@@ -49,15 +49,15 @@ export async function requirePushAccess(repository: string, options: UserClientO
  * are there. Throws a `ModuleFault`.
  */
 export async function pushImage(target: string, image: LocalImage, options: PushOptions): Promise<void> {
-  const reference = parseReference(target);
-  const name = formatReference(reference);
+  const reference = parseImageReference(target);
+  const name = formatImageReference(reference);
   if (reference.tag === undefined || reference.digest !== undefined)
     throw new ModuleFault("NotFound", `${target} has a digest; push to a tag`);
   const { client, credentials, ...retrying } = await createUserClient(reference, options);
-  const { send } = connect(reference, "pull,push", { client, credentials, signal: retrying.signal });
+  const { send } = connectToRegistry(reference, "pull,push", { client, credentials, signal: retrying.signal });
 
-  /** Sends a request that must be answered with the status `expected`, and returns the headers of the response. */
-  async function write(expected: number, ...request: Parameters<Connection["send"]>) {
+  /** Sends a request that must get the status `expected`, and returns the headers of the response. */
+  async function write(expected: number, ...request: Parameters<RegistryConnection["send"]>) {
     const response = await expectOk(await send(...request), name, expected);
     response.body.destroy();
     return response.headers;
@@ -77,16 +77,16 @@ export async function pushImage(target: string, image: LocalImage, options: Push
 
   function putManifest(tagOrDigest: string, mediaType: string, body: Buffer) {
     const headers = { "content-type": mediaType };
-    return retried(() => write(201, `manifests/${tagOrDigest}`, { method: "PUT", headers, body }), retrying);
+    return withRetries(() => write(201, `manifests/${tagOrDigest}`, { method: "PUT", headers, body }), retrying);
   }
 
-  async function pushManifest({ digest, mediaType }: Part, tagOrDigest = digest): Promise<void> {
+  async function pushManifest({ digest, mediaType }: BlobRef, tagOrDigest = digest): Promise<void> {
     const body = await image.read(digest);
-    const manifest = parseManifest(body, name);
+    const manifest = parseOciManifest(body, name);
     if (manifest.kind === "index") for (const entry of manifest.manifests) await pushManifest(entry);
     else
       for (const blob of [manifest.config, ...manifest.layers])
-        await retried(() => pushBlob(blob.digest, image.read), retrying);
+        await withRetries(() => pushBlob(blob.digest, image.read), retrying);
     await putManifest(tagOrDigest, mediaType, body);
   }
 
@@ -100,14 +100,14 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     isFound: () => Promise<boolean>,
   ): Promise<void> {
     const empty = Buffer.from("{}");
-    for (const blob of [empty, content]) await retried(() => pushBlob(digestOf(blob), () => blob), retrying);
+    for (const blob of [empty, content]) await withRetries(() => pushBlob(sha256Digest(blob), () => blob), retrying);
     const subject = describe(image.root.mediaType, await image.read(image.root.digest));
     const parts = {
       config: describe("application/vnd.oci.empty.v1+json", empty),
       layers: [describe(artifactType, content)],
     };
     const body = toManifest(manifestType, { artifactType, ...parts, subject, annotations });
-    await putManifest(digestOf(body), manifestType, body);
+    await putManifest(sha256Digest(body), manifestType, body);
     // The response's header `OCI-Subject` proves nothing: some registries send it, and yet list no referrers.
     if (await isFound()) return;
     const listed = await repository.findManifest(referrersTag(subject.digest)).catch((error: unknown) => {
@@ -115,7 +115,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
       if (error instanceof ModuleFault && error.reason === "Unauthorized") return undefined;
       throw error;
     });
-    const others = listOf(listed && fieldOf(parseJson(listed, name), "manifests"));
+    const others = listOf(listed && fieldOf(parseImageDocument(listed, name), "manifests"));
     const manifests = [...others, { ...describe(manifestType, body), artifactType, annotations }];
     await putManifest(referrersTag(subject.digest), indexType, toManifest(indexType, { manifests }));
     if (await isFound()) return;
@@ -133,7 +133,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
   await putManifest(reference.tag, image.root.mediaType, await image.read(image.root.digest));
 }
 
-const describe = (mediaType: string, bytes: Buffer) => ({ mediaType, digest: digestOf(bytes), size: bytes.length });
+const describe = (mediaType: string, bytes: Buffer) => ({ mediaType, digest: sha256Digest(bytes), size: bytes.length });
 
 const toManifest = (mediaType: string, fields: object): Buffer =>
   Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, ...fields }));

@@ -18,7 +18,7 @@ const pattern = new RegExp(
 const maxLength = 1_024;
 
 /** Reads `registry/repository:tag@digest`. Names of Docker Hub may be short, as for Docker. */
-export function parseReference(text: string): ImageReference {
+export function parseImageReference(text: string): ImageReference {
   const [first = "", ...rest] = text.split("/");
   const namesRegistry = rest.length > 0 && (/[.:[]/.test(first) || first === "localhost");
   const full = namesRegistry ? text : `docker.io/${text}`;
@@ -36,5 +36,5 @@ export function parseReference(text: string): ImageReference {
 }
 
 /** Formats a reference as users write it, for messages. */
-export const formatReference = ({ registry, repository, tag, digest }: ImageReference): string =>
+export const formatImageReference = ({ registry, repository, tag, digest }: ImageReference): string =>
   `${registry}/${repository}${tag === undefined ? "" : `:${tag}`}${digest === undefined ? "" : `@${digest}`}`;

@@ -1,9 +1,16 @@
 import { createHash } from "node:crypto";
 import { ModuleFault } from "../fault.ts";
-import { expectOk, type HttpClient, type HttpResponse, readBody, retried, type Retrying } from "../http/index.ts";
-import { connect } from "./connection.ts";
-import type { Credentials } from "./credentials.ts";
-import { formatReference, type ImageReference } from "./reference.ts";
+import {
+  expectOk,
+  type HttpClient,
+  type HttpResponse,
+  readBody,
+  type RetryContext,
+  withRetries,
+} from "../http/index.ts";
+import { connectToRegistry } from "./connection.ts";
+import type { RegistryCredentials } from "./credentials.ts";
+import { formatImageReference, type ImageReference } from "./reference.ts";
 
 /** A part of an image, by its hash. https://github.com/opencontainers/image-spec/blob/v1.1.1/descriptor.md */
 export type Descriptor = {
@@ -33,11 +40,11 @@ export type Repository = {
   readonly blob: <T>(descriptor: Descriptor, take: (response: HttpResponse) => Promise<T>) => Promise<T>;
 };
 
-export type RepositoryOptions = Retrying & {
+export type RepositoryOptions = RetryContext & {
   readonly client: HttpClient;
-  readonly credentials: Credentials | undefined;
+  readonly credentials: RegistryCredentials | undefined;
   /** Tried in turn if the registry does not take `credentials`, as the kubelet does. */
-  readonly moreCredentials?: readonly Credentials[];
+  readonly moreCredentials?: readonly RegistryCredentials[];
 };
 
 /** The largest manifest that we read. Registries reject larger ones. */
@@ -50,7 +57,7 @@ const manifestTypes = [
   "application/vnd.docker.distribution.manifest.v2+json",
 ];
 
-export const digestOf = (bytes: Uint8Array): string => `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+export const sha256Digest = (bytes: Uint8Array): string => `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 
 /** A registry without the referrers API lists the artifacts that refer to a manifest in an index under this tag. */
 export const referrersTag = (digest: string): string => digest.replace(":", "-");
@@ -62,9 +69,9 @@ const maxPages = 10;
  */
 export function openRepository(reference: ImageReference, options: RepositoryOptions): Repository {
   const { client, signal } = options;
-  const name = formatReference(reference);
+  const name = formatImageReference(reference);
   let logins = [options.credentials, ...(options.moreCredentials ?? [])];
-  const logIn = () => connect(reference, "pull", { client, signal, credentials: logins[0] });
+  const logIn = () => connectToRegistry(reference, "pull", { client, signal, credentials: logins[0] });
   let connection = logIn();
 
   /** Returns a response with the status 200. `what` names it in a fault. */
@@ -83,7 +90,7 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
 
   /** Fetches a path of the registry. Returns undefined if the response has one of the statuses `absent`. */
   const find = (path: string, absent: readonly number[]) =>
-    retried(async () => {
+    withRetries(async () => {
       const what = `${path.split("?")[0]} of ${name}`;
       const response = await connection.send(path, { headers: { accept: manifestTypes.join(", ") } });
       if (absent.includes(response.status)) return void response.body.destroy();
@@ -102,15 +109,15 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
       }
     },
     manifest: (tagOrDigest) =>
-      retried(async () => {
+      withRetries(async () => {
         const response = await get(`manifests/${tagOrDigest}`, manifestTypes, name);
         const bytes = await readBody(response, maxManifestBytes, `the manifest of ${name}`);
-        const digest = digestOf(bytes);
+        const digest = sha256Digest(bytes);
         if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest)
           throw new ModuleFault("ChecksumMismatch", `${name}: the registry sent ${digest} for ${tagOrDigest}`);
         return { bytes, mediaType: (response.headers["content-type"] ?? "").split(";")[0]?.trim() ?? "", digest };
       }, options),
     blob: ({ digest }, take) =>
-      retried(async () => take(await get(`blobs/${digest}`, ["*/*"], `${digest} of ${name}`)), options),
+      withRetries(async () => take(await get(`blobs/${digest}`, ["*/*"], `${digest} of ${name}`)), options),
   };
 }

@@ -26,7 +26,7 @@ export async function createUserClient(
     authorities,
     insecureHosts: isInsecure ? [reference.registry] : [],
     plainHttpAdvice: "add --insecure",
-    // The timeout is long, because a registry hashes and moves a layer before it answers.
+    // The timeout is long, because a registry hashes and moves a layer before it responds.
     stallMs: 300_000,
   });
   const credentials = await findDockerLogin(reference, env).catch(onLoginFailure);

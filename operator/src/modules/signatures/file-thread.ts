@@ -1,5 +1,5 @@
-// Verifies the signature of one large file off the main thread. `of-file.ts` starts it.
+// Verifies the signature of one large file off the main thread. `file-signatures.ts` starts it.
 import { parentPort, workerData } from "node:worker_threads";
-import { judgeFile } from "./judge-file.ts";
+import { verifyFileSignature } from "./verify-file.ts";
 
-if (parentPort) parentPort.postMessage(await judgeFile(workerData), []);
+if (parentPort) parentPort.postMessage(await verifyFileSignature(workerData), []);

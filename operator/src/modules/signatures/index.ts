@@ -13,6 +13,6 @@
 // Envoys fall back only to builds that passed the current policy, and edits keep old code for seconds at most. A module
 // that cannot be verified again stops running; otherwise anybody who can take the registry down could keep code running
 // that was signed with a stolen key.
-export { signedFile } from "./of-file.ts";
-export { signedImage } from "./of-image.ts";
+export { signedFile } from "./file-signatures.ts";
+export { signedImage } from "./image-signatures.ts";
 export { findSigner } from "./verify.ts";

@@ -31,13 +31,13 @@ function rootProblem(root: unknown): string | undefined {
   if (listOf(tlogs).length + listOf(timestampAuthorities).length === 0)
     return "has neither tlogs nor timestampAuthorities, so nothing attests when a signature was made";
   const damaged = [
-    ...Object.entries({ certificateAuthorities, timestampAuthorities }).flatMap(damagedOf(readAuthority)),
-    ...Object.entries({ tlogs, ctlogs }).flatMap(damagedOf(readLog)),
+    ...Object.entries({ certificateAuthorities, timestampAuthorities }).flatMap(findDamagedEntries(readAuthority)),
+    ...Object.entries({ tlogs, ctlogs }).flatMap(findDamagedEntries(readLog)),
   ];
   return damaged[0] && `${damaged[0]} cannot be read`;
 }
 
-const damagedOf =
+const findDamagedEntries =
   (read: (entry: unknown) => unknown) =>
   ([list, entries]: readonly [string, unknown]): readonly string[] =>
     listOf(entries).flatMap((entry, index) => {

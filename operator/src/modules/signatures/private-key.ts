@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, scryptSync } from "node:crypto";
 import { secretbox } from "@noble/ciphers/salsa.js";
 import { fieldOf, fieldsOf, parseJson, type Sensitive, textOf } from "../../core/lib/index.ts";
-import { keyProblem } from "./signer.ts";
+import { publicKeyProblem } from "./signer.ts";
 
 const cosignKey = /-----BEGIN ENCRYPTED (?:SIGSTORE|COSIGN) PRIVATE KEY-----([^-]*)-----END/;
 /** The memory that deriving a key from its password may take: twice what cosign's strongest parameters need. */
@@ -15,8 +15,8 @@ export function parsePrivateKey(pem: string, password: Sensitive): KeyObject | s
     const key =
       sealed === undefined
         ? createPrivateKey({ key: pem, passphrase: password.reveal() })
-        : createPrivateKey({ key: unseal(sealed, password), format: "der", type: "pkcs8" });
-    return keyProblem(key) ?? key;
+        : createPrivateKey({ key: decryptCosignKey(sealed, password), format: "der", type: "pkcs8" });
+    return publicKeyProblem(key) ?? key;
   } catch {
     return pem.includes("ENCRYPTED") ? "cannot be decrypted with the password in COSIGN_PASSWORD" : "is a damaged key";
   }
@@ -26,7 +26,7 @@ export function parsePrivateKey(pem: string, password: Sensitive): KeyObject | s
  * Decrypts a private key of cosign:
  * https://github.com/sigstore/cosign/blob/v3.0.4/specs/SIGNATURE_SPEC.md#key-specification
  */
-function unseal(sealed: string, password: Sensitive): Buffer {
+function decryptCosignKey(sealed: string, password: Sensitive): Buffer {
   const bytesOf = (value: unknown) => Buffer.from(textOf(value), "base64");
   const { kdf, cipher, ciphertext } = fieldsOf(parseJson(bytesOf(sealed).toString()));
   const { N, r, p } = fieldsOf(fieldOf(kdf, "params"));

@@ -2,7 +2,7 @@
 import { createPublicKey, hash, type KeyObject, sign } from "node:crypto";
 import { ModuleFault } from "../fault.ts";
 import type { Referrer, Repository } from "../oci/index.ts";
-import { signedImage } from "./of-image.ts";
+import { signedImage } from "./image-signatures.ts";
 import { signaturePredicate, statementType } from "./signature.ts";
 import { BUNDLE_V03_MEDIA_TYPE, bundleToJSON, dsse, toDSSEBundle } from "./sigstore.ts";
 import { findSigner } from "./verify.ts";

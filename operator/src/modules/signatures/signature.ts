@@ -13,8 +13,8 @@ export type Signature = {
   readonly subjects: readonly string[];
 };
 
-/** An entry from a place where signatures are stored: either a signature, or the reason why the entry is not one. */
-export type Found = Signature | { readonly problem: string };
+/** An entry of a signature store: a signature, or the reason why it is not one. */
+export type SignatureOrProblem = Signature | { readonly problem: string };
 
 export const statementType = "application/vnd.in-toto+json";
 /**
@@ -25,7 +25,7 @@ export const signaturePredicate = "https://sigstore.dev/cosign/sign/v1";
 
 const unreadable = { problem: "a signature cannot be read" } as const;
 
-function readOrNot(read: () => Found): Found {
+function tryRead(read: () => SignatureOrProblem): SignatureOrProblem {
   try {
     return read();
   } catch {
@@ -34,8 +34,8 @@ function readOrNot(read: () => Found): Found {
 }
 
 /** Reads a Sigstore bundle, which signs either an image or the given `file`. */
-export const readBundle = (json: unknown, file?: Buffer): Found =>
-  readOrNot(() => {
+export const readBundle = (json: unknown, file?: Buffer): SignatureOrProblem =>
+  tryRead(() => {
     const bundle = bundleFromJSON(json);
     if (bundle.content.$case === "messageSignature") {
       if (file === undefined) return unreadable;
@@ -53,8 +53,8 @@ export const readBundle = (json: unknown, file?: Buffer): Found =>
  * Reads a signature in cosign's older format, a layer whose payload names the image and whose annotations hold the
  * signature.
  */
-export const readSignedLayer = (payload: Buffer, annotations: Readonly<Record<string, string>>): Found =>
-  readOrNot(() => {
+export const readSignedLayer = (payload: Buffer, annotations: Readonly<Record<string, string>>): SignatureOrProblem =>
+  tryRead(() => {
     const { type, image } = fieldsOf(fieldOf(parseJson(payload.toString()), "critical"));
     if (type !== "cosign container image signature") return unreadable;
     const bundle = toBundle(payload, {
@@ -67,7 +67,7 @@ export const readSignedLayer = (payload: Buffer, annotations: Readonly<Record<st
   });
 
 /** What `cosign sign-blob` writes for a file: a bundle, the bundle of cosign 2, or the bare signature, in base64 or as bytes. */
-export function readDetached(bytes: Buffer, file: Buffer): Found {
+export function readDetached(bytes: Buffer, file: Buffer): SignatureOrProblem {
   const text = bytes.toString(isUtf8(bytes) ? "utf8" : "base64");
   const json = parseJson(text);
   if (fieldOf(json, "mediaType") !== undefined) return readBundle(json, file);
@@ -76,14 +76,14 @@ export function readDetached(bytes: Buffer, file: Buffer): Found {
   if (!/^[\w+/=\s]+$/.test(signature)) return unreadable;
   const pem = Buffer.from(textOf(cert), "base64").toString();
   const certificate = pem.includes("BEGIN CERTIFICATE") ? pem : "";
-  return readOrNot(() => ({
+  return tryRead(() => ({
     bundle: toBundle(file, { signature, certificate, logEntry }),
     message: file,
     subjects: [`sha256:${hash("sha256", file)}`],
   }));
 }
 
-type Parts = {
+type SignatureParts = {
   /** The signature, in base64. */
   readonly signature: string;
   /** The signer's certificate, in PEM; empty for a signature by a key. */
@@ -92,7 +92,7 @@ type Parts = {
   readonly timestamp?: unknown;
 };
 
-function toBundle(message: Buffer, { signature, certificate, logEntry, timestamp }: Parts): Bundle {
+function toBundle(message: Buffer, { signature, certificate, logEntry, timestamp }: SignatureParts): Bundle {
   const signedTimestamp = fieldOf(timestamp, "SignedRFC3161Timestamp");
   const keyless = certificate !== "" && {
     x509CertificateChain: { certificates: [{ rawBytes: new X509Certificate(certificate).raw.toString("base64") }] },

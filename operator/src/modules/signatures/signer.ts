@@ -42,23 +42,23 @@ export function parsePublicKey(pem: string): KeyObject | string {
   try {
     // YAML may have indented or folded the lines.
     const key = createPublicKey(pem.replaceAll(/\s*(-----[A-Z ]+-----)\s*/g, "\n$1\n").replaceAll(/^[ \t]+/gm, ""));
-    return keyProblem(key) ?? key;
+    return publicKeyProblem(key) ?? key;
   } catch {
     return "is a damaged public key";
   }
 }
 
-export function keyProblem({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): string | undefined {
+export function publicKeyProblem({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): string | undefined {
   if (type !== "ec" && type !== "rsa" && type !== "ed25519") return `is of the type ${type}, not ECDSA, RSA or Ed25519`;
   return (asymmetricKeyDetails?.modulusLength ?? 2048) < 2048 ? "is an RSA key of less than 2048 bits" : undefined;
 }
 
 /** The valid keys of a policy. Invalid ones are left out here, and the status of the MeshConfig names them. */
-export const keysOf = ({ publicKeys = [] }: SignaturePolicy): readonly KeyObject[] =>
+export const validPublicKeys = ({ publicKeys = [] }: SignaturePolicy): readonly KeyObject[] =>
   publicKeys.map(parsePublicKey).filter((key) => typeof key !== "string");
 
-export function accepts(policy: SignaturePolicy, signer: Signer): boolean {
-  if (signer.kind === "key") return keysOf(policy).some((key) => deepEqual(keySigner(key), signer));
+export function policyAcceptsSigner(policy: SignaturePolicy, signer: Signer): boolean {
+  if (signer.kind === "key") return validPublicKeys(policy).some((key) => deepEqual(keySigner(key), signer));
   if (signer.root !== rootIdOf(policy)) return false;
   return (policy.identities ?? []).some(({ issuer, subject, subjectRegex = "", sourceRepository }) => {
     if (issuer !== signer.issuer) return false;

@@ -2,22 +2,22 @@ import { constants, type KeyObject, verify } from "node:crypto";
 import { derElements, messageOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { SignaturePolicy } from "../types.ts";
-import type { Found, Signature } from "./signature.ts";
-import { accepts, keySigner, keysOf, rootIdOf, type Signer } from "./signer.ts";
+import type { Signature, SignatureOrProblem } from "./signature.ts";
+import { keySigner, policyAcceptsSigner, rootIdOf, type Signer, validPublicKeys } from "./signer.ts";
 import { crypto, dsse, publicRoot, toSignedEntity, toTrustMaterial, TrustedRoot, Verifier } from "./sigstore.ts";
 
 /** The signer, or why the signature does not count. */
-export type Verdict = Signer | string;
+export type SignatureVerdict = Signer | string;
 
-/** A module, and the places where its signatures can be. */
-export type Signed = {
+/** A module, and the locations where its signatures can be. */
+export type SignedArtifact = {
   /** The module's name, for messages. */
   readonly name: string;
   /**
-   * One function for each place. It yields a verdict for each signature there, and throws a `ModuleFault` if the place
+   * One for each location. It yields a verdict for each signature there, and throws a `ModuleFault` if the location
    * cannot be read.
    */
-  readonly places: readonly ((policy: SignaturePolicy) => AsyncIterable<Verdict>)[];
+  readonly locations: readonly ((policy: SignaturePolicy) => AsyncIterable<SignatureVerdict>)[];
   /** How to add a signature, for messages. */
   readonly advice: string;
 };
@@ -28,12 +28,15 @@ const maxProblems = 3;
 const sourceRepositoryOid = "1.3.6.1.4.1.57264.1.12";
 
 /** Returns the first signer that the policy accepts. Throws a `ModuleFault` if there is none. Asks no service of Sigstore. */
-export async function findSigner({ name, places, advice }: Signed, policy: SignaturePolicy): Promise<Signer> {
+export async function findSigner(
+  { name, locations, advice }: SignedArtifact,
+  policy: SignaturePolicy,
+): Promise<Signer> {
   const problems = new Set<string>();
   const faults: ModuleFault[] = [];
-  for (const place of places)
+  for (const location of locations)
     try {
-      for await (const verdict of place(policy)) {
+      for await (const verdict of location(policy)) {
         if (typeof verdict !== "string") return verdict;
         problems.add(verdict);
       }
@@ -41,8 +44,8 @@ export async function findSigner({ name, places, advice }: Signed, policy: Signa
       if (!(error instanceof ModuleFault)) throw error;
       faults.push(error);
     }
-  const passing = faults.find(({ isPassing }) => isPassing);
-  if (passing) throw new ModuleFault("FetchFailed", `its signatures cannot be read: ${passing.message}`, passing);
+  const transient = faults.find(({ isPassing }) => isPassing);
+  if (transient) throw new ModuleFault("FetchFailed", `its signatures cannot be read: ${transient.message}`, transient);
   const unread = faults.slice(0, 1).map(({ message }) => message);
   if (problems.size === 0)
     throw new ModuleFault(
@@ -62,19 +65,23 @@ export async function findSigner({ name, places, advice }: Signed, policy: Signa
  * Returns the signer if the policy accepts a signature, and that signature names one of `digests`. Otherwise it says
  * why not.
  */
-export function judge(signature: Found, digests: readonly string[], policy: SignaturePolicy): Verdict {
+export function verifySignature(
+  signature: SignatureOrProblem,
+  digests: readonly string[],
+  policy: SignaturePolicy,
+): SignatureVerdict {
   if ("problem" in signature) return signature.problem;
   const { subjects, bundle } = signature;
   if (!subjects.some((subject) => digests.includes(subject)))
     return `a signature is for other content (${quoted(subjects[0] ?? "", 71)})`;
-  const key = keysOf(policy).find((each) => isSignedBy(signature, each));
+  const key = validPublicKeys(policy).find((each) => isSignedBy(signature, each));
   if (key !== undefined) return keySigner(key);
   if (bundle.verificationMaterial.content.$case === "publicKey")
     return "a signature was not made for this content by one of publicKeys";
   if (policy.identities === undefined) return "a signature is keyless, and the policy lists no identities";
   try {
     const signer = certifiedSigner(signature, policy);
-    if (accepts(policy, signer)) return signer;
+    if (policyAcceptsSigner(policy, signer)) return signer;
     const caller =
       signer.repository === undefined ? "" : ` (running in the repository ${quoted(signer.repository, 150)})`;
     return `a signature is by ${quoted(signer.subject, 250)} of the issuer ${quoted(signer.issuer, 100)}${caller}, who is not in identities`;

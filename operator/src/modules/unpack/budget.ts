@@ -1,7 +1,7 @@
 import { ModuleFault } from "../fault.ts";
 
 /** Limits the unpacked size of a download. Compressed data can expand a thousandfold. */
-export class Budget {
+export class UnpackBudget {
   readonly #maxBytes: number;
   #left: number;
 

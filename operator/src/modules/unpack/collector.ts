@@ -2,24 +2,24 @@ import { createHash } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { ModuleFault } from "../fault.ts";
-import { type FileKind, suffixes } from "../types.ts";
-import type { FoundFile, Taker } from "./unpack.ts";
+import { type FileKind, fileSuffixes } from "../types.ts";
+import type { FileSink, FoundFile } from "./unpack.ts";
 
 /** A file that may be the module, on disk under a name of our own. */
-export type Candidate = {
+export type CandidateFile = {
   /** The file's path in the archive, without a leading `./` or `/`. Undefined outside an archive. */
   readonly archivePath: string | undefined;
   readonly path: string;
   readonly sha256: string;
 };
 
-export type Collector = Taker & {
+export type FileCollector = FileSink & {
   /**
    * Takes the files of one layer. A layer that is not an archive is one file called `title`: the module, another file
    * of an artifact, or padding.
    */
-  readonly forLayer: (title: string) => Taker;
-  readonly candidates: () => readonly Candidate[];
+  readonly forLayer: (title: string) => FileSink;
+  readonly candidates: () => readonly CandidateFile[];
   /** The text of a top-level `manifest.yaml`, which modules of the *Built on Envoy* collection have. */
   readonly manifest: () => string | undefined;
 };
@@ -31,9 +31,9 @@ const maxManifestBytes = 256 * 1024;
 const manifestName = "manifest.yaml";
 
 /** Collects the files of an image's layers, or of a download, in order. A later file replaces one with the same path. */
-export function createCollector(folder: string, kind: FileKind): Collector {
-  const suffix = suffixes[kind];
-  const candidates = new Map<string, Candidate>();
+export function createFileCollector(folder: string, kind: FileKind): FileCollector {
+  const suffix = fileSuffixes[kind];
+  const candidates = new Map<string, CandidateFile>();
   let manifest: string | undefined;
   let files = 0;
 
@@ -48,22 +48,23 @@ export function createCollector(folder: string, kind: FileKind): Collector {
     if (before !== undefined) await rm(before.path);
   }
 
-  const taker: Taker = {
+  const sink: FileSink = {
     // Skip a layer's whiteouts (`.wh.NAME`) and macOS's metadata (`._NAME`), whose names end like those of real files.
-    wants: (path) => (path.endsWith(suffix) && !/^\.(wh\.|_)/.test(basename(path))) || plain(path) === manifestName,
+    wants: (path) =>
+      (path.endsWith(suffix) && !/^\.(wh\.|_)/.test(basename(path))) || stripLeadingSlashes(path) === manifestName,
     take: async ({ path, bytes }: FoundFile) => {
-      const archivePath = path === undefined ? undefined : plain(path);
+      const archivePath = path === undefined ? undefined : stripLeadingSlashes(path);
       if (archivePath === manifestName) manifest = await readText(bytes);
       else await store(archivePath, bytes);
     },
   };
 
   return {
-    ...taker,
+    ...sink,
     forLayer: (title) => ({
-      wants: taker.wants,
+      wants: sink.wants,
       take: async ({ path = title, magic, bytes }) => {
-        if ((magic !== undefined && magic === magics[kind]) || taker.wants(path)) await taker.take({ path, bytes });
+        if ((magic !== undefined && magic === magics[kind]) || sink.wants(path)) await sink.take({ path, bytes });
         else for await (const _ of bytes);
       },
     }),
@@ -72,15 +73,15 @@ export function createCollector(folder: string, kind: FileKind): Collector {
   };
 }
 
-const plain = (path: string): string => path.replace(/^(\.?\/)+/, "");
+const stripLeadingSlashes = (path: string): string => path.replace(/^(\.?\/)+/, "");
 
 async function writeHashed(path: string, bytes: AsyncIterable<Uint8Array>): Promise<string> {
   const hash = createHash("sha256");
   const file = await open(path, "wx", 0o600);
   try {
-    for await (const piece of bytes) {
-      hash.update(piece);
-      await file.writeFile(piece);
+    for await (const chunk of bytes) {
+      hash.update(chunk);
+      await file.writeFile(chunk);
     }
   } finally {
     await file.close();
@@ -91,16 +92,16 @@ async function writeHashed(path: string, bytes: AsyncIterable<Uint8Array>): Prom
 async function readText(bytes: AsyncIterable<Uint8Array>): Promise<string> {
   const pieces: Uint8Array[] = [];
   let size = 0;
-  for await (const piece of bytes) {
-    size += piece.length;
+  for await (const chunk of bytes) {
+    size += chunk.length;
     if (size > maxManifestBytes)
       throw new ModuleFault("TooLarge", `its ${manifestName} has more than ${maxManifestBytes} bytes`);
-    pieces.push(piece);
+    pieces.push(chunk);
   }
   return Buffer.concat(pieces).toString("utf8");
 }
 
-export type Choice = {
+export type CandidateCriteria = {
   readonly kind: FileKind;
   /** Which hash the user has asked for. */
   readonly sha256: string | undefined;
@@ -109,7 +110,10 @@ export type Choice = {
 };
 
 /** Selects the module by hash, else by name, else as the only candidate. */
-export function chooseCandidate(candidates: readonly Candidate[], { kind, sha256, name }: Choice): Candidate {
+export function chooseCandidate(
+  candidates: readonly CandidateFile[],
+  { kind, sha256, name }: CandidateCriteria,
+): CandidateFile {
   const byHash = candidates.find((candidate) => candidate.sha256 === sha256);
   if (byHash !== undefined) return byHash;
   const stem = name.replaceAll(/[.-]/g, "_");
@@ -117,7 +121,7 @@ export function chooseCandidate(candidates: readonly Candidate[], { kind, sha256
   const names = kind === "native" ? [`lib${name}.so`, `lib${stem}.so`, `${name}.so`, `${stem}.so`] : [other];
   const byName = candidates.filter(({ archivePath = "" }) => names.includes(basename(archivePath)));
   const [only, ...others] = byName.length === 1 ? byName : candidates;
-  const suffix = suffixes[kind];
+  const suffix = fileSuffixes[kind];
   if (only === undefined) throw new ModuleFault("InvalidModule", `it has no ${suffix} file`);
   if (others.length === 0) return only;
   const all = candidates.map(({ archivePath = "" }) => archivePath).slice(0, 5);

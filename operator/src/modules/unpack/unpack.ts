@@ -4,7 +4,7 @@ import { createGunzip, createZstdDecompress } from "node:zlib";
 import { createTarDecoder } from "modern-tar";
 import { messageOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import type { Budget } from "./budget.ts";
+import type { UnpackBudget } from "./budget.ts";
 
 /** A regular file, which must be read to its end before the next one. */
 export type FoundFile = {
@@ -15,7 +15,7 @@ export type FoundFile = {
   readonly bytes: AsyncIterable<Uint8Array>;
 };
 
-export type Taker = {
+export type FileSink = {
   /** Whether to call `take` for this path. Other files are discarded. */
   readonly wants: (path: string) => boolean;
   readonly take: (file: FoundFile) => Promise<void>;
@@ -28,9 +28,9 @@ export type Taker = {
 const maxDepth = 4;
 
 /** Unpacks a file by its content, ignoring name and media type: any nesting of gzip, zstd and tar, or a plain file. */
-export async function unpack(file: string, taker: Taker, budget: Budget): Promise<void> {
+export async function unpackFile(file: string, sink: FileSink, budget: UnpackBudget): Promise<void> {
   try {
-    await open(createReadStream(file), taker, budget, 0);
+    await unpackStream(createReadStream(file), sink, budget, 0);
   } catch (error) {
     if (error instanceof ModuleFault) throw error;
     throw new ModuleFault("InvalidModule", `it cannot be unpacked: ${messageOf(error)}`);
@@ -38,27 +38,27 @@ export async function unpack(file: string, taker: Taker, budget: Budget): Promis
 }
 
 /**
- * Unpacks a stream and gives its files to `taker`. The budget counts only unpacked bytes; the download has its own
+ * Unpacks a stream and gives its files to `sink`. The budget counts only unpacked bytes; the download has its own
  * limit.
  */
-async function open(source: Readable, taker: Taker, budget: Budget, depth: number): Promise<void> {
+async function unpackStream(source: Readable, sink: FileSink, budget: UnpackBudget, depth: number): Promise<void> {
   const { head, whole } = await peek(depth === 0 ? source : metered(source, budget));
   const decompress = decompressorFor(head);
   const isArchive = head.toString("latin1", 257, 262) === "ustar";
   if (depth === maxDepth && (decompress !== undefined || isArchive))
     throw new ModuleFault("InvalidModule", `it is packed more than ${maxDepth} times`);
-  if (decompress !== undefined) await open(through(whole, decompress), taker, budget, depth + 1);
-  else if (isArchive) await openArchive(whole, taker, budget);
-  else await taker.take({ path: undefined, magic: head.toString("latin1", 0, 4), bytes: whole });
+  if (decompress !== undefined) await unpackStream(through(whole, decompress), sink, budget, depth + 1);
+  else if (isArchive) await openArchive(whole, sink, budget);
+  else await sink.take({ path: undefined, magic: head.toString("latin1", 0, 4), bytes: whole });
 }
 
-async function openArchive(archive: Readable, taker: Taker, budget: Budget): Promise<void> {
+async function openArchive(archive: Readable, sink: FileSink, budget: UnpackBudget): Promise<void> {
   const decoder = createTarDecoder({ strict: true });
   for await (const { header, body } of ReadableStream.from(archive).pipeThrough(decoder)) {
     // Skip links, devices and directories.
     const isFile = header.type === "file";
     if (isFile) budget.expect(header.size);
-    if (isFile && taker.wants(header.name)) await taker.take({ path: header.name, bytes: body });
+    if (isFile && sink.wants(header.name)) await sink.take({ path: header.name, bytes: body });
     // Read an unwanted body to its end. Cancelling one that modern-tar has already read would cut off the next body,
     // and reading that would hang.
     else await body.pipeTo(new WritableStream());
@@ -75,10 +75,10 @@ function decompressorFor(head: Buffer): Transform | undefined {
 /** Pipes a stream through a transform, so that the reader gets the errors of both. */
 const through = (source: Readable, transform: Transform): Readable => pipeline(source, transform, () => undefined);
 
-async function* metered(source: AsyncIterable<Uint8Array>, budget: Budget): AsyncGenerator<Uint8Array> {
-  for await (const piece of source) {
-    budget.spend(piece.length);
-    yield piece;
+async function* metered(source: AsyncIterable<Uint8Array>, budget: UnpackBudget): AsyncGenerator<Uint8Array> {
+  for await (const chunk of source) {
+    budget.spend(chunk.length);
+    yield chunk;
   }
 }
 
@@ -87,15 +87,15 @@ const headBytes = 512;
 
 async function peek(source: AsyncIterable<Uint8Array>): Promise<{ readonly head: Buffer; readonly whole: Readable }> {
   const iterator = source[Symbol.asyncIterator]();
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
   while (bytes < headBytes) {
     const next = await iterator.next();
     if (next.done === true) break;
-    pieces.push(next.value);
+    chunks.push(next.value);
     bytes += next.value.length;
   }
-  const head = Buffer.concat(pieces);
+  const head = Buffer.concat(chunks);
   async function* all(): AsyncGenerator<Uint8Array> {
     try {
       yield head;

@@ -1,4 +1,4 @@
-import { compareVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";
+import { compareEnvoyVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";
 
 /** The range of Envoy versions that a module declares. Either end may be open. */
 export type VersionClaim =
@@ -17,14 +17,14 @@ export const versionAnnotation = "io.envoyproxy.envoy.version";
  *
  * https://www.envoyproxy.io/docs/envoy/latest/intro/arch_overview/advanced/dynamic_modules
  */
-export function builtFor(text: string): VersionClaim {
+export function claimBuiltFor(text: string): VersionClaim {
   const version = parseEnvoyVersion(text);
   if (version === undefined) return { kind: "unreadable", text };
   return { kind: "range", oldest: version, newest: { ...version, minor: version.minor + 1 } };
 }
 
 /** Parses a range of Envoy versions, as the manifest.yaml of a module states it. Undefined if neither end is given. */
-export function supports(oldest: string | undefined, newest: string | undefined): VersionClaim | undefined {
+export function claimForRange(oldest: string | undefined, newest: string | undefined): VersionClaim | undefined {
   const ends = { oldest: oldest && parseEnvoyVersion(oldest), newest: newest && parseEnvoyVersion(newest) };
   if (oldest && !ends.oldest) return { kind: "unreadable", text: oldest };
   if (newest && !ends.newest) return { kind: "unreadable", text: newest };
@@ -45,15 +45,15 @@ const envoysOfAbi: Readonly<Record<string, VersionClaim>> = {
 };
 
 /** The versions of Envoy that have an ABI, given as `v0.2.0` for example. Undefined for an unknown ABI. */
-export const fromAbi = (version: string): VersionClaim | undefined =>
+export const claimForAbi = (version: string): VersionClaim | undefined =>
   envoysOfAbi[version.split(".").slice(0, 2).join(".")];
 
 /**
  * The Envoy version to put into the annotation of a module with this ABI. It is the last but one that loads the ABI,
- * because `builtFor` adds the next version.
+ * because `claimBuiltFor` adds the next version.
  */
 export function envoyOfAbi(version: string): string | undefined {
-  const claim = fromAbi(version);
+  const claim = claimForAbi(version);
   const newest = claim?.kind === "range" ? claim.newest : undefined;
   return newest && formatEnvoyVersion({ ...newest, minor: newest.minor - 1 });
 }
@@ -66,26 +66,26 @@ export function closeRange(claim: VersionClaim | undefined, ofAbi: VersionClaim 
   if (claim?.kind !== "range" || claim.oldest === undefined || claim.newest !== undefined) return claim;
   const next = { ...claim.oldest, minor: claim.oldest.minor + 1 };
   const last = (ofAbi?.kind === "range" && ofAbi.newest) || lastOfFirstAbi;
-  return { ...claim, newest: compareVersions(last, next) > 0 ? last : next };
+  return { ...claim, newest: compareEnvoyVersions(last, next) > 0 ? last : next };
 }
 
 /** Why a module with this claim must not be loaded by that version of Envoy, or undefined. */
-export function claimProblem(claim: VersionClaim | undefined, running: EnvoyVersion): string | undefined {
+export function versionClaimProblem(claim: VersionClaim | undefined, running: EnvoyVersion): string | undefined {
   const proxy = `the proxy runs ${formatEnvoyVersion(running)}`;
   if (claim === undefined)
     return `nothing says which Envoy the module was built for, and ${proxy}: set ${versionAnnotation} on its image or extension`;
   if (claim.kind === "unreadable")
     return `"${claim.text.slice(0, 50)}" is not an Envoy version such as 1.40, and ${proxy}`;
   const { oldest, newest } = claim;
-  const isTooOld = oldest !== undefined && compareVersions(running, oldest) < 0;
-  const isTooNew = newest !== undefined && compareVersions(running, newest) > 0;
+  const isTooOld = oldest !== undefined && compareEnvoyVersions(running, oldest) < 0;
+  const isTooNew = newest !== undefined && compareEnvoyVersions(running, newest) > 0;
   return isTooOld || isTooNew ? `the module requires Envoy ${formatRange(oldest, newest)}, but ${proxy}` : undefined;
 }
 
 function formatRange(oldest: EnvoyVersion | undefined, newest: EnvoyVersion | undefined): string {
   if (oldest === undefined) return newest === undefined ? "of any version" : `${formatEnvoyVersion(newest)} or older`;
   if (newest === undefined) return `${formatEnvoyVersion(oldest)} or newer`;
-  return compareVersions(oldest, newest) === 0
+  return compareEnvoyVersions(oldest, newest) === 0
     ? formatEnvoyVersion(oldest)
     : `${formatEnvoyVersion(oldest)} to ${formatEnvoyVersion(newest)}`;
 }

@@ -10,5 +10,5 @@ export function parseEnvoyVersion(text: string): EnvoyVersion | undefined {
 export const formatEnvoyVersion = ({ major, minor }: EnvoyVersion): string => `${major}.${minor}`;
 
 /** Negative if `one` is older. */
-export const compareVersions = (one: EnvoyVersion, other: EnvoyVersion): number =>
+export const compareEnvoyVersions = (one: EnvoyVersion, other: EnvoyVersion): number =>
   one.major - other.major || one.minor - other.minor;

@@ -1,11 +1,11 @@
 export {
-  builtFor,
+  claimBuiltFor,
+  claimForAbi,
+  claimForRange,
   closeRange,
   envoyOfAbi,
-  fromAbi,
-  claimProblem,
-  supports,
   versionAnnotation,
   type VersionClaim,
+  versionClaimProblem,
 } from "./claim.ts";
-export { compareVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";
+export { compareEnvoyVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";

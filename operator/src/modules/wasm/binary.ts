@@ -1,17 +1,17 @@
 // https://webassembly.github.io/spec/core/binary/
 import { ModuleFault } from "../fault.ts";
 
-export const unreadable = (why: string) =>
+export const unreadableWasm = (why: string) =>
   new ModuleFault("InvalidModule", `the calls of the wasm plugin cannot be restricted: ${why}`);
 
-export const unsupported = (what: string, code: number) =>
-  unreadable(`${what} 0x${code.toString(16)} is not supported`);
+export const unsupportedWasm = (what: string, code: number) =>
+  unreadableWasm(`${what} 0x${code.toString(16)} is not supported`);
 
 /** The codes of the value types that we support: numbers, vectors, and untyped references. */
 const valueTypes = new Set([0x7f, 0x7e, 0x7d, 0x7c, 0x7b, 0x70, 0x6f, 0x69]);
 
 /** Reads a part of a module, and makes a copy in which some indices are replaced. */
-export class Cursor {
+export class WasmCursor {
   readonly #bytes: Buffer;
   readonly #copied: Buffer[] = [];
   #copiedTo = 0;
@@ -27,7 +27,7 @@ export class Cursor {
 
   peek(): number {
     const byte = this.#bytes[this.#at];
-    if (byte === undefined) throw unreadable("it is truncated");
+    if (byte === undefined) throw unreadableWasm("it is truncated");
     return byte;
   }
 
@@ -45,12 +45,12 @@ export class Cursor {
       value += (byte & 0x7f) * weight;
       if (byte < 0x80) return value;
     }
-    throw unreadable("an integer is too long");
+    throw unreadableWasm("an integer is too long");
   }
 
   /** Reads bytes. Without a `length`, it first reads that from the input. */
   bytes(length = this.integer()): Buffer {
-    if (this.#at + length > this.#bytes.length) throw unreadable("it is truncated");
+    if (this.#at + length > this.#bytes.length) throw unreadableWasm("it is truncated");
     return this.#bytes.subarray(this.#at, (this.#at += length));
   }
 
@@ -62,7 +62,7 @@ export class Cursor {
 
   valueType(): void {
     const type = this.byte();
-    if (!valueTypes.has(type)) throw unsupported("type", type);
+    if (!valueTypes.has(type)) throw unsupportedWasm("type", type);
   }
 
   replaceIndex(replacements: ReadonlyMap<number, number>): void {
@@ -75,7 +75,7 @@ export class Cursor {
 
   /** Returns the copy with the replaced indices. Throws unless everything has been read. */
   copy(): Buffer {
-    if (!this.isAtEnd) throw unreadable("a section is longer than its content");
+    if (!this.isAtEnd) throw unreadableWasm("a section is longer than its content");
     return this.#copiedTo === 0 ? this.#bytes : Buffer.concat([...this.#copied, this.#bytes.subarray(this.#copiedTo)]);
   }
 }

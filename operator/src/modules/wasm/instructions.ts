@@ -1,11 +1,11 @@
 // https://webassembly.github.io/spec/core/binary/instructions.html
-import { type Cursor, unsupported } from "./binary.ts";
+import { unsupportedWasm, type WasmCursor } from "./binary.ts";
 
 /** New indices of functions, by their old ones. */
 export type Redirects = ReadonlyMap<number, number>;
 
 /** Reads what follows an opcode. */
-type Operands = (cursor: Cursor, redirects: Redirects) => unknown;
+type Operands = (cursor: WasmCursor, redirects: Redirects) => unknown;
 
 const range = (first: number, last: number) => Array.from({ length: last - first + 1 }, (_, at) => first + at);
 
@@ -18,16 +18,16 @@ function byOpcode(...rows: (readonly [Operands, readonly number[]])[]): readonly
 const none: Operands = () => undefined;
 const one: Operands = (cursor) => cursor.integer();
 const two: Operands = (cursor) => cursor.integer() + cursor.integer();
-const fixed = (length: number) => (cursor: Cursor) => cursor.bytes(length);
+const fixed = (length: number) => (cursor: WasmCursor) => cursor.bytes(length);
 
-function address(cursor: Cursor): void {
+function address(cursor: WasmCursor): void {
   const alignment = cursor.integer();
   // A larger value would have flag bits that announce more operands, such as the index of a memory.
-  if (alignment > 4) throw unsupported("alignment", alignment);
+  if (alignment > 4) throw unsupportedWasm("alignment", alignment);
   cursor.integer();
 }
 
-function blockType(cursor: Cursor): void {
+function blockType(cursor: WasmCursor): void {
   if (cursor.peek() > 0x40 && cursor.peek() < 0x80) cursor.valueType();
   else cursor.integer();
 }
@@ -37,7 +37,7 @@ function prefixed(...rows: Parameters<typeof byOpcode>): Operands {
   return (cursor, redirects) => {
     const opcode = cursor.integer();
     const operands = table[opcode];
-    if (operands === undefined) throw unsupported("extended instruction", opcode);
+    if (operands === undefined) throw unsupportedWasm("extended instruction", opcode);
     operands(cursor, redirects);
   };
 }
@@ -52,7 +52,7 @@ const vector = prefixed(
   [none, [...range(14, 20), ...range(35, 83), ...range(94, 0x113)]],
 );
 
-function tryTable(cursor: Cursor, redirects: Redirects): void {
+function tryTable(cursor: WasmCursor, redirects: Redirects): void {
   blockType(cursor);
   cursor.list(() => (cursor.byte() < 2 ? two : one)(cursor, redirects));
 }
@@ -82,10 +82,10 @@ const instructions = byOpcode(
 );
 
 /** Reads one instruction, and replaces the function indices in it. Returns its opcode. */
-export function redirectInstruction(cursor: Cursor, redirects: Redirects): number {
+export function redirectInstruction(cursor: WasmCursor, redirects: Redirects): number {
   const opcode = cursor.byte();
   const operands = instructions[opcode];
-  if (operands === undefined) throw unsupported("instruction", opcode);
+  if (operands === undefined) throw unsupportedWasm("instruction", opcode);
   operands(cursor, redirects);
   return opcode;
 }
@@ -94,6 +94,6 @@ export function redirectInstruction(cursor: Cursor, redirects: Redirects): numbe
  * Replaces the function indices in a constant expression. Such an expression has no nested blocks, so it ends at the
  * first `end`.
  */
-export function redirectConstant(cursor: Cursor, redirects: Redirects): void {
+export function redirectConstant(cursor: WasmCursor, redirects: Redirects): void {
   while (redirectInstruction(cursor, redirects) !== end);
 }

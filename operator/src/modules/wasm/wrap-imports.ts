@@ -1,5 +1,5 @@
 // https://webassembly.github.io/spec/core/binary/modules.html
-import { Cursor, encodeBytes, encodeInteger, encodeList, unreadable, unsupported } from "./binary.ts";
+import { encodeBytes, encodeInteger, encodeList, unreadableWasm, unsupportedWasm, WasmCursor } from "./binary.ts";
 import { redirectConstant, redirectInstruction, type Redirects } from "./instructions.ts";
 
 const ids = { import: 2, function: 3, table: 4, memory: 5, global: 6, export: 7, start: 8, element: 9, code: 10 };
@@ -14,12 +14,12 @@ export function wrapImports(
   module: Buffer,
   wrapperOf: (name: string, index: number) => Buffer | undefined,
 ): Buffer | undefined {
-  const file = new Cursor(module);
+  const file = new WasmCursor(module);
   const header = file.bytes(8);
   const sections: { readonly id: number; readonly content: Buffer }[] = [];
   while (!file.isAtEnd) sections.push({ id: file.byte(), content: file.bytes() });
-  function entriesOf<T>(wanted: number, read: (cursor: Cursor) => T): T[] {
-    const cursor = new Cursor(sections.find(({ id }) => id === wanted)?.content ?? encodeList([]));
+  function entriesOf<T>(wanted: number, read: (cursor: WasmCursor) => T): T[] {
+    const cursor = new WasmCursor(sections.find(({ id }) => id === wanted)?.content ?? encodeList([]));
     return cursor.list(() => read(cursor));
   }
 
@@ -33,11 +33,11 @@ export function wrapImports(
   // Demand a single memory. Otherwise a wrapper might check arguments in one memory while Envoy reads them from
   // another.
   if (imports.filter(({ kind }) => kind === kinds.memory).length + entriesOf(ids.memory, skipLimits).length !== 1)
-    throw unreadable("it must have exactly one memory");
+    throw unreadableWasm("it must have exactly one memory");
 
   const types = entriesOf(ids.function, (cursor) => cursor.integer());
   const redirects = new Map(wrappers.map(({ index }, at) => [index, functions.length + types.length + at]));
-  const bodies = entriesOf(ids.code, (cursor) => redirectBody(new Cursor(cursor.bytes()), redirects));
+  const bodies = entriesOf(ids.code, (cursor) => redirectBody(new WasmCursor(cursor.bytes()), redirects));
   const extended = new Map([
     [ids.function, encodeList([...types, ...wrappers.map(({ type }) => type)].map(encodeInteger))],
     [ids.code, encodeList([...bodies, ...wrappers.map(({ body }) => body)].map(encodeBytes))],
@@ -49,44 +49,44 @@ export function wrapImports(
   return Buffer.concat([header, ...rewritten]);
 }
 
-function readImport(cursor: Cursor) {
+function readImport(cursor: WasmCursor) {
   cursor.bytes();
   const [name, kind] = [cursor.bytes().toString(), cursor.byte()];
   if (kind === kinds.function) return { name, kind, type: cursor.integer() };
   if (kind === kinds.table) skipTable(cursor);
   else if (kind === kinds.memory) skipLimits(cursor);
   else if (kind === kinds.global) skipGlobalType(cursor);
-  else throw unsupported("import", kind);
+  else throw unsupportedWasm("import", kind);
   return { name, kind, type: 0 };
 }
 
-function skipLimits(cursor: Cursor): void {
+function skipLimits(cursor: WasmCursor): void {
   const flags = cursor.byte();
-  if (flags > 3) throw unsupported("limit", flags);
+  if (flags > 3) throw unsupportedWasm("limit", flags);
   cursor.integer();
   if (flags & 1) cursor.integer();
 }
 
 /** Rejects a table with an initial value, which could be a function. */
-function skipTable(cursor: Cursor): void {
+function skipTable(cursor: WasmCursor): void {
   cursor.valueType();
   skipLimits(cursor);
 }
 
-function skipGlobalType(cursor: Cursor): void {
+function skipGlobalType(cursor: WasmCursor): void {
   cursor.valueType();
   cursor.byte();
 }
 
-function redirectBody(cursor: Cursor, redirects: Redirects): Buffer {
+function redirectBody(cursor: WasmCursor, redirects: Redirects): Buffer {
   cursor.list(() => [cursor.integer(), cursor.valueType()]);
   while (!cursor.isAtEnd) redirectInstruction(cursor, redirects);
   return cursor.copy();
 }
 
 function redirectSection(id: number, content: Buffer, redirects: Redirects): Buffer {
-  if (id > lastId) throw unsupported("section", id);
-  const cursor = new Cursor(content);
+  if (id > lastId) throw unsupportedWasm("section", id);
+  const cursor = new WasmCursor(content);
   if (id === ids.start) cursor.replaceIndex(redirects);
   else if (id === ids.table) cursor.list(() => skipTable(cursor));
   else if (id === ids.global) cursor.list(() => [skipGlobalType(cursor), redirectConstant(cursor, redirects)]);
@@ -96,15 +96,15 @@ function redirectSection(id: number, content: Buffer, redirects: Redirects): Buf
   return cursor.copy();
 }
 
-function redirectExport(cursor: Cursor, redirects: Redirects): void {
+function redirectExport(cursor: WasmCursor, redirects: Redirects): void {
   cursor.bytes();
   if (cursor.byte() === kinds.function) cursor.replaceIndex(redirects);
   else cursor.integer();
 }
 
-function redirectElements(cursor: Cursor, redirects: Redirects): void {
+function redirectElements(cursor: WasmCursor, redirects: Redirects): void {
   const flags = cursor.integer();
-  if (flags > 7) throw unsupported("element segment", flags);
+  if (flags > 7) throw unsupportedWasm("element segment", flags);
   const [hasTable, hasOffset, hasType, hasExpressions] = [flags % 4 === 2, flags % 2 === 0, flags % 4 > 0, flags >= 4];
   if (hasTable) cursor.integer();
   if (hasOffset) redirectConstant(cursor, redirects);

@@ -1,6 +1,11 @@
 import { existsSync } from "node:fs";
 import type { AgentAssignments } from "../delivery/index.ts";
-import { isSignatureReason, ownArchitecture, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
+import {
+  hostArchitecture,
+  isSignatureReason,
+  type RunningModuleStore,
+  type WantedModule,
+} from "../../modules/index.ts";
 import {
   mirrorPrefix,
   type ModuleSupply,
@@ -21,7 +26,7 @@ export type AgentModules = ModuleSupply & {
   readonly onChange: (listener: () => void) => () => void;
 };
 
-export function createAgentModules(store: RunningModuleStore, architecture = ownArchitecture): AgentModules {
+export function createAgentModules(store: RunningModuleStore, architecture = hostArchitecture): AgentModules {
   let assignments: AgentAssignments = new Map();
   let byId: ReadonlyMap<string, Assignment> = new Map();
   /** The files that Envoy may have loaded, by the id of their assignment. */

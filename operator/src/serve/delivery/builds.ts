@@ -3,8 +3,8 @@
 // architecture.
 import { compareText } from "../../core/lib/index.ts";
 import {
+  hostArchitecture,
   type ModuleState,
-  ownArchitecture,
   type ReadyModule,
   type RunningModuleStore,
   type WantedModule,
@@ -25,7 +25,7 @@ export type ProcessorBuild = { readonly architecture: string; readonly module: R
  * The class's CPU architecture. Envoys that do not report theirs get its build, and the shared resources name that
  * build.
  */
-export const usualArchitecture = ({ policy }: WantedModule): string => policy.architecture ?? ownArchitecture;
+export const usualArchitecture = ({ policy }: WantedModule): string => policy.architecture ?? hostArchitecture;
 
 export const architectureOf = (platform: Platform): string => platform.slice(platform.indexOf("/") + 1);
 const versionOf = (platform: Platform): string => platform.slice(0, platform.indexOf("/"));

@@ -13,7 +13,7 @@ import {
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { type Clock, silentLogger } from "../../core/lib/index.ts";
-import { ownArchitecture, type ModuleState, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
+import { hostArchitecture, type ModuleState, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import { frameMessage, type Relay, unframeMessage } from "../ads/index.ts";
 import { createManualClock } from "../ads/testing/index.ts";
 import { filterOf, parseReference, typeUrls, usableOf } from "../relay/index.ts";
@@ -93,7 +93,7 @@ function createEnvoy(name: string) {
   const version = { case: "userAgentBuildVersion", value: { version: { majorNumber: 1, minorNumber: 40 } } } as const;
   const node = {
     ...create(NodeSchema, { id: name, cluster: proxy, userAgentVersionType: version }),
-    metadata: { architecture: ownArchitecture },
+    metadata: { architecture: hostArchitecture },
   };
   let relay: Relay | undefined;
   let got: Buffer | undefined;

@@ -1,11 +1,11 @@
 // The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
 // on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
 import {
-  canFill,
   effectiveSettings,
-  keepingValues,
+  hasAllValues,
   type ModuleFailure,
   type WantedModule,
+  withEarlierValues,
   withoutSecrets,
 } from "../../modules/index.ts";
 import { usualArchitecture } from "./builds.ts";
@@ -163,7 +163,7 @@ export function step(before: Life, event: LifeEvent, nowMs: number): Life {
     (each) =>
       each.kind === kind &&
       each.use === use &&
-      canFill(each.settings, values) &&
+      hasAllValues(each.settings, values) &&
       ![each.settings, effectiveSettings(each.settings, values)].some((settings) =>
         life.withdrawal?.revisions.includes(revisionId({ ...each, settings })),
       ),
@@ -222,7 +222,7 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
 function edited(before: Life, { key, wanted: stated, envoy }: LifeEvent & { readonly kind: "edited" }): Life {
   const inUse = before.served.map(({ settings }) => settings);
   const wanted = stated.values
-    ? { ...stated, values: keepingValues(stated.values, before.wanted.values, inUse) }
+    ? { ...stated, values: withEarlierValues(stated.values, before.wanted.values, inUse) }
     : stated;
   const revision = revisionOf(wanted);
   const edit = idOf(key, revision, wanted.edition, wanted.envoy);

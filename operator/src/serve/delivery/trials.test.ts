@@ -8,7 +8,7 @@ import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/bas
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
 import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
 import { Sensitive, silentLogger, systemClock } from "../../core/lib/index.ts";
-import { filledOf, filledSettings, type WantedModule } from "../../modules/index.ts";
+import { filledSettings, toFilledFields, type WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
 import type { EnvoyPod } from "./first-envoys.ts";
@@ -104,7 +104,7 @@ describe("the trials of modules", function () {
   it("keep the previous value of a Secret if the new one fails, and after a restart give neither", async () => {
     async function give(delivery: Delivery, version: string, text: string) {
       const values = { version, byVersion: { [version]: { key: new Sensitive(text) } }, hasSecrets: true };
-      const settings = JSON.stringify({ config: "{}", filled: filledOf(values) });
+      const settings = JSON.stringify({ config: "{}", filled: toFilledFields(values) });
       delivery.want(new Map([["0", { ...wanted(""), settings, values }]]));
       await delivery.settled();
       const state = delivery.state("0");

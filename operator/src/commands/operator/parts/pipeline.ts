@@ -6,7 +6,7 @@ import {
   createNodeAuthorizer,
   type NodeAuthorizer,
 } from "../../../mesh/node-identity/kubernetes/index.ts";
-import type { Nodes } from "../../../mesh/nodes/index.ts";
+import type { MeshNodeManager } from "../../../mesh/nodes/index.ts";
 import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
 import {
   type AdsServer,
@@ -51,7 +51,7 @@ export type Later = {
   readonly tryModule: TryModule;
   readonly isViewCurrent: () => boolean;
   readonly isViewUntroubled: () => boolean;
-  readonly meshEnvoys: Nodes["envoys"];
+  readonly meshEnvoys: MeshNodeManager["envoys"];
 };
 
 export async function createPipeline(

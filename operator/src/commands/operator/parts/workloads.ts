@@ -3,7 +3,7 @@ import { imageUser } from "../../../cluster/infra/index.ts";
 import { absoluteName, systemClock } from "../../../core/lib/index.ts";
 import type { TryModule } from "../../../serve/delivery/index.ts";
 import { createHeldRuntimes } from "../held-runtimes.ts";
-import { createNodes, type Nodes } from "../../../mesh/nodes/index.ts";
+import { createMeshNodeManager, type MeshNodeManager } from "../../../mesh/nodes/index.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createPodTrials } from "../pod-trials.ts";
 import { createProxies, type Proxies } from "../proxies.ts";
@@ -16,7 +16,7 @@ export type Workloads = {
   readonly runtimes: ReturnType<typeof createHeldRuntimes>;
   readonly proxies: Proxies;
   /** Undefined if the mesh is not installed. */
-  readonly nodes: Nodes | undefined;
+  readonly nodes: MeshNodeManager | undefined;
 };
 
 export function createWorkloads(options: OperatorOptions, replica: Replica, { applier }: Writers): Workloads {
@@ -65,6 +65,15 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
     ...(options.proxyImage !== undefined && { image: options.proxyImage }),
     ...(options.agentImage !== undefined && { agentImage: options.agentImage }),
   });
-  const nodes = createNodes({ ...options, api, namespaces, identity, election, nodeAuthorizer, reconciler, ads });
+  const nodes = createMeshNodeManager({
+    ...options,
+    api,
+    namespaces,
+    identity,
+    election,
+    nodeAuthorizer,
+    reconciler,
+    ads,
+  });
   return { tryInPod, runtimes, proxies, nodes };
 }

@@ -13,7 +13,7 @@ import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.t
 import { usesDiscovery } from "../../../filters/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
 import { type FetchPolicy, type HttpClient, readBody } from "../../../modules/index.ts";
-import { clientFor, fetchProvider } from "../../../providers/index.ts";
+import { createProviderClient, fetchProvider } from "../../../providers/index.ts";
 import { type DoctorResult, error, ok } from "../result.ts";
 
 export type LoginSettings = {
@@ -42,7 +42,7 @@ export async function tryProvider(login: LoginSettings): Promise<readonly Doctor
     ...(oidc.keysURL !== undefined && { keysUrl: oidc.keysURL }),
     ...(authorities !== undefined && { authorities }),
   };
-  const client = clientFor(source, { policies, allowsLoopback: false }, 0);
+  const client = createProviderClient(source, { policies, allowsLoopback: false }, 0);
   const provider = { ...(await fetchProvider(source, client, timeoutSignal(), async () => undefined)), ...oidc };
   const { authorizationEndpoint, tokenEndpoint } = provider;
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)

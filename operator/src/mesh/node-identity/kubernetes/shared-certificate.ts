@@ -41,7 +41,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
   const secret = objectKey(namespace, nodeSecretName);
   let data: SecretData | undefined;
   /** Undefined until the certificate has been written, and while it is written again. */
-  let term: Term | undefined;
+  let validity: Term | undefined;
   let work = Promise.resolve();
   let cancel: (() => void) | undefined;
   let isClosed = false;
@@ -49,13 +49,13 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
   async function write(): Promise<void> {
     cancel?.();
     if (isClosed || !election.isLeader()) return;
-    term = undefined;
+    validity = undefined;
     try {
       const before = data;
       const written = await applyNodeSecret(options, namespace, before);
       // If the watch has reported the Secret during the write, its report is newer and is kept.
       if (data === before) data = written;
-      term = proxyTermOf(written);
+      validity = proxyTermOf(written);
     } catch (error) {
       logger.warn({ secret, err: messageOf(error) }, "the nodes' shared certificate cannot be written; trying again");
       if (!isClosed) cancel = systemClock.after(retryMs, update);
@@ -77,7 +77,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
       }
     },
     renew: () => {
-      if (term !== undefined && isDue(term, Date.now())) update();
+      if (validity !== undefined && isDue(validity, Date.now())) update();
     },
     close: () => {
       isClosed = true;

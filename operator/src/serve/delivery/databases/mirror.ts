@@ -3,7 +3,13 @@
 import { chmod } from "node:fs/promises";
 import { gatewayOf } from "../../../core/ir/index.ts";
 import { type DatabaseKind, databaseKinds, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
-import { download, expectOk, maxDatabaseBytes, readBody, type RunningDatabaseStore } from "../../../modules/index.ts";
+import {
+  downloadToFile,
+  expectOk,
+  maxDatabaseBytes,
+  readBody,
+  type RunningDatabaseStore,
+} from "../../../modules/index.ts";
 import type { Authorization, AuthorizeRequest, Peer } from "../../ads/index.ts";
 import { getFromMirror, type OperatorAccess } from "../mirror-client.ts";
 import type { DatabaseSupply } from "./local-databases.ts";
@@ -53,7 +59,7 @@ export function mirrorSupply(access: () => OperatorAccess, nodeCluster: () => st
     },
     save: async (kind, { sha256 }, path, signal) => {
       const response = await expectOk(await get(kind, sha256, signal), what);
-      if ((await download(response, { path, maxBytes: maxDatabaseBytes, what })) !== sha256)
+      if ((await downloadToFile(response, { path, maxBytes: maxDatabaseBytes, what })) !== sha256)
         throw new Error(`${what} does not have the sha256 ${sha256}`);
       // Envoy may run as another user.
       await chmod(path, 0o644);

@@ -3,8 +3,8 @@ import { stat } from "node:fs/promises";
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import { Semaphore } from "../semaphore.ts";
-import { judgeFile, type SignedFile } from "./judge-file.ts";
-import type { Signed, Verdict } from "./verify.ts";
+import { type SignedFile, verifyFileSignature } from "./verify-file.ts";
+import type { SignatureVerdict, SignedArtifact } from "./verify.ts";
 
 const suffixes = [".sigstore.json", ".sig"];
 /**
@@ -16,30 +16,30 @@ const maxInlineBytes = 1024 * 1024;
 const threads = new Semaphore(2);
 
 /**
- * Describes where the signatures of a plain file can be. `readBeside` reads the file that has the module's name plus a
+ * Describes where the signatures of a plain file can be. `readSibling` reads the file that has the module's name plus a
  * suffix, and returns undefined if there is none.
  */
 export const signedFile = (
   path: string,
   name: string,
-  readBeside: (suffix: string) => Promise<Buffer | undefined>,
+  readSibling: (suffix: string) => Promise<Buffer | undefined>,
   signal: AbortSignal,
-): Signed => ({
+): SignedArtifact => ({
   name,
-  places: suffixes.map(
+  locations: suffixes.map(
     (suffix) =>
       async function* (policy) {
-        const signature = await readBeside(suffix);
+        const signature = await readSibling(suffix);
         if (signature === undefined) return;
         const file = { path, signature, policy };
         const isSmall = (await stat(path)).size <= maxInlineBytes;
-        yield isSmall ? judgeFile(file) : threads.run(() => judgeInThread(file, signal));
+        yield isSmall ? verifyFileSignature(file) : threads.run(() => verifyInThread(file, signal));
       },
   ),
   advice: `write it to ${name}${suffixes[0]} with cosign sign-blob --bundle`,
 });
 
-async function judgeInThread(workerData: SignedFile, signal: AbortSignal): Promise<Verdict> {
+async function verifyInThread(workerData: SignedFile, signal: AbortSignal): Promise<SignatureVerdict> {
   signal.throwIfAborted();
   const thread = new Worker(new URL(`./file-thread${extname(import.meta.url)}`, import.meta.url), { workerData });
   try {

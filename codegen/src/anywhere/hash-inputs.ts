@@ -2,8 +2,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
 import { hashFiles } from "../run/hash.ts";
-import type { Arguments } from "./arguments.ts";
-import { compare } from "./definition.ts";
+import type { CodegenArguments } from "./arguments.ts";
+import { compareText } from "./crd.ts";
 import type { GoModule } from "./from-go.ts";
 import type { InputFile } from "./input-files.ts";
 import { moduleRoot } from "./module-root.ts";
@@ -12,7 +12,7 @@ const packageFolder = path.join(import.meta.dirname, "../..");
 
 /** A hash of everything that the output depends on: this program, its options and its input. */
 export async function hashInputs(
-  args: Arguments,
+  args: CodegenArguments,
   module: GoModule | undefined,
   files: readonly InputFile[] = [],
 ): Promise<string> {
@@ -44,10 +44,10 @@ async function hashSources(folder: string): Promise<string> {
 async function sourcesBelow(folder: string): Promise<readonly string[]> {
   const found: string[] = [];
   for (const entry of await readdir(folder, { withFileTypes: true })) {
-    const place = path.join(folder, entry.name);
-    if (entry.isDirectory() && !/^[._]|^node_modules$/.test(entry.name)) found.push(...(await sourcesBelow(place)));
+    const entryPath = path.join(folder, entry.name);
+    if (entry.isDirectory() && !/^[._]|^node_modules$/.test(entry.name)) found.push(...(await sourcesBelow(entryPath)));
     if (entry.isFile() && /\.go$|^go\.(mod|sum)$/.test(entry.name) && !entry.name.endsWith("_test.go"))
-      found.push(place);
+      found.push(entryPath);
   }
-  return found.toSorted(compare);
+  return found.toSorted(compareText);
 }

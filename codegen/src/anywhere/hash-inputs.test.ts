@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { Arguments } from "./arguments.ts";
-import { hashInputs } from "./inputs.ts";
+import type { CodegenArguments } from "./arguments.ts";
+import { hashInputs } from "./hash-inputs.ts";
 
 describe("hashInputs() for a Go module in a folder", () => {
   let folder: string;
@@ -11,7 +11,7 @@ describe("hashInputs() for a Go module in a folder", () => {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
   };
-  const args: Arguments = {
+  const args: CodegenArguments = {
     source: { kind: "go", from: "x", packages: ["./api/..."], markers: undefined },
     out: "out",
     constructs: false,
@@ -20,7 +20,7 @@ describe("hashInputs() for a Go module in a folder", () => {
     force: false,
     quiet: true,
   };
-  const hash = (more: Partial<Arguments> = {}) =>
+  const hash = (more: Partial<CodegenArguments> = {}) =>
     hashInputs({ ...args, ...more }, { name: "x", folder: path.join(folder, "api"), version: undefined });
 
   beforeEach(() => {

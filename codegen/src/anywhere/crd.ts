@@ -1,5 +1,5 @@
 /** The relevant fields of a CustomResourceDefinition (apiextensions.k8s.io/v1). */
-export type Definition = {
+export type Crd = {
   readonly group: string;
   readonly kind: string;
   readonly listKind: string;
@@ -8,12 +8,12 @@ export type Definition = {
   readonly shortNames: readonly string[];
   readonly categories: readonly string[];
   readonly isNamespaced: boolean;
-  readonly versions: readonly DefinitionVersion[];
+  readonly versions: readonly CrdVersion[];
   /** The complete definition. */
   readonly whole: Fields;
 };
 
-export type DefinitionVersion = {
+export type CrdVersion = {
   readonly name: string;
   readonly isServed: boolean;
   readonly isStorage: boolean;
@@ -33,7 +33,7 @@ export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(val
 export const textsOf = (value: unknown): readonly string[] => listOf(value).filter((item) => typeof item === "string");
 
 /** Reads a CRD; returns a message if it is invalid. */
-export function readDefinition(whole: Fields): Definition | string {
+export function readCrd(whole: Fields): Crd | string {
   if (whole["apiVersion"] !== "apiextensions.k8s.io/v1")
     return `apiVersion is ${JSON.stringify(whole["apiVersion"])}; only apiextensions.k8s.io/v1 is read`;
   const spec = fieldsOf(whole["spec"]);
@@ -44,7 +44,7 @@ export function readDefinition(whole: Fields): Definition | string {
   if (!isName(kind, /^[A-Za-z][A-Za-z0-9]*$/)) return "spec.names.kind is not the name of a kind";
   if (!isName(plural, /^[a-z]([-a-z0-9]*[a-z0-9])?$/)) return "spec.names.plural is not a name";
   if (scope !== "Namespaced" && scope !== "Cluster") return "spec.scope is neither Namespaced nor Cluster";
-  const versions: DefinitionVersion[] = [];
+  const versions: CrdVersion[] = [];
   for (const [index, version] of listOf(spec["versions"]).entries()) {
     const read = readVersion(fieldsOf(version));
     if (typeof read === "string") return `spec.versions[${index}]: ${read}`;
@@ -67,7 +67,7 @@ export function readDefinition(whole: Fields): Definition | string {
   };
 }
 
-function readVersion(version: Fields): DefinitionVersion | string {
+function readVersion(version: Fields): CrdVersion | string {
   const { name, served, storage, deprecated } = version;
   if (!isName(name, /^[a-z]([-a-z0-9]*[a-z0-9])?$/)) return "name is not the name of a version";
   const schema = fieldsOf(version["schema"])["openAPIV3Schema"];
@@ -87,13 +87,13 @@ function readVersion(version: Fields): DefinitionVersion | string {
 const isName = (value: unknown, form: RegExp): value is string => typeof value === "string" && form.test(value);
 
 /** The file name that controller-gen gives to a CRD. */
-export const fileOf = ({ group, plural }: Definition): string => `${group}_${plural}.yaml`;
+export const crdFileName = ({ group, plural }: Crd): string => `${group}_${plural}.yaml`;
 
 /** Sorts by group, then by kind. */
-export const sorted = (definitions: readonly Definition[]): readonly Definition[] =>
-  definitions.toSorted((left, right) => compare(`${left.group}/${left.kind}`, `${right.group}/${right.kind}`));
+export const sortCrds = (definitions: readonly Crd[]): readonly Crd[] =>
+  definitions.toSorted((left, right) => compareText(`${left.group}/${left.kind}`, `${right.group}/${right.kind}`));
 
-export const compare = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
+export const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
 /** The name of the generated TypeScript module that has this version of a kind: `group/version`. */
-export const moduleOf = ({ group }: Definition, { name }: DefinitionVersion): string => `${group}/${name}`;
+export const moduleNameOf = ({ group }: Crd, { name }: CrdVersion): string => `${group}/${name}`;

@@ -2,12 +2,12 @@ import { hash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { SignaturePolicy } from "../types.ts";
 import { readDetached } from "./signature.ts";
-import { judge, type Verdict } from "./verify.ts";
+import { type SignatureVerdict, verifySignature } from "./verify.ts";
 
 /** A file to verify. `signature` is the content of the signature file beside it. */
 export type SignedFile = { readonly path: string; readonly signature: Uint8Array; readonly policy: SignaturePolicy };
 
-export async function judgeFile({ path, signature, policy }: SignedFile): Promise<Verdict> {
+export async function verifyFileSignature({ path, signature, policy }: SignedFile): Promise<SignatureVerdict> {
   const file = await readFile(path);
-  return judge(readDetached(Buffer.from(signature), file), [`sha256:${hash("sha256", file)}`], policy);
+  return verifySignature(readDetached(Buffer.from(signature), file), [`sha256:${hash("sha256", file)}`], policy);
 }

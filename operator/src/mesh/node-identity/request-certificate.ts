@@ -1,6 +1,6 @@
 import { Client, credentials, status } from "@grpc/grpc-js";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
-import { certificateMethod, type CertificateRequest, formatRequest } from "./protocol.ts";
+import { certificateMethod, type CertificateRequest, formatCertificateRequest } from "./protocol.ts";
 
 export type OperatorAddress = {
   readonly host: string;
@@ -12,7 +12,7 @@ export type OperatorAddress = {
 /** The content of the Secret that all nodes mount. */
 export type SharedFiles = { readonly authorities: string; readonly certificate: string; readonly key: string };
 
-export type Reply =
+export type CertificateReply =
   | { readonly kind: "issued"; readonly certificate: string }
   /** The operator belongs to a release in which all nodes share one certificate. */
   | { readonly kind: "earlier operator" }
@@ -24,11 +24,11 @@ const timeoutMs = 10_000;
  * Asks the operator for a node's certificate. Each call has a connection of its own, so that it may reach another
  * replica.
  */
-export async function askOperator(
+export async function requestNodeCertificate(
   { host, port, serverName }: OperatorAddress,
   { authorities, certificate, key }: SharedFiles,
   request: CertificateRequest,
-): Promise<Reply> {
+): Promise<CertificateReply> {
   const client = new Client(
     `${host.includes(":") ? `[${host}]` : host}:${port}`,
     credentials.createSsl(trustAnchorsOf(authorities), Buffer.from(key), Buffer.from(certificate)),
@@ -41,15 +41,20 @@ export async function askOperator(
       "grpc.enable_channelz": 0,
     },
   );
-  const { promise, resolve } = Promise.withResolvers<Reply>();
+  const { promise, resolve } = Promise.withResolvers<CertificateReply>();
   const deadline = Date.now() + timeoutMs;
-  client.makeUnaryRequest(certificateMethod, formatRequest, String, request, { deadline }, (error, issued = "") =>
-    resolve(error ? failureOf(error) : { kind: "issued", certificate: issued }),
+  client.makeUnaryRequest(
+    certificateMethod,
+    formatCertificateRequest,
+    String,
+    request,
+    { deadline },
+    (error, issued = "") => resolve(error ? failureOf(error) : { kind: "issued", certificate: issued }),
   );
   return await promise.finally(() => client.close());
 }
 
-function failureOf({ code, details }: { readonly code: status; readonly details: string }): Reply {
+function failureOf({ code, details }: { readonly code: status; readonly details: string }): CertificateReply {
   if (code === status.UNIMPLEMENTED) return { kind: "earlier operator" };
   const isRefusal = code === status.PERMISSION_DENIED || code === status.INVALID_ARGUMENT || code === status.INTERNAL;
   return { kind: isRefusal ? "refused" : "unreachable", message: details };

@@ -3,15 +3,15 @@
 import { parseJson } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { readBody } from "../http/index.ts";
-import { type Descriptor, digestOf, parseManifest, referrersTag, type Repository } from "../oci/index.ts";
+import { type Descriptor, parseOciManifest, referrersTag, type Repository, sha256Digest } from "../oci/index.ts";
 import type { SignaturePolicy } from "../types.ts";
-import { type Found, readBundle, readSignedLayer } from "./signature.ts";
-import { judge, type Signed } from "./verify.ts";
+import { readBundle, readSignedLayer, type SignatureOrProblem } from "./signature.ts";
+import { type SignedArtifact, verifySignature } from "./verify.ts";
 
 const maxSignatureBytes = 1024 * 1024;
 /**
- * The maximum number of downloads for each place where signatures can be, so that a registry cannot keep the operator
- * busy.
+ * The maximum number of downloads for each location where signatures can be, so that a registry cannot keep the
+ * operator busy.
  */
 const maxDownloads = 200;
 
@@ -28,20 +28,24 @@ const mayBeSignature = ({ artifactType = "" }: { readonly artifactType?: string 
  * Describes where the signatures of an image can be. `digests` are those of the index, if any, and of the image in it.
  * A signature of either covers the module.
  */
-export function signedImage(repository: Repository, digests: readonly string[], name: string): Signed {
+export function signedImage(repository: Repository, digests: readonly string[], name: string): SignedArtifact {
   const what = `a signature of ${name}`;
 
-  async function read(layer: Descriptor): Promise<Found> {
+  async function read(layer: Descriptor): Promise<SignatureOrProblem> {
     const bytes = await repository.blob(layer, (response) => readBody(response, maxSignatureBytes, what));
-    if (digestOf(bytes) !== layer.digest) return { problem: "a signature is damaged" };
+    if (sha256Digest(bytes) !== layer.digest) return { problem: "a signature is damaged" };
     return layer.mediaType === signedLayerType
       ? readSignedLayer(bytes, layer.annotations)
       : readBundle(parseJson(bytes.toString()));
   }
 
   /** Yields the signatures in a manifest, or in an index of such manifests, the latest first. */
-  async function* within(bytes: Buffer | undefined, budget: { left: number }, isEntry = false): AsyncIterable<Found> {
-    const manifest = bytes && parseManifest(bytes, what);
+  async function* within(
+    bytes: Buffer | undefined,
+    budget: { left: number },
+    isEntry = false,
+  ): AsyncIterable<SignatureOrProblem> {
+    const manifest = bytes && parseOciManifest(bytes, what);
     if (manifest === undefined || (manifest.kind === "index" && isEntry)) return;
     const parts =
       manifest.kind === "index"
@@ -71,16 +75,16 @@ export function signedImage(repository: Repository, digests: readonly string[], 
       for await (const page of repository.referrers(digest)) yield* within(page, budget);
     };
 
-  const judged = (place: () => AsyncIterable<Found>) =>
+  const verified = (location: () => AsyncIterable<SignatureOrProblem>) =>
     async function* (policy: SignaturePolicy) {
-      for await (const found of place()) yield judge(found, digests, policy);
+      for await (const found of location()) yield verifySignature(found, digests, policy);
     };
 
   return {
     name: name.includes("@") ? name : `${name} (${digests[0]})`,
-    places: digests
+    locations: digests
       .flatMap((each) => [atTag(`${referrersTag(each)}.sig`), atTag(referrersTag(each)), referring(each)])
-      .map(judged),
+      .map(verified),
     advice: "sign it with cosign sign, or with gatewright module push --key",
   };
 }
