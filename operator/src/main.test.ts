@@ -27,8 +27,8 @@ describe("the command", function () {
   it("exits with npx, which signals only the intermediate shell", async () => {
     const signals = new URL("commands/cli/end-signals.ts", import.meta.url).href;
     const server = `
-      const { endWithNpx } = await import("${signals}");
-      endWithNpx(process.env);
+      const { exitWithNpx } = await import("${signals}");
+      exitWithNpx(process.env);
       process.on("SIGTERM", () => { console.log("shutting down"); process.exit(0); });
       setInterval(() => {}, 1000);
       console.log("serving");`;

@@ -2,11 +2,11 @@
 import { enableCompileCache } from "node:module";
 import { join } from "node:path";
 import { userCacheFolder } from "./core/lib/cache-folder.ts";
-import { endEarly, endWithNpx } from "./commands/cli/end-signals.ts";
+import { exitOnEarlySignal, exitWithNpx } from "./commands/cli/end-signals.ts";
 
 // Before the slow imports: a server may get a signal at any moment.
-endEarly(process.argv[2]);
-endWithNpx(process.env);
+exitOnEarlySignal(process.argv[2]);
+exitWithNpx(process.env);
 
 // A reader that has seen enough (`gatewright translate … | head`) is no error.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {

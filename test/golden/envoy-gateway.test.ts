@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import {
+  type CatalogRow,
   catalogs,
-  fieldsIn,
+  fieldsOfRow,
   generalDifferences,
-  type Ruling,
 } from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
 import { fieldOf } from "../../operator/src/core/lib/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
@@ -69,13 +69,13 @@ describe("import from Envoy Gateway", function () {
   it("has every field that is not converted exactly, and every general difference, in its reference", () => {
     const page = new URL("../../docs/reference/commands/import-envoy-gateway.md", import.meta.url);
     const cell = (text: string) => text.replaceAll("|", String.raw`\|`);
-    const topicsOf = (ruling: Ruling) => fieldsIn(ruling).map((field) => field.split("=")[0]);
-    const isExact = ({ verdict }: Ruling) => verdict === "same" || verdict === "no effect";
+    const topicsOf = (ruling: CatalogRow) => fieldsOfRow(ruling).map((field) => field.split("=")[0]);
+    const isExact = ({ verdict }: CatalogRow) => verdict === "same" || verdict === "no effect";
     // A row for some values of a field stays, if the row for its other values does.
-    const needsRow = (ruling: Ruling, _: number, all: readonly Ruling[]) =>
+    const needsRow = (ruling: CatalogRow, _: number, all: readonly CatalogRow[]) =>
       all.some((other) => !isExact(other) && topicsOf(other).some((topic) => topicsOf(ruling).includes(topic)));
     const ofKinds = [...catalogs].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
-    const isShared = (ruling: Ruling) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
+    const isShared = (ruling: CatalogRow) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
     const tables = [
       ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,
       ...ofKinds.map(([kind, rulings]) => [kind, rulings.filter((ruling) => !isShared(ruling))] as const),

@@ -1,6 +1,6 @@
 // What the comparison with the real Envoy Gateway has shown: test/bench/conversion/README.md.
 import assert from "node:assert/strict";
-import { entriesOf, objectStates } from "../../operator/src/commands/import/report/report.ts";
+import { objectStates, toReportEntries } from "../../operator/src/commands/import/report/report.ts";
 import { at, find, textAt } from "../bench/conversion/fields.ts";
 import { manifest } from "../support/manifest.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";
@@ -26,7 +26,7 @@ function imported(...documents: readonly object[]) {
   const { manifests, notes } = importDocuments([gateway, ...documents], true);
   const lines = notes.map(({ source, topic, verdict, message }) => `${source?.name} ${topic}: ${verdict}, ${message}`);
   const filters = manifests.filter((each) => textAt(each, "kind") === "HTTPFilter");
-  const states = objectStates(entriesOf(notes)).map(
+  const states = objectStates(toReportEntries(notes)).map(
     ({ object, state, differs }) => `${object}: ${differs ? "differs" : state}`,
   );
   return { manifests, filters, states, report: lines.join("\n") };

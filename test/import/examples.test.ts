@@ -6,12 +6,12 @@ import {
   type Expectation,
   formatAspects,
   formatProbe,
-  type Outcome,
   type Probe,
+  type ProbeOutcome,
 } from "../../operator/src/commands/import/prove/proof.ts";
 import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
-import { createCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
-import { type Plan, planProof } from "../../operator/src/commands/import/prove/plan.ts";
+import { createTestCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
+import { planProof, type ProofPlan } from "../../operator/src/commands/import/prove/plan.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { type Example, examples, forwardedExamples, users } from "./support/examples.ts";
 import { configMap, deployment, objectsOf, secret, service, toYaml, withSnippets } from "./support/ingresses.ts";
@@ -50,7 +50,7 @@ const decoded = <T extends Expectation>(outcome: T): T =>
     ? { ...outcome, location: outcome["location"].replace(/\?.*/, decodeURIComponent) }
     : outcome;
 
-type Answers = ReadonlyMap<TestCase, Outcome | undefined>;
+type Answers = ReadonlyMap<TestCase, ProbeOutcome | undefined>;
 
 async function ask(testCases: readonly TestCase[], send: Nginx["send"]): Promise<Answers> {
   const outcomes = await send(testCases.map(({ probe }) => probe));
@@ -82,7 +82,7 @@ function describeExamples(
     let nginx: Nginx;
     let [fromNginx, fromEnvoy]: [Answers, Answers] = [new Map(), new Map()];
 
-    function planOf(text: string): Promise<Plan> {
+    function planOf(text: string): Promise<ProofPlan> {
       const objects = parseObjects(text);
       return planProof(
         importObjects(objects, {
@@ -104,7 +104,7 @@ function describeExamples(
 
     before(async () => {
       space = createWorkspace();
-      const { server, authority } = await createCertificates();
+      const { server, authority } = await createTestCertificates();
       const certificate = {
         ...secret("certificate", { "tls.crt": server.cert, "tls.key": server.key, "ca.crt": authority }),
         type: "kubernetes.io/tls",

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { importObjects } from "../../operator/src/commands/import/import.ts";
 import { parseSnippet } from "../../operator/src/commands/import/nginx/snippet.ts";
-import { parseLogLine } from "../../operator/src/commands/import/prove/access-log.ts";
-import { predict } from "../../operator/src/commands/import/prove/model.ts";
-import { probesOf } from "../../operator/src/commands/import/prove/probes.ts";
+import { parseNginxLogLine } from "../../operator/src/commands/import/prove/access-log.ts";
+import { predictNginx } from "../../operator/src/commands/import/prove/model.ts";
+import { deriveProbes } from "../../operator/src/commands/import/prove/probes.ts";
 import { differingAspects, formatProbe } from "../../operator/src/commands/import/prove/proof.ts";
-import { samplesOf } from "../../operator/src/commands/import/prove/samples.ts";
+import { sampleMatches } from "../../operator/src/commands/import/prove/samples.ts";
 import { loadText } from "../../operator/src/cluster/source/index.ts";
 import { fuzz, fuzzSettings, patternTokens, repeated, textOf } from "../support/fuzz.ts";
 import { examples } from "./support/examples.ts";
@@ -45,9 +45,9 @@ describe("import of arbitrary input", function () {
   it("parses log lines", () =>
     fuzz(
       orLong(textOf('] "GET /', " HTTP/1.1", '" ', "200 ", '"-" ', "[", "] ", "?")),
-      (text) => void parseLogLine(text),
+      (text) => void parseNginxLogLine(text),
     ));
-  it("finds samples for patterns", () => fuzz(orLong(textOf(...patternTokens)), (text) => void samplesOf(text)));
+  it("finds samples for patterns", () => fuzz(orLong(textOf(...patternTokens)), (text) => void sampleMatches(text)));
 
   it("writes only objects that an API server accepts", () => {
     const usual = examples.flatMap(({ ingresses }) =>
@@ -133,7 +133,7 @@ describe("import of arbitrary input", function () {
       const objects = parseObjects(space.read("in.yaml"));
       const testCases = importObjects(objects, usualOptions).sites.flatMap((site) =>
         site.chosen.flatMap((server) =>
-          probesOf(site, server).map((probe) => ({ host: server.host, probe, ...predict(site, probe) })),
+          deriveProbes(site, server).map((probe) => ({ host: server.host, probe, ...predictNginx(site, probe) })),
         ),
       );
       const answers = await nginx.send(testCases.map(({ probe }) => probe));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { Report } from "../../operator/src/commands/import/index.ts";
+import type { ImportReport } from "../../operator/src/commands/import/index.ts";
 import { examples, users } from "./support/examples.ts";
 import { objectsOf, secret, type TestIngress, withSnippets } from "./support/ingresses.ts";
 import { startNginx } from "./support/nginx.ts";
@@ -8,7 +8,7 @@ import { createWorkspace, gatewright, type Workspace } from "./support/workspace
 
 const example = (host: string) =>
   examples.flatMap(({ ingresses }) => ingresses).filter((each) => each.host === `${host}.example`);
-const mismatchesOf = ({ proof }: Report, host: string): string =>
+const mismatchesOf = ({ proof }: ImportReport, host: string): string =>
   (proof?.mismatches ?? [])
     .filter((each) => each.host === `${host}.example`)
     .map(({ request, expected, got }) => `${request}: ${expected} / ${got}`)

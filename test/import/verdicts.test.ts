@@ -1,7 +1,7 @@
 // The report may call a setting "same" or "no effect" only if a real nginx and a real Envoy agree in status, headers and body.
 import assert from "node:assert/strict";
 import { importObjects } from "../../operator/src/commands/import/import.ts";
-import { login, type Outcome, type Probe } from "../../operator/src/commands/import/prove/proof.ts";
+import { type Probe, type ProbeOutcome, testLogin } from "../../operator/src/commands/import/prove/proof.ts";
 import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
 import type { Note } from "../../operator/src/commands/import/report/notes.ts";
 import { envoyBinary } from "../support/envoy.ts";
@@ -19,7 +19,7 @@ const chunked = { ...posting(500_000), headers: { "transfer-encoding": "chunked"
 const failing = sending({ "x-probe-status": "404" });
 const origin = { origin: "https://a.example" };
 const crossing = [sending(origin), sending({ ...origin, "access-control-request-method": "PUT" }, "OPTIONS")];
-const signing = [{}, sending({ authorization: login.authorization })];
+const signing = [{}, sending({ authorization: testLogin.authorization })];
 const asking = [{}, sending(signedIn)];
 const https = { scheme: "https" } as const;
 const certified = { ...https, hasCertificate: true };
@@ -116,9 +116,9 @@ const everywhere: readonly (readonly [topic: string | undefined, Request])[] = [
 const incidental =
   /^(?:pod|response (?:date|x-probe-seen|connection|keep-alive|transfer-encoding)|request x-envoy-external-address)$/;
 
-function differences(nginx: Outcome = {}, envoy: Outcome = {}): readonly string[] {
+function differences(nginx: ProbeOutcome = {}, envoy: ProbeOutcome = {}): readonly string[] {
   const aspects = [...new Set([...Object.keys(nginx), ...Object.keys(envoy)])];
-  const valueOf = (outcome: Outcome, aspect: string) =>
+  const valueOf = (outcome: ProbeOutcome, aspect: string) =>
     aspect === "response content-type" ? outcome[aspect]?.replace(/seen=.*/, "") : outcome[aspect];
   return aspects.filter((aspect) => !incidental.test(aspect) && valueOf(nginx, aspect) !== valueOf(envoy, aspect));
 }

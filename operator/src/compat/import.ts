@@ -1,13 +1,13 @@
 export {
-  /** @deprecated */ formatReport,
+  /** @deprecated */ formatImportReport as formatReport,
   /** @deprecated */ ImportError,
   /** @deprecated */ needsAttention,
   /** @deprecated */ parseInputs,
   /** @deprecated */ readCluster,
-  /** @deprecated */ type Report,
+  /** @deprecated */ type ImportReport as Report,
   /** @deprecated */ type ReportFormat,
   /** @deprecated */ runImport,
   /** @deprecated */ runKeptProbes,
-  /** @deprecated */ type RunOptions,
-  /** @deprecated */ type Sources,
+  /** @deprecated */ type ImportRunOptions as RunOptions,
+  /** @deprecated */ type ImportInput as Sources,
 } from "../commands/import/index.ts";

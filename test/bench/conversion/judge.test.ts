@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import type { Entry } from "../../../operator/src/commands/import/report/report.ts";
+import type { ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
 import { judge } from "./judge.ts";
 
 describe("judge()", () => {
   const policy = "BackendTrafficPolicy shop/limits";
   const served = { status: "200", backend: "app" };
   const refused = (status: string) => ({ status, backend: "none" });
-  const note = (topic: string, more: Partial<Entry> = {}): Entry => ({
+  const note = (topic: string, more: Partial<ReportEntry> = {}): ReportEntry => ({
     object: policy,
     topic,
     verdict: "differs",
@@ -14,7 +14,7 @@ describe("judge()", () => {
     hosts: [],
     ...more,
   });
-  const kindOf = (theirs: Record<string, string>, ours: Record<string, string>, entry: Entry) =>
+  const kindOf = (theirs: Record<string, string>, ours: Record<string, string>, entry: ReportEntry) =>
     judge(theirs, ours, [policy], [entry]).kind;
 
   it("accepts a note only from an object of the request, and about a field with that effect", () => {

@@ -1,5 +1,5 @@
 // Compares two observations, and looks for the notes of the import's report that name their differences.
-import type { Entry } from "../../../operator/src/commands/import/report/report.ts";
+import type { ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
 import { noAnswer, type Observation } from "./client.ts";
 
 export type Difference = {
@@ -7,7 +7,7 @@ export type Difference = {
   readonly theirs: string | undefined;
   readonly ours: string | undefined;
   /** The note that names it. */
-  readonly note: Entry | undefined;
+  readonly note: ReportEntry | undefined;
 };
 
 export type Judgement = {
@@ -71,7 +71,7 @@ export function judge(
   theirs: Observation,
   ours: Observation,
   objects: readonly string[],
-  notes: readonly Entry[],
+  notes: readonly ReportEntry[],
 ): Judgement {
   const relevant = notes.filter(
     ({ object, verdict }) => !["same", "no effect"].includes(verdict) && (!object || objects.includes(object)),
@@ -85,7 +85,7 @@ export function judge(
   // No note excuses a lost login or address list.
   const isGuardLost = isMoreOpen && ["302", "401", "403"].includes(theirs["status"] ?? "");
 
-  function names({ verdict, topic, message }: Entry, aspect: string): boolean {
+  function names({ verdict, topic, message }: ReportEntry, aspect: string): boolean {
     if (verdict === "blocked") return isRefusal(ours);
     const header = /^(?:request|response) (.+)/.exec(aspect)?.[1];
     const difference = `${aspect}: ${left[aspect] ?? ""} → ${right[aspect] ?? ""}`;

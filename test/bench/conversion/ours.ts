@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
-import type { Entry, Report } from "../../../operator/src/commands/import/report/report.ts";
+import type { ImportReport, ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { startRateLimitService } from "../../support/rate-limit-service.ts";
@@ -17,7 +17,7 @@ import { at, find, nameOf, ofKind, textAt } from "./fields.ts";
 import type { Probe } from "./probes.ts";
 import type { StandIns } from "./stand-ins.ts";
 
-export type Ours = { readonly notes: readonly Entry[]; readonly observations: readonly Observation[] };
+export type Ours = { readonly notes: readonly ReportEntry[]; readonly observations: readonly Observation[] };
 
 const asYaml = (objects: readonly KubernetesObject[]) =>
   objects.map((one) => stringify(one, { version: "1.1" })).join("---\n");
@@ -56,7 +56,7 @@ export async function observeOurs(
 async function runImport(one: Case, folder: string) {
   const [input, out, decisions] = [`${folder}/input.yaml`, `${folder}/imported`, `${folder}/decisions.txt`];
   await writeFile(input, asYaml([sourceClass, ...one.objects]));
-  async function run(): Promise<readonly Entry[]> {
+  async function run(): Promise<readonly ReportEntry[]> {
     const io = captureIo();
     const code = await runCli(
       ["import", input, "--in-place", "--out", out, "--decisions", decisions, "-o", "json"],
@@ -64,7 +64,7 @@ async function runImport(one: Case, folder: string) {
     );
     if (code > 1) throw new Error(`the import has failed: ${io.complaints()}`);
     await writeFile(`${folder}/report.json`, io.written());
-    return (JSON.parse(io.written()) as Report).notes;
+    return (JSON.parse(io.written()) as ImportReport).notes;
   }
   let notes = await run();
   // An answer can raise a new question.
@@ -82,7 +82,7 @@ async function runImport(one: Case, folder: string) {
 }
 
 /** Answers the questions whose answer keeps Envoy Gateway's behaviour. The others stay open. */
-function answerTo({ question, object, topic }: Entry, one: Case): readonly string[] {
+function answerTo({ question, object, topic }: ReportEntry, one: Case): readonly string[] {
   if (question === undefined) return [];
   if (question.choices["except"]) return [`${question.id}: except\n`];
   // A route of another namespace needs the Secret of the policy that it merges with.

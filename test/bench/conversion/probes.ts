@@ -1,6 +1,6 @@
 // Derives requests from manifests. Each match of each rule gets the variants of all policies of its case, so that a policy
 // that reaches too far shows as well as one that is lost.
-import { samplesOf } from "../../../operator/src/commands/import/prove/samples.ts";
+import { sampleMatches } from "../../../operator/src/commands/import/prove/samples.ts";
 import { fieldsOf } from "../../../operator/src/core/lib/index.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { type Case, keyPairsOf } from "./cases.ts";
@@ -93,7 +93,7 @@ function sharesHost(listener: unknown, route: KubernetesObject): boolean {
 
 function requestFor(match: unknown, isGrpc: boolean) {
   const valueOf = (one: unknown) =>
-    textAt(one, "type") === "RegularExpression" ? (samplesOf(textAt(one, "value"))[0] ?? "") : textAt(one, "value");
+    textAt(one, "type") === "RegularExpression" ? (sampleMatches(textAt(one, "value"))[0] ?? "") : textAt(one, "value");
   const pairs = (key: string) => Object.fromEntries(at(match, key).map((one) => [textAt(one, "name"), valueOf(one)]));
   const method = isGrpc ? "POST" : textAt(match, "method") || "GET";
   const path = isGrpc

@@ -1,5 +1,5 @@
 // For each feature that a case uses, the requests that make it show: with and without credentials, from inside and outside, too many.
-import { samplesOf } from "../../../operator/src/commands/import/prove/samples.ts";
+import { sampleMatches } from "../../../operator/src/commands/import/prove/samples.ts";
 import { fieldsOf } from "../../../operator/src/core/lib/index.ts";
 import { type Case, type KeyPair, password, signingKey, testNamespace, usualIssuer } from "./cases.ts";
 import { at, decoded, find, ofKind, textAt, textsAt } from "./fields.ts";
@@ -64,7 +64,7 @@ function forged(specs: readonly unknown[]): readonly Variant[] {
       textsAt(find(specs, key)),
     ),
     ...["add", "set", "addIfAbsent"].flatMap((key) => textsAt(find(specs, key), "name")),
-    ...textsAt(find(specs, "removeOnMatch"), "value").flatMap((pattern) => samplesOf(pattern).slice(0, 1)),
+    ...textsAt(find(specs, "removeOnMatch"), "value").flatMap((pattern) => sampleMatches(pattern).slice(0, 1)),
     ...(find(specs, "xForwardedClientCert").length > 0 ? ["x-forwarded-client-cert"] : []),
   ];
   const headers = (value: string) => Object.fromEntries(names.map((name) => [name.toLowerCase(), value]));
@@ -279,7 +279,7 @@ const byField: Readonly<Record<string, Derive>> = {
     textsAt(cookie, "value")
       .flatMap((value) => [value, "other"])
       .map((value) => withHeaders({ cookie: `${textAt(cookie, "name")}=${value}` })),
-  replaceRegexMatch: (rewrite) => samplesOf(textAt(rewrite, "pattern")).map((path) => ({ label: path, path })),
+  replaceRegexMatch: (rewrite) => sampleMatches(textAt(rewrite, "pattern")).map((path) => ({ label: path, path })),
   healthCheck: (check) => textsAt(check, "path").map((path) => ({ label: path, path })),
   preserveHeaderCase: () => [withHeaders({ "X-MiXed-Case": "1" })],
   connectionLimit: (limit) =>

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { needNetworks, type PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { envoyFilter, extension, extensionClass, greeting } from "../../support/extension-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import { clusterIPs, openShop, url } from "../support/mesh-shop.ts";
 
-const has = (header: string, value: string | undefined) => (answer: PodAnswer) =>
+const has = (header: string, value: string | undefined) => (answer: PodResponse) =>
   answer.kind === "response" && answer.headers[header] === value;
 
 describe("TrafficExtensions on a mesh node", function () {

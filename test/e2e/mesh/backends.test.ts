@@ -1,6 +1,6 @@
 // InferencePools and standbys behind the routes of a mesh node.
 import assert from "node:assert/strict";
-import { needNetworks, type Pod } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { asYaml, guard, inferencePool, pickerService, pod, toPool, toService } from "../../support/backend-objects.ts";
 import { manifest } from "../../support/manifest.ts";
@@ -18,7 +18,7 @@ describe("the backends of a mesh node", function () {
   const started = new DisposableStack();
   const addressOf = (name: string) => node.network.pod(name).address;
   const apply = (...objects: readonly object[]) => node.apply(asYaml(objects).replaceAll('"team-a"', '"shop"'));
-  const ask = (order: Parameters<Pod["send"]>[0]) => node.network.pod("blog-client").send(order);
+  const ask = (order: Parameters<TestPod["send"]>[0]) => node.network.pod("blog-client").send(order);
 
   before(async () => {
     needNetworks();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
-import { needNetworks, type Pod } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { guard, httpFilter } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
@@ -27,7 +27,7 @@ const guarded = httpFilter("owner", guard("x-owner"), { targets: ["cart"] }).rep
 const url6 = `http://[${clusterIPv6}]/`;
 const withoutExpiry = `{ ${clusterIPs.cart} . 80 }`;
 const allowed = { headers: { "x-owner": "1" }, timeoutMs: 50_000 };
-const overBoth = async ({ send }: Pod, order: object = allowed) =>
+const overBoth = async ({ send }: TestPod, order: object = allowed) =>
   (await Promise.all([url, url6].map((target) => send({ url: target, ...order })))).map(outcomeOf);
 
 describe("failure modes of a mesh node", function () {
@@ -43,7 +43,7 @@ describe("failure modes of a mesh node", function () {
   const apply = (...manifests: readonly string[]) => node.apply(manifests.join("\n---\n"));
 
   /** A new pod has a new network interface. */
-  function reuseAddressOf({ namespace }: Pod): void {
+  function reuseAddressOf({ namespace }: TestPod): void {
     const { run } = node.network;
     run("ip", "-n", namespace, "link", "set", "eth0", "address", `02:00:00:00:00:${++lastMac}`);
     run("ip", "-n", namespace, "neigh", "replace", "169.254.1.1", "lladdr", "ee:ee:ee:ee:ee:ee", "dev", "eth0");
@@ -51,7 +51,7 @@ describe("failure modes of a mesh node", function () {
   }
 
   /** Some network plugins derive the MAC address from the IP address. Only the node's end of the link is new then. */
-  function relink({ address, address6 }: Pod): void {
+  function relink({ address, address6 }: TestPod): void {
     const ip = (command: string) => node.network.run("ip", ...command.split(" "));
     const link = /dev (\S+)/.exec(ip(`route get ${address}`))?.[1];
     // An interface can get another index only when it enters a namespace.
@@ -64,7 +64,7 @@ describe("failure modes of a mesh node", function () {
   }
 
   /** Waits until the pod is held, and skips the 4.5 s. */
-  async function expireHold({ address, address6 }: Pod): Promise<void> {
+  async function expireHold({ address, address6 }: TestPod): Promise<void> {
     await untilIn("held4", address);
     await untilIn("held6", address6);
     nft("flush set inet gatewright holding4; flush set inet gatewright holding6");

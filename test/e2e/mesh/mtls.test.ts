@@ -1,7 +1,7 @@
 // Enrolled Services on one node, which is both the caller's and the receiver's: real rules, Envoy, agent and testing pod.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { needNetworks, type PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import {
   account,
@@ -44,17 +44,17 @@ spec:
   rules: [${rule}]
 `;
 
-const statusOf = (answer: PodAnswer) =>
+const statusOf = (answer: PodResponse) =>
   answer.kind === "response" ? answer.status : answer.message.split(" ", 2).join(" ");
-const has = (status: number | string) => (answer: PodAnswer) => statusOf(answer) === status;
+const has = (status: number | string) => (answer: PodResponse) => statusOf(answer) === status;
 const refused = "connect ECONNREFUSED";
 
-function headersOf(answer: PodAnswer): Readonly<Record<string, string | undefined>> {
+function headersOf(answer: PodResponse): Readonly<Record<string, string | undefined>> {
   assert.ok(answer.kind === "response" && answer.status === 200, JSON.stringify(answer));
   return JSON.parse(answer.body).headers;
 }
 
-const callerOf = (answer: PodAnswer) =>
+const callerOf = (answer: PodResponse) =>
   headersOf(answer)["x-forwarded-client-cert"]?.split("URI=spiffe://cluster.local/")[1];
 
 for (const [isBridged, source] of [
@@ -301,7 +301,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
     });
 
     it("lets the next pod with an address neither call as the last one, nor get its requests", async () => {
-      const podOf = (answer: PodAnswer) =>
+      const podOf = (answer: PodResponse) =>
         answer.kind === "response" && answer.status === 200 ? JSON.parse(answer.body).pod : undefined;
       node.apply(endpoints(["late"]));
       await node.untilApplied();
@@ -334,7 +334,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       Promise.all(
         Array.from({ length: 16 }, () => send("web", { url, headers: { "x-delay-ms": "200" }, timeoutMs: 20_000 })),
       );
-    const unanswered = (answers: readonly PodAnswer[]) => answers.filter(({ kind }) => kind !== "response");
+    const unanswered = (answers: readonly PodResponse[]) => answers.filter(({ kind }) => kind !== "response");
 
     async function restoreCart(): Promise<void> {
       node.apply(endpoints(["cart"]));

@@ -5,7 +5,7 @@ import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { issueCertificate, lifetimeFrom } from "../../../operator/src/cluster/identity/index.ts";
-import { needNetworks, type PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { lifetimeMs } from "../../../operator/src/mesh/keys/issued-keys.ts";
 import { until } from "../../lab/testing/until.ts";
 import { envoyBinary } from "../../support/envoy.ts";
@@ -67,10 +67,10 @@ const noAdmin = "rbac: { action: DENY, policies: [{ name: admin, permissions: [{
 const [http, toHttp] = ["{ name: http, port: 8080 }", "{ name: http, port: 80, targetPort: 8080 }"];
 const postgres = "{ name: postgres, port: 5432 }";
 
-const statusOf = (answer: PodAnswer) =>
+const statusOf = (answer: PodResponse) =>
   answer.kind === "response" ? answer.status : answer.message.split(" ", 2).join(" ");
-const has = (status: number | string) => (answer: PodAnswer) => statusOf(answer) === status;
-const callerOf = (answer: PodAnswer) =>
+const has = (status: number | string) => (answer: PodResponse) => statusOf(answer) === status;
+const callerOf = (answer: PodResponse) =>
   answer.kind === "response" ? String(answer.headers["x-caller"]).split("URI=spiffe://cluster.local/")[1] : undefined;
 const refused = "connect ECONNREFUSED";
 

@@ -1,6 +1,6 @@
 // Who a request in the mesh comes from, and whose routes and filters apply to it. The node has one IP family, so backends see the client.
 import assert from "node:assert/strict";
-import { needNetworks, type PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { filterRef, guard, httpFilter, stamp } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, route, service, settings, url } from "../support/mesh-shop.ts";
@@ -16,11 +16,11 @@ const shopRoute = (kind: string, parentRefs: readonly object[], rule: object) =>
   });
 const toTax = { backendRefs: [{ name: "tax", port: 80 }] };
 
-const statusOf = (answer: PodAnswer) => (answer.kind === "response" ? answer.status : answer.message);
-const headerOf = (answer: PodAnswer, name: string) => (answer.kind === "response" ? answer.headers[name] : undefined);
-const hasStatus = (status: number) => (answer: PodAnswer) => statusOf(answer) === status;
-const isFrom = (pod: string) => (answer: PodAnswer) => statusOf(answer) === 200 && bodyOf(answer)["pod"] === pod;
-const clientOf = (answer: PodAnswer) => String(bodyOf(answer)["client"]).replace("::ffff:", "");
+const statusOf = (answer: PodResponse) => (answer.kind === "response" ? answer.status : answer.message);
+const headerOf = (answer: PodResponse, name: string) => (answer.kind === "response" ? answer.headers[name] : undefined);
+const hasStatus = (status: number) => (answer: PodResponse) => statusOf(answer) === status;
+const isFrom = (pod: string) => (answer: PodResponse) => statusOf(answer) === 200 && bodyOf(answer)["pod"] === pod;
+const clientOf = (answer: PodResponse) => String(bodyOf(answer)["client"]).replace("::ffff:", "");
 
 describe("tenants of a mesh node", function () {
   this.timeout(60_000);

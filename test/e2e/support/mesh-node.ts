@@ -10,7 +10,7 @@ import { silentLogger, tickMs } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
   type NodeNetwork,
-  type PodAnswer,
+  type PodResponse,
 } from "../../../operator/src/commands/node/testing/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
@@ -205,10 +205,10 @@ function programOf(pid: number): string | undefined {
 
 /** Repeats a request until its response is as expected. */
 export async function eventually(
-  send: () => Promise<PodAnswer>,
-  isExpected: (answer: PodAnswer) => boolean,
+  send: () => Promise<PodResponse>,
+  isExpected: (answer: PodResponse) => boolean,
   withinMs = patienceMs,
-): Promise<PodAnswer> {
+): Promise<PodResponse> {
   const deadline = performance.now() + withinMs;
   for (;;) {
     const answer = await send();

@@ -1,6 +1,6 @@
 // The Services `cart` and `tax` of the namespace `shop`, and requests to them.
 import assert from "node:assert/strict";
-import type { PodAnswer } from "../../../operator/src/commands/node/testing/index.ts";
+import type { PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { type MeshNode, openMeshNode } from "./mesh-node.ts";
 
 export const settings = (mesh = "{ enabled: true, consumerRoutes: Allow }") => `
@@ -59,17 +59,17 @@ spec:
 `;
 
 export const url = `http://${clusterIPs.cart}/`;
-export const hasMark = (mark: string | undefined) => (answer: PodAnswer) =>
+export const hasMark = (mark: string | undefined) => (answer: PodResponse) =>
   answer.kind === "response" && answer.headers["x-route"] === mark;
-export const outcomeOf = (answer: PodAnswer): string =>
+export const outcomeOf = (answer: PodResponse): string =>
   answer.kind === "failed" ? answer.message : `${answer.status} ${String(answer.headers["x-route"] ?? "direct")}`;
-export const bodyOf = (answer: PodAnswer): Readonly<Record<string, unknown>> =>
+export const bodyOf = (answer: PodResponse): Readonly<Record<string, unknown>> =>
   answer.kind === "response" ? JSON.parse(answer.body) : assert.fail(answer.message);
 
 type Load = { readonly stop: () => Promise<{ readonly answered: number; readonly failures: readonly string[] }> };
 
 /** Sends one request after the other, by four at a time. */
-export function startLoad(send: () => Promise<PodAnswer>): Load {
+export function startLoad(send: () => Promise<PodResponse>): Load {
   const running = new AbortController();
   let answered = 0;
   const failures: string[] = [];

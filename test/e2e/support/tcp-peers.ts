@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { Pod } from "../../../operator/src/commands/node/testing/index.ts";
+import type { TestPod } from "../../../operator/src/commands/node/testing/index.ts";
 import { until } from "../../lab/testing/until.ts";
 
 const program = fileURLToPath(new URL("tcp-peer.ts", import.meta.url));
@@ -18,7 +18,7 @@ export type TcpPeer = {
 export function createTcpPeers() {
   const children: ChildProcess[] = [];
 
-  function start({ namespace }: Pod, ...args: readonly string[]): TcpPeer {
+  function start({ namespace }: TestPod, ...args: readonly string[]): TcpPeer {
     const child = spawn("ip", ["netns", "exec", namespace, process.execPath, program, ...args], {
       stdio: ["pipe", "pipe", "inherit"],
     });
@@ -35,8 +35,8 @@ export function createTcpPeers() {
   }
 
   return {
-    serve: (pod: Pod, port: number) => start(pod, String(port)).untilReceived("listening"),
-    dial: (pod: Pod, host: string, port: number) => start(pod, String(port), host),
+    serve: (pod: TestPod, port: number) => start(pod, String(port)).untilReceived("listening"),
+    dial: (pod: TestPod, host: string, port: number) => start(pod, String(port), host),
     close: () => {
       for (const child of children) child.kill("SIGKILL");
     },

@@ -3,7 +3,7 @@ import {
   type ImportedGateways,
   importEnvoyGateway,
 } from "../../../operator/src/commands/import/envoy-gateway/import.ts";
-import { sourceObject } from "../../../operator/src/commands/import/input/objects.ts";
+import { toSourceObject } from "../../../operator/src/commands/import/input/objects.ts";
 import { parseDecisions } from "../../../operator/src/commands/import/report/decisions.ts";
 import { fieldOf, fieldsOf, listOf } from "../../../operator/src/core/lib/index.ts";
 import { parseDocuments } from "../../support/golden.ts";
@@ -17,7 +17,7 @@ export function importDocuments(
   channel: EnvoyGatewayOptions["channel"] = "experimental",
 ): ImportedGateways & { readonly manifests: readonly unknown[] } {
   const decisions = parseDecisions("", documents.flatMap((each) => listOf(fieldOf(each, "decisions"))).join("\n"));
-  const objects = documents.map((each) => sourceObject(fieldsOf(each)));
+  const objects = documents.map((each) => toSourceObject(fieldsOf(each)));
   const imported = importEnvoyGateway(objects, { ...settings, className: undefined, isInPlace, channel, decisions });
   const manifests = [...imported.files].flatMap(([name, text]) => (name.endsWith(".yaml") ? parseDocuments(text) : []));
   return { ...imported, manifests };

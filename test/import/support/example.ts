@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { type Expectation, login, type Probe } from "../../../operator/src/commands/import/prove/proof.ts";
+import { type Expectation, type Probe, testLogin } from "../../../operator/src/commands/import/prove/proof.ts";
 import type { TestIngress } from "./ingresses.ts";
 
 /** A path on the example's first host, or a URL. */
@@ -13,7 +13,7 @@ export type Example = {
   readonly isBeyondNginx?: true;
 };
 
-export const users = `alice:$apr1$salt$VEpBc9VHGUKwI9.yg13Iu0\n${login.user}:{SHA}${hash("sha1", login.password, "base64")}\n`;
+export const users = `alice:$apr1$salt$VEpBc9VHGUKwI9.yg13Iu0\n${testLogin.user}:{SHA}${hash("sha1", testLogin.password, "base64")}\n`;
 
 export const at = (service: string, path?: string): Expectation => ({
   status: "200",

@@ -1,5 +1,5 @@
 // Ingresses as people write them, with requests and the answers of nginx.
-import { login } from "../../../operator/src/commands/import/prove/proof.ts";
+import { testLogin } from "../../../operator/src/commands/import/prove/proof.ts";
 import { type Example, at, basic, inside, moved, origin, posting, sending, signedIn, status } from "./example.ts";
 import { rareExamples } from "./rare-examples.ts";
 
@@ -157,7 +157,7 @@ export const examples: readonly Example[] = [
     ingresses: [{ host: "staff.example", annotations: basic }],
     requests: [
       ["/", { status: "401", "response www-authenticate": 'Basic realm="Staff"' }],
-      ["/", { ...at("web"), "request authorization": "" }, sending({ authorization: login.authorization })],
+      ["/", { ...at("web"), "request authorization": "" }, sending({ authorization: testLogin.authorization })],
     ],
   },
   {

@@ -6,10 +6,10 @@ import { existsSync, rmSync } from "node:fs";
 import { chmod, mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { sendAll } from "../../../operator/src/commands/import/prove/client.ts";
-import { createEchoes, loopback } from "../../../operator/src/commands/import/prove/echo.ts";
+import { sendProbes } from "../../../operator/src/commands/import/prove/client.ts";
+import { createEchoServers, loopback } from "../../../operator/src/commands/import/prove/echo.ts";
 import type { Probe } from "../../../operator/src/commands/import/prove/proof.ts";
-import { createCertificates, freePorts } from "../../../operator/src/commands/import/prove/stand-ins.ts";
+import { createTestCertificates, freePorts } from "../../../operator/src/commands/import/prove/stand-ins.ts";
 import { needProgram, skipWithout } from "../../support/needs.ts";
 import { type Installation, namespace, pathsOf, type TestIngress } from "./ingresses.ts";
 
@@ -185,8 +185,8 @@ export async function startNginx({ ingresses, config = {} }: Installation, users
   const folder = await mkdtemp(join(tmpdir(), "gatewright-nginx-"));
   // Workers of root run as another user.
   await chmod(folder, 0o755);
-  const certificates = await createCertificates();
-  const echoes = createEchoes(certificates.server);
+  const certificates = await createTestCertificates();
+  const echoes = createEchoServers(certificates.server);
   const services = [...new Set(ingresses.flatMap(pathsOf).map(({ service }) => service))];
   const upstreams = await Promise.all(
     services.map(
@@ -251,7 +251,7 @@ export async function startNginx({ ingresses, config = {} }: Installation, users
     url: `http://${loopback}:${plain}`,
     accessLog: join(folder, "access.log"),
     send: (probes: readonly Probe[]) =>
-      sendAll(
+      sendProbes(
         { address: loopback, portOf, usesProxyProtocol: true, credentials: certificates.client },
         isForwarded ? probes.map(viaHeader) : probes,
       ),

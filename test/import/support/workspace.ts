@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
 import type { ImportOptions } from "../../../operator/src/commands/import/import.ts";
-import { parseInputs, type Report } from "../../../operator/src/commands/import/index.ts";
+import { type ImportReport, parseInputs } from "../../../operator/src/commands/import/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { toYaml } from "./ingresses.ts";
@@ -50,7 +50,7 @@ export function createWorkspace() {
       write(name, edited);
     },
     result: () => globSync("out/**/*.yaml", { cwd: folder }).toSorted().map(read).join("---\n"),
-    async report(...args: readonly string[]): Promise<Report & { readonly code: number }> {
+    async report(...args: readonly string[]): Promise<ImportReport & { readonly code: number }> {
       const { code, out, err } = await run("-o", "json", ...args);
       assert.notEqual(code, 2, err);
       return { ...JSON.parse(out), code };

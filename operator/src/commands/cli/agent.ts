@@ -2,11 +2,11 @@ import { Command, Option } from "commander";
 import type { AgentOptions } from "../../serve/agent/index.ts";
 import { createLogger, type LogFormat, type LogLevel, messageOf, printable } from "../../core/lib/index.ts";
 import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
-import { logFormatOption, logLevelOption, rootNamespace, wholeNumber } from "./options.ts";
+import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
-type Options = Omit<AgentOptions, "logger"> & { readonly logLevel?: LogLevel; readonly logFormat: LogFormat };
+type AgentFlags = Omit<AgentOptions, "logger"> & { readonly logLevel?: LogLevel; readonly logFormat: LogFormat };
 
-const port = wholeNumber(1, 65_535);
+const port = wholeNumberParser(1, 65_535);
 
 export const withOperatorAccess = (command: Command): Command =>
   command
@@ -34,7 +34,7 @@ export function agentCommand(io: Io, finish: Finish): Command {
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", notes)
-    .action(async (options: Options) => finish(await run(io, options)));
+    .action(async (options: AgentFlags) => finish(await run(io, options)));
 }
 
 const notes = `
@@ -43,7 +43,7 @@ The operator adds an agent to each proxy pod if the MeshConfig has spec.modules.
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
-async function run(io: Io, { logLevel = "info", logFormat, ...options }: Options): Promise<ExitCode> {
+async function run(io: Io, { logLevel = "info", logFormat, ...options }: AgentFlags): Promise<ExitCode> {
   const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
   const ending = Promise.withResolvers<void>();
   const stopListening = io.onEndRequest(ending.resolve);

@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, messageOf, printable } from "../../core/lib/index.ts";
 import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
-import { logFormatOption, logLevelOption, wholeNumber } from "./options.ts";
+import { logFormatOption, logLevelOption, wholeNumberParser } from "./options.ts";
 
-type Options = {
+type CaptureTestFlags = {
   readonly service: string;
   readonly port: number;
   readonly nodeAddress?: string;
@@ -20,17 +20,20 @@ export function captureTestCommand(io: Io, finish: Finish): Command {
         "--port <port>",
         "the --health-port of `gatewright node`; this pod serves its result at /readyz on the same port",
       )
-        .argParser(wholeNumber(1, 65_535))
+        .argParser(wholeNumberParser(1, 65_535))
         .default(15_020),
     )
     .option("--node-address <ip>", "an IP address of the node; the node reports which pods to dial for the mTLS test")
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", "\nExit codes: 0 stopped by a signal, 2 could not run.\n")
-    .action(async (options: Options) => finish(await run(io, options)));
+    .action(async (options: CaptureTestFlags) => finish(await run(io, options)));
 }
 
-async function run(io: Io, { service, port, nodeAddress, logLevel = "info", logFormat }: Options): Promise<ExitCode> {
+async function run(
+  io: Io,
+  { service, port, nodeAddress, logLevel = "info", logFormat }: CaptureTestFlags,
+): Promise<ExitCode> {
   const { runCaptureTest } = await import("../capture-test/index.ts");
   const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
   const ending = new AbortController();

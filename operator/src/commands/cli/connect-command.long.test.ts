@@ -8,9 +8,9 @@ import { captureIo } from "../../../../test/support/capture-io.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { needProgram } from "../../../../test/support/needs.ts";
-import { connectCommand } from "./connect-command.ts";
+import { connectForCommand } from "./connect-command.ts";
 
-describe("connectCommand()", () => {
+describe("connectForCommand()", () => {
   let folder: string;
   before(() => (folder = mkdtempSync(join(tmpdir(), "gatewright-connect-"))));
   after(() => rmSync(folder, { recursive: true }));
@@ -59,7 +59,7 @@ describe("connectCommand()", () => {
         response.writeHead(++requests > failures ? 200 : status, { "retry-after": retryAfter }).end(),
       );
       const kubeconfig = kubeconfigFor(`http://127.0.0.1:${server.port}`);
-      const { api } = await connectCommand({ context: "a", kubeconfig }, captureIo());
+      const { api } = await connectForCommand({ context: "a", kubeconfig }, captureIo());
       const response = await api.request({ method: "GET", path: "/version" }).finally(api.close);
       server.close();
       assert.deepEqual({ status: response.status, requests }, expected);

@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
 import { createLogger, messageOf, printable } from "../../core/lib/index.ts";
 import { exitCodes, type Finish, type Io } from "./io.ts";
-import { operatorNamespaceOption, shortNamespaceOption, wholeNumber } from "./options.ts";
+import { operatorNamespaceOption, shortNamespaceOption, wholeNumberParser } from "./options.ts";
 
-type Options = {
+type DashboardFlags = {
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly namespace: string;
@@ -20,12 +20,12 @@ export function dashboardCommand(io: Io, finish: Finish): Command {
     .addOption(shortNamespaceOption())
     .addOption(
       new Option("--dashboard-port, --port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(
-        wholeNumber(0, 65_535),
+        wholeNumberParser(0, 65_535),
       ),
     )
     .option("--as-viewer", "send the operator a token of the ServiceAccount gatewright-viewer instead of your own")
     .addHelpText("after", examples)
-    .action((options: Options) =>
+    .action((options: DashboardFlags) =>
       run(io, options).catch((error: unknown) => {
         io.err(`error: ${printable(messageOf(error))}\n`);
         finish(exitCodes.failed);
@@ -42,7 +42,7 @@ The operator must be installed with the value dashboard: true.
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
-async function run(io: Io, options: Options): Promise<void> {
+async function run(io: Io, options: DashboardFlags): Promise<void> {
   const logger = createLogger({ level: "error", format: "text", write: io.err });
   const { connectToDashboard, serveOnLoopback } = await import("../../inspect/dashboard/kubernetes/index.ts");
   const client = await connectToDashboard({ ...options, env: io.env, logger });

@@ -52,12 +52,12 @@ describe("the commands and named defaults", function () {
     [withDefaultGateway, "exposure"],
     [withDefaultGateway, "diff", "/dev/null"],
   ] as const)
-    it(`${args[0]} says what it assumes if that changes its answer, unless it is given a name`, async () => {
+    it(`${args[0]} says what it assumes if that changes its result, unless it is given a name`, async () => {
       assert.match(await run(files, ...args), note);
       for (const name of ["none", "0.7"]) assert.doesNotMatch(await run(files, ...args, "--defaults", name), note);
     });
 
-  it("say nothing if the answer is the same, or if the files have the class", async () => {
+  it("say nothing if the result is the same, or if the files have the class", async () => {
     for (const args of [["check"], ["exposure"], ["explain", "http://localhost:8080/"]])
       assert.doesNotMatch(await run(site(), ...args), note);
     assert.doesNotMatch(await run(withClass("none"), "explain", escaped), note);

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { collect, wholeNumber } from "./options.ts";
+import { collectRepeated, wholeNumberParser } from "./options.ts";
 import { addReviewOptions } from "./review-options.ts";
 import type { DiffOptions } from "./run-review.ts";
 
@@ -21,8 +21,8 @@ export function diffCommand(io: Io, finish: Finish): Command {
     .description("Show which requests two versions of manifests treat differently.")
     .argument("[old]", "the earlier manifests: a file or a folder; - is standard input")
     .argument("[new]", "the later manifests")
-    .option("--old <path>", "another file or folder of the earlier version; can be repeated", collect)
-    .option("--new <path>", "another file or folder of the later version; can be repeated", collect)
+    .option("--old <path>", "another file or folder of the earlier version; can be repeated", collectRepeated)
+    .option("--new <path>", "another file or folder of the later version; can be repeated", collectRepeated)
     .addOption(
       new Option(
         "--fail-on <kinds>",
@@ -30,7 +30,12 @@ export function diffCommand(io: Io, finish: Finish): Command {
       ).argParser(parseKinds),
     )
     .option("--all", "also show unusual requests, and all details of a long report", false)
-    .option("--max-classes <number>", "the maximum number of request classes to show", wholeNumber(1, 1_000_000), 100);
+    .option(
+      "--max-classes <number>",
+      "the maximum number of request classes to show",
+      wholeNumberParser(1, 1_000_000),
+      100,
+    );
   return addReviewOptions(
     command,
     "compare the cluster of this kubeconfig context with the result of applying the new manifests; nothing is applied",

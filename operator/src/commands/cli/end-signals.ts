@@ -2,14 +2,14 @@
 export const endSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Long-running commands, which exit with 0 after a termination signal. */
-const servers: ReadonlySet<string | undefined> = new Set(["standalone", "operator", "node"]);
+const longRunningCommands: ReadonlySet<string | undefined> = new Set(["standalone", "operator", "node"]);
 
 /**
  * Exits on a signal that arrives before a server has its own handler; there is nothing to clean up yet. Other commands keep the default
  * signal handling.
  */
-export function endEarly(command: string | undefined): void {
-  if (!servers.has(command)) return;
+export function exitOnEarlySignal(command: string | undefined): void {
+  if (!longRunningCommands.has(command)) return;
   for (const signal of endSignals) {
     process.on(signal, () => {
       const isAlone = process.listenerCount(signal) === 1;
@@ -19,7 +19,7 @@ export function endEarly(command: string | undefined): void {
 }
 
 /** A signal to `npx` reaches only `npx` and its shell, so the command shuts down when its parent exits. */
-export function endWithNpx(env: NodeJS.ProcessEnv): void {
+export function exitWithNpx(env: NodeJS.ProcessEnv): void {
   if (env["npm_command"] !== "exec") return;
   const parent = process.ppid;
   const timer = setInterval(() => {

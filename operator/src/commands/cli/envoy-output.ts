@@ -11,7 +11,7 @@ import {
 type JsonObject = ReturnType<typeof buildBootstrap>;
 type Json = JsonObject[string];
 
-export type OutputOptions = {
+export type EnvoyOutputOptions = {
   readonly gateway: GatewayKey;
   /** The type of resources to print. If undefined, a whole configuration is printed. */
   readonly kind: ResourceType | undefined;
@@ -19,14 +19,19 @@ export type OutputOptions = {
 };
 
 /** Envoy's configuration for a Gateway. */
-export function envoyOutput(xds: XdsTables, { gateway, kind, showSecrets }: OutputOptions): Json {
+export function renderEnvoyConfig(xds: XdsTables, { gateway, kind, showSecrets }: EnvoyOutputOptions): Json {
   const configuration = configurationOf(gateway);
-  if (kind !== undefined) return dumped(xds, configuration, kind, showSecrets);
+  if (kind !== undefined) return dumpResources(xds, configuration, kind, showSecrets);
   const whole = staticConfig(xds, configuration);
   return showSecrets ? whole : withoutCredentials(withoutSecrets(whole, configuration));
 }
 
-function dumped(xds: XdsTables, configuration: ConfigurationKey, kind: ResourceType, showSecrets: boolean): Json {
+function dumpResources(
+  xds: XdsTables,
+  configuration: ConfigurationKey,
+  kind: ResourceType,
+  showSecrets: boolean,
+): Json {
   const resources = dumpByType(xds, configuration, kind);
   if (kind !== "secret" || !showSecrets) return [...resources];
   const whole = new Map(staticSecrets(staticConfig(xds, configuration)).map((secret) => [secret["name"], secret]));
@@ -59,7 +64,7 @@ function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): Jso
     ...(live["node"] === undefined ? {} : { node: live["node"] }),
     ...(adsConfig === undefined ? {} : { dynamic_resources: { ads_config: adsConfig } }),
     ...whole,
-    static_resources: { ...askByName(resources), clusters },
+    static_resources: { ...referToSecretsByName(resources), clusters },
   };
 }
 
@@ -79,7 +84,7 @@ const secretFields = new Set([
 const overAds = (json: Json): Json =>
   Array.isArray(json) ? json.map(overAds) : isObject(json) ? { ...json, sds_config: adsSource } : json;
 
-function askByName(resources: JsonObject): JsonObject {
+function referToSecretsByName(resources: JsonObject): JsonObject {
   const entries = Object.entries(resources).map(([name, value]): [string, Json] => [
     name,
     secretFields.has(name) ? overAds(value) : walk(value),
@@ -89,5 +94,5 @@ function askByName(resources: JsonObject): JsonObject {
 
 function walk(json: Json): Json {
   if (Array.isArray(json)) return json.map(walk);
-  return isObject(json) ? askByName(json) : json;
+  return isObject(json) ? referToSecretsByName(json) : json;
 }

@@ -1,12 +1,12 @@
 import { connectToDashboard } from "../../inspect/dashboard/kubernetes/index.ts";
 import type { Explanation } from "../../inspect/explain/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import type { Explainer, SourceOptions } from "./explainers.ts";
+import type { Explainer, ExplainSourceOptions } from "./explainers.ts";
 import type { Io } from "./io.ts";
 import { productVersion } from "./version.ts";
 
 /** For `explain --live`: asks the operator, which knows what Envoys have rejected and which modules have loaded. */
-export async function explainLive(options: SourceOptions, io: Io): Promise<Explainer> {
+export async function explainLive(options: ExplainSourceOptions, io: Io): Promise<Explainer> {
   const client = await connectToDashboard({
     ...options,
     namespace: options.operatorNamespace,
@@ -18,8 +18,9 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
     throw error;
   });
 
-  function withEnvoys(answer: Explanation, isMesh: boolean): Explanation {
-    const gateways = answer.kind === "request" ? [answer.gateway] : answer.served.map(({ gateway }) => gateway);
+  function withEnvoys(explanation: Explanation, isMesh: boolean): Explanation {
+    const gateways =
+      explanation.kind === "request" ? [explanation.gateway] : explanation.served.map(({ gateway }) => gateway);
     const own = envoys.filter(({ object }) =>
       isMesh ? object.kind === "Nodes" : gateways.includes(`${object.namespace}/${object.name}`),
     );
@@ -30,7 +31,7 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
       ({ state, rejected }) => state === "behind" || state === "disconnected" || rejected.some(({ object }) => !object),
     );
     const notes = new Set([
-      ...answer.notes,
+      ...explanation.notes,
       ...own.flatMap(({ rejected }) =>
         rejected.map(({ what, message }) => `Envoy rejected ${what}${message && `: ${message}`}`),
       ),
@@ -39,28 +40,28 @@ export async function explainLive(options: SourceOptions, io: Io): Promise<Expla
           `${name === "" ? "No Envoy is connected; a running Envoy" : `Envoy ${name} is not up to date, and`} may serve an older configuration.`,
       ),
     ]);
-    const isDoubtful = stale.length > 0 && answer.certainty !== "unknown";
+    const isUncertain = stale.length > 0 && explanation.certainty !== "unknown";
     return {
-      ...answer,
+      ...explanation,
       notes: [...notes],
-      ...(isDoubtful && { certainty: "depends", on: [...answer.on, "assumption"] }),
+      ...(isUncertain && { certainty: "depends", on: [...explanation.on, "assumption"] }),
     };
   }
 
   return {
     ask: async (question, maxLost) => {
-      const answer = withEnvoys(await client.explain(question), "fromNamespace" in question);
-      if (answer.kind === "object") return answer;
-      const lost = answer.lost.slice(0, maxLost);
+      const explanation = withEnvoys(await client.explain(question), "fromNamespace" in question);
+      if (explanation.kind === "object") return explanation;
+      const lost = explanation.lost.slice(0, maxLost);
       const limit =
-        maxLost === Infinity && answer.moreLost > 0
+        maxLost === Infinity && explanation.moreLost > 0
           ? [`The operator lists at most ${lost.length} of the routes that do not get the request.`]
           : [];
       return {
-        ...answer,
+        ...explanation,
         lost,
-        moreLost: answer.moreLost + answer.lost.length - lost.length,
-        notes: [...answer.notes, ...limit],
+        moreLost: explanation.moreLost + explanation.lost.length - lost.length,
+        notes: [...explanation.notes, ...limit],
       };
     },
     ports: [],

@@ -1,6 +1,13 @@
 import { Command, Option } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { classOption, collect, controllerOption, defaultsOption, objectName, rootNamespace } from "./options.ts";
+import {
+  classOption,
+  collectRepeated,
+  controllerOption,
+  defaultsOption,
+  parseNamespacedName,
+  rootNamespace,
+} from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
 
 export function explainCommand(io: Io, finish: Finish): Command {
@@ -13,7 +20,7 @@ export function explainCommand(io: Io, finish: Finish): Command {
     .argument("[file...]", "files or folders to read; - is standard input")
     .optionsGroup("The request:")
     .option("-X, --method <method>", "the HTTP method (default: GET)")
-    .option("-H, --header <name: value>", "a header; can be repeated", collect)
+    .option("-H, --header <name: value>", "a header; can be repeated", collectRepeated)
     .addOption(new Option("--grpc <package.Service/Method>", "a gRPC call").conflicts("method"))
     .option("--sni <name>", "the TLS server name (default: the URL's host)")
     .option("--from <address>", "the IP address that the connection comes from")
@@ -23,18 +30,18 @@ export function explainCommand(io: Io, finish: Finish): Command {
         "explain a mesh request, from a pod in this namespace to a Service",
       ).conflicts("gateway"),
     )
-    .option("-g, --gateway <namespace/name>", "the Gateway to use, if several listen on the port", objectName)
+    .option("-g, --gateway <namespace/name>", "the Gateway to use, if several listen on the port", parseNamespacedName)
     .optionsGroup("Tests:")
     .option(
       "--expect <outcome>",
       "the expected result: namespace/route[/rule], Service/namespace/name, a status that Envoy returns, or none; can be repeated",
-      collect,
+      collectRepeated,
     )
     .option("--requests <file>", "instead of a question: a file of requests and expectations, or an access log")
     .option(
       "--old, --before <path>",
       "list the requests that these earlier manifests handle differently; can be repeated",
-      collect,
+      collectRepeated,
     )
     .addOption(
       new Option("--send", "also send the request to gatewright standalone, and compare").conflicts([

@@ -1,5 +1,7 @@
 // The sources of configuration that `explain` can ask.
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
+import { createLogger, deepEqual } from "../../core/lib/index.ts";
+import type { Change } from "../../core/store/index.ts";
 import {
   type CaseOptions,
   explain,
@@ -9,12 +11,10 @@ import {
   type InvalidInput,
   type Question,
 } from "../../inspect/explain/index.ts";
-import { createLogger, deepEqual } from "../../core/lib/index.ts";
 import { assumedDefaults, formatProblem, invalidObjects } from "../../inspect/overview/index.ts";
-import type { Change } from "../../core/store/index.ts";
-import { createAssumedModules } from "./assumed-modules.ts";
+import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
-import { type ManifestOptions, readManifests } from "./manifests.ts";
+import { loadManifests, type ManifestOptions } from "./manifests.ts";
 import { translateObjects } from "./translation.ts";
 
 /** The command cannot run; the message is for the user. */
@@ -25,12 +25,12 @@ export class ExplainError extends Error {
 export type Explainer = {
   readonly ask: (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
   readonly ports: CaseOptions["ports"];
-  /** Notes that apply to all answers. */
+  /** Notes that apply to all explanations. */
   readonly notes: readonly string[];
   readonly close: () => Promise<void>;
 };
 
-export type SourceOptions = ManifestOptions & {
+export type ExplainSourceOptions = ManifestOptions & {
   readonly operatorNamespace: string;
   readonly defaults?: DefaultsName | undefined;
   readonly namespace?: string;
@@ -42,8 +42,12 @@ export type SourceOptions = ManifestOptions & {
 
 const maxNamed = 5;
 
-export async function explainFiles(paths: readonly string[], options: SourceOptions, io: Io): Promise<Explainer> {
-  const manifests = await readManifests(paths, options, io);
+export async function explainFiles(
+  paths: readonly string[],
+  options: ExplainSourceOptions,
+  io: Io,
+): Promise<Explainer> {
+  const manifests = await loadManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
@@ -67,11 +71,11 @@ export async function explainFiles(paths: readonly string[], options: SourceOpti
     ...explainer,
     notes,
     ask: async (question, maxLost) => {
-      const answer = await explainer.ask(question, maxLost);
-      if (notes.includes(assumedDefaults)) return answer;
+      const explanation = await explainer.ask(question, maxLost);
+      if (notes.includes(assumedDefaults)) return explanation;
       latest ??= await open(latestDefaults);
-      if (!deepEqual(answer, await latest.ask(question, maxLost))) notes.push(assumedDefaults);
-      return answer;
+      if (!deepEqual(explanation, await latest.ask(question, maxLost))) notes.push(assumedDefaults);
+      return explanation;
     },
     close: () => explainer.close().finally(latest?.close),
   };
@@ -88,10 +92,10 @@ function withClusterIP(change: Change, index: number): Change {
   return { ...change, object: { ...change.object, spec: { ...spec, clusterIP: `192.0.2.${(index % 254) + 1}` } } };
 }
 
-export async function explainCluster(options: SourceOptions, io: Io): Promise<Explainer> {
-  const { connectCommand } = await import("./connect-command.ts");
+export async function explainCluster(options: ExplainSourceOptions, io: Io): Promise<Explainer> {
+  const { connectForCommand } = await import("./connect-command.ts");
   const { readSnapshot, standInsFor, unreadCompetingKinds } = await import("../../inspect/explain/kubernetes/index.ts");
-  const { api, namespace = "default" } = await connectCommand(options, io);
+  const { api, namespace = "default" } = await connectForCommand(options, io);
   if (io.terminal !== undefined) io.err("Reading the cluster…\n");
   const snapshot = await readSnapshot(api, [namespace, options.namespace ?? namespace]).finally(api.close);
   const { changes, forbidden, isUnread } = snapshot;
@@ -117,14 +121,16 @@ export async function explainCluster(options: SourceOptions, io: Io): Promise<Ex
     `You may not read every ${forbidden.join(", ")}. Those that you cannot see are assumed not to change the answer.`,
   );
   const ask: Explainer["ask"] = async (question, maxLost) => {
-    const answer = await explainer.ask(question, maxLost);
-    if (answer.kind === "invalid" || answer.certainty === "unknown") return answer;
-    const on = [...answer.on, "assumption" as const];
-    const rivals =
-      question.kind === "request" && answer.kind === "request" ? unreadCompetingKinds(snapshot, question, answer) : [];
-    if (rivals.length === 0) return { ...answer, certainty: "depends", on };
-    const summary = `Cannot say: you may not list each ${rivals.join(" and ")} that could take the request, as the ClusterRole gatewright-routes-view would allow. Of those that you can read: ${answer.summary}`;
-    return { ...answer, certainty: "unknown", on, summary };
+    const explanation = await explainer.ask(question, maxLost);
+    if (explanation.kind === "invalid" || explanation.certainty === "unknown") return explanation;
+    const on = [...explanation.on, "assumption" as const];
+    const unreadKinds =
+      question.kind === "request" && explanation.kind === "request"
+        ? unreadCompetingKinds(snapshot, question, explanation)
+        : [];
+    if (unreadKinds.length === 0) return { ...explanation, certainty: "depends", on };
+    const summary = `Cannot say: you may not list each ${unreadKinds.join(" and ")} that could take the request, as the ClusterRole gatewright-routes-view would allow. Of those that you can read: ${explanation.summary}`;
+    return { ...explanation, certainty: "unknown", on, summary };
   };
   return { ...explainer, ask, notes };
 }
@@ -136,7 +142,7 @@ async function translate(
     isFiles,
     ...known
   }: ExplainOptions & { readonly invalid?: ReadonlySet<string>; readonly isFiles?: true },
-  { controllerName, operatorNamespace: rootNamespace, defaults, question: only }: SourceOptions,
+  { controllerName, operatorNamespace: rootNamespace, defaults, question: only }: ExplainSourceOptions,
   io: Io,
 ): Promise<Explainer> {
   const logger = createLogger({ level: "warn", format: "text", write: io.err });
@@ -167,5 +173,22 @@ async function translate(
     ],
     close,
     ask: async (question, maxLost) => explain({ ...translation, store, xds }, question, { ...known, maxLost }),
+  };
+}
+
+/**
+ * Reports each module as ready without fetching it. For a module that is not ready, translation would apply its
+ * extension's `failStrategy`.
+ */
+function createAssumedModules(): ModuleStore & { readonly isUsed: () => boolean } {
+  let wanted: ReadonlyMap<string, WantedModule> = new Map();
+  return {
+    want: (modules) => {
+      wanted = modules;
+    },
+    state: (key) => assumedModule(wanted.get(key)),
+    onChange: () => () => undefined,
+    close: () => Promise.resolve(),
+    isUsed: () => wanted.size > 0,
   };
 }

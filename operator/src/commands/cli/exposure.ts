@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { Finish, Io } from "./io.ts";
-import { wholeNumber } from "./options.ts";
+import { wholeNumberParser } from "./options.ts";
 import { addReviewOptions } from "./review-options.ts";
 import type { ExposureOptions } from "./run-review.ts";
 
@@ -16,7 +16,7 @@ export function exposureCommand(io: Io, finish: Finish): Command {
     .option(
       "--max-classes <number>",
       "the maximum number of request classes to show",
-      wholeNumber(1, 1_000_000),
+      wholeNumberParser(1, 1_000_000),
       50_000,
     );
   return addReviewOptions(

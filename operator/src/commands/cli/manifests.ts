@@ -22,7 +22,7 @@ import {
 import type { Change } from "../../core/store/index.ts";
 import type { Io } from "./io.ts";
 
-export type Manifests =
+export type LoadedManifests =
   | { readonly kind: "unreadable"; readonly message: string }
   | {
       readonly kind: "read";
@@ -40,7 +40,11 @@ export type Manifests =
 export type ManifestOptions = { readonly gatewayClass: string; readonly controllerName: string };
 
 /** Reads files, folders, standard input for `-`, and process substitutions such as `<(command)`. */
-export async function readManifests(paths: readonly string[], options: ManifestOptions, io: Io): Promise<Manifests> {
+export async function loadManifests(
+  paths: readonly string[],
+  options: ManifestOptions,
+  io: Io,
+): Promise<LoadedManifests> {
   const streams = paths.filter((path) => isStream(path) && !isStdin(path));
   const files = paths.filter((path) => !isStream(path));
   const message = pathsProblem(paths);
@@ -61,8 +65,8 @@ export async function readManifests(paths: readonly string[], options: ManifestO
   if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
   parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));
   const read = parts.flatMap(({ changes }) => changes);
-  const tooMuch = memoryProblem(read);
-  if (tooMuch !== undefined) return { kind: "unreadable", message: tooMuch };
+  const limitExceeded = memoryProblem(read);
+  if (limitExceeded !== undefined) return { kind: "unreadable", message: limitExceeded };
   const fallback = withDefaultClass(options.gatewayClass, options.controllerName);
   return {
     kind: "read",

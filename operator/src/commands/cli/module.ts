@@ -4,7 +4,7 @@ import type * as Commands from "../module/index.ts";
 import { exitCodes, type Finish, type Io } from "./io.ts";
 import { rootNamespace } from "./options.ts";
 
-type Flags<Options> = Omit<Options, "env" | "print" | "tell" | "rootNamespace">;
+type ModuleFlags<Options> = Omit<Options, "env" | "print" | "tell" | "rootNamespace">;
 
 export function moduleCommand(io: Io, finish: Finish): Command {
   const print = (line: string) => io.out(`${printableLines(line)}\n`);
@@ -49,7 +49,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
     .option("--requests <file>", "what to send and expect (default: requests.yaml beside the module)")
     .option("--custom-image", "allow libraries that Envoy's default image lacks", false)
     .option("--envoy <path>", "the Envoy to run; also GATEWRIGHT_ENVOY (default: found in PATH, or downloaded)")
-    .action((file: string, flags: Flags<Commands.TestModuleOptions>) =>
+    .action((file: string, flags: ModuleFlags<Commands.TestModuleOptions>) =>
       run(({ testModule }) => testModule(file, { ...flags, ...shared })),
     );
   command
@@ -69,7 +69,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
       "sign the image with this private key, a file or env://NAME; COSIGN_PASSWORD decrypts the key",
     )
     .option("--out <file>", "write the TrafficExtension to this file atomically, instead of printing it")
-    .action((image: string, files: string[], flags: Flags<Commands.PushModuleOptions>) =>
+    .action((image: string, files: string[], flags: ModuleFlags<Commands.PushModuleOptions>) =>
       run(async ({ pushModule }) => {
         const extension = await pushModule(image, files, { ...flags, ...shared });
         if (flags.out === undefined) io.out(extension);

@@ -3,9 +3,9 @@ import { Command, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { NodeEnd } from "../node/index.ts";
 import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
-import { logFormatOption, logLevelOption, rootNamespace, wholeNumber } from "./options.ts";
+import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
-type Options = {
+type NodeFlags = {
   readonly envoy?: string;
   readonly nodeAddress?: string;
   readonly nodeName?: string;
@@ -28,7 +28,7 @@ type Options = {
 };
 
 const portOption = (flag: string, what: string, usual: number): Option =>
-  new Option(`${flag} <port>`, what).argParser(wholeNumber(1, 65_535)).default(usual);
+  new Option(`${flag} <port>`, what).argParser(wholeNumberParser(1, 65_535)).default(usual);
 
 export function nodeCommand(io: Io, finish: Finish): Command {
   return new Command("node")
@@ -60,27 +60,27 @@ export function nodeCommand(io: Io, finish: Finish): Command {
     .option("--folder <dir>", "a folder for Envoy's files, which only this user may access", "/tmp/gatewright-node")
     .addOption(
       new Option("--concurrency <threads>", "worker threads of Envoy")
-        .argParser(wholeNumber(1, 1024))
+        .argParser(wholeNumberParser(1, 1024))
         .default(Math.min(2, availableParallelism())),
     )
     .addOption(
       new Option("--drain-seconds <seconds>", "how long requests in flight may take after a stop signal")
-        .argParser(wholeNumber(0, 3600))
+        .argParser(wholeNumberParser(0, 3600))
         .default(20),
     )
     .addOption(
       new Option(
         "--handover-seconds <seconds>",
         "take over from a running process, and drain for this long after handing over to the next one",
-      ).argParser(wholeNumber(0, 86_400)),
+      ).argParser(wholeNumberParser(0, 86_400)),
     )
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", "\nExit codes: 0 stopped by a signal, 2 could not run.\n")
-    .action(async (options: Options) => finish(report(io, await run(io, options))));
+    .action(async (options: NodeFlags) => finish(reportEnd(io, await run(io, options))));
 }
 
-async function run(io: Io, options: Options): Promise<NodeEnd> {
+async function run(io: Io, options: NodeFlags): Promise<NodeEnd> {
   const { env, onEndRequest } = io;
   const {
     logLevel,
@@ -110,7 +110,7 @@ async function run(io: Io, options: Options): Promise<NodeEnd> {
   });
 }
 
-function report(io: Io, end: NodeEnd): ExitCode {
+function reportEnd(io: Io, end: NodeEnd): ExitCode {
   if (end.kind === "failed") io.err(`error: ${printable(end.message)}\n`);
   return end.kind === "failed" ? exitCodes.failed : exitCodes.ok;
 }

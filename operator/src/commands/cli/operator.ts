@@ -3,10 +3,10 @@ import { createLogger, type LogFormat, type LogLevel, printable } from "../../co
 import type { OperatorEnd, OperatorOptions } from "../operator/index.ts";
 import { limitHeapGrowth } from "./heap-growth.ts";
 import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
-import { controllerOption, logFormatOption, logLevelOption, rootNamespace, wholeNumber } from "./options.ts";
+import { controllerOption, logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 import { productVersion } from "./version.ts";
 
-type Options = Omit<
+type OperatorFlags = Omit<
   OperatorOptions,
   "version" | "defaultNamespace" | "discoveryIntervalMs" | "logger" | "env" | "onEndRequest"
 > & {
@@ -16,7 +16,7 @@ type Options = Omit<
 };
 
 const portOption = (flag: string, what: string, usual: number): Option =>
-  new Option(`${flag} <port>`, what).argParser(wholeNumber(0, 65_535)).default(usual);
+  new Option(`${flag} <port>`, what).argParser(wholeNumberParser(0, 65_535)).default(usual);
 
 function parseNamespaces(text: string, before: readonly string[] = []): readonly string[] {
   const names = text.split(",");
@@ -66,11 +66,11 @@ export function operatorCommand(io: Io, finish: Finish): Command {
       new Option(
         "--webhook-port <port>",
         "port of the admission webhook, which validates HTTPFilters, MeshConfigs and TrafficExtensions (default: none)",
-      ).argParser(wholeNumber(0, 65_535)),
+      ).argParser(wholeNumberParser(0, 65_535)),
     )
     .addOption(
       new Option("--dashboard-port <port>", "port of the dashboard, with TLS (default: none)").argParser(
-        wholeNumber(1, 65_535),
+        wholeNumberParser(1, 65_535),
       ),
     )
     .option("--route-metrics", "have Envoys count and time requests by route, unless a MeshConfig says otherwise")
@@ -101,7 +101,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     )
     .addOption(
       new Option("--discovery-seconds <seconds>", "how often to check which kinds the cluster has")
-        .argParser(wholeNumber(1, 86_400))
+        .argParser(wholeNumberParser(1, 86_400))
         .default(30),
     )
     .option(
@@ -111,7 +111,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", examples)
-    .action(async (options: Options) => finish(report(io, await run(io, options))));
+    .action(async (options: OperatorFlags) => finish(report(io, await run(io, options))));
 }
 
 const examples = `
@@ -122,7 +122,7 @@ Examples:
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
-async function run(io: Io, options: Options): Promise<OperatorEnd> {
+async function run(io: Io, options: OperatorFlags): Promise<OperatorEnd> {
   const { logLevel, logFormat, discoverySeconds, ...rest } = options;
   const logger = createLogger({ level: logLevel ?? "info", format: logFormat, write: io.err });
   // Imported lazily, so that help and usage errors are fast.

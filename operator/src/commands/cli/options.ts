@@ -37,7 +37,7 @@ export const logFormatOption = (): Option =>
   new Option("--log-format <format>", "text for people, json for programs").choices(logFormats).default("text");
 
 /** Returns a parser of whole numbers in a range. */
-export const wholeNumber =
+export const wholeNumberParser =
   (least: number, most: number) =>
   (text: string): number => {
     const value = Number(text);
@@ -46,10 +46,10 @@ export const wholeNumber =
   };
 
 /** Collects the values of an option that may be repeated. */
-export const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+export const collectRepeated = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
 
 /** Parses an option of the form `namespace/name`. */
-export function objectName(text: string): string {
+export function parseNamespacedName(text: string): string {
   if (/^[a-z0-9.-]+\/[a-z0-9.-]+$/.test(text)) return text;
   throw new InvalidArgumentError("It must be of the form namespace/name.");
 }

@@ -10,7 +10,7 @@ import {
 import { formatProblem } from "../../inspect/overview/index.ts";
 import { createStore } from "../../core/store/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
-import { readManifests } from "./manifests.ts";
+import { loadManifests } from "./manifests.ts";
 import { defaultClass, defaultController as controllerName, rootNamespace } from "./options.ts";
 
 export type AnalyzeOptions = {
@@ -19,7 +19,7 @@ export type AnalyzeOptions = {
   readonly output: "text" | "json";
 };
 
-type Result = {
+type AnalyzeResult = {
   readonly module: string;
   readonly verdict: "compatible" | "incompatible" | "unknown";
   readonly reason?: string;
@@ -35,7 +35,7 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   if (version === undefined)
     return fail(`--envoy-version must be a version such as 1.41, not "${options.envoyVersion}"`);
   const envoyVersion = formatEnvoyVersion(version);
-  const manifests = await readManifests(paths, { gatewayClass: defaultClass, controllerName }, io);
+  const manifests = await loadManifests(paths, { gatewayClass: defaultClass, controllerName }, io);
   if (manifests.kind === "unreadable") return fail(manifests.message);
   const problems = manifests.problems.filter(({ isWarning }) => !isWarning);
   for (const problem of problems) io.err(`${printable(formatProblem(problem))}\n`);
@@ -70,8 +70,8 @@ async function analyze(
   { owner: module, variants }: DeclaredModule,
   envoyVersion: string,
   probe: ModuleProbe,
-): Promise<Result> {
-  let obstacle: Pick<Result, "reason" | "message"> | undefined;
+): Promise<AnalyzeResult> {
+  let obstacle: Pick<AnalyzeResult, "reason" | "message"> | undefined;
   for (const variant of variants) {
     const failure =
       "reason" in variant
@@ -85,5 +85,5 @@ async function analyze(
   return { module, verdict: "unknown", ...obstacle };
 }
 
-const formatResult = ({ module, verdict, message }: Result): string =>
+const formatResult = ({ module, verdict, message }: AnalyzeResult): string =>
   `${verdict.padEnd(14)}${printable(message === undefined ? module : `${module}: ${message}`)}\n`;

@@ -16,7 +16,7 @@ import {
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { deepEqual, printable, printableLines } from "../../core/lib/index.ts";
 import { assumedDefaults } from "../../inspect/overview/index.ts";
-import { connectCommand } from "./connect-command.ts";
+import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readValues } from "./option-files.ts";
 import { rootNamespace } from "./options.ts";
@@ -59,7 +59,7 @@ export async function runCheck(paths: readonly string[], options: CheckCommandOp
 
 async function connect(context: string, { kubeconfig }: CheckCommandOptions, io: Io): Promise<ApiServer> {
   const where = { context, ...(kubeconfig !== undefined && { kubeconfig }) };
-  const { api } = await connectCommand(where, io);
+  const { api } = await connectForCommand(where, io);
   const reached = await checkApiServer(api);
   if (reached.kind === "reachable") return api;
   api.close();

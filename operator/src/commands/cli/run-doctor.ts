@@ -6,7 +6,7 @@ import {
   formatDoctorSummary,
   runDoctorChecks,
 } from "../../inspect/doctor/index.ts";
-import { connectCommand } from "./connect-command.ts";
+import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { defaultController as controllerName } from "./options.ts";
 
@@ -46,7 +46,7 @@ async function diagnose(
 ): Promise<DoctorReport> {
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(namespace))
     throw new ClusterError(`--namespace: "${namespace}" is not the name of a namespace`);
-  const { api } = await connectCommand(where, io);
+  const { api } = await connectForCommand(where, io);
   try {
     const reached = await checkApiServer(api);
     if (reached.kind !== "reachable") throw new ClusterError(reached.message);

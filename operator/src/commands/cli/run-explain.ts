@@ -25,10 +25,10 @@ import {
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { messageOf, printable, printableJson } from "../../core/lib/index.ts";
 import { maxFileBytes } from "../../cluster/source/index.ts";
-import { explainCluster, type Explainer, ExplainError, explainFiles, type SourceOptions } from "./explainers.ts";
+import { explainCluster, type Explainer, ExplainError, explainFiles, type ExplainSourceOptions } from "./explainers.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 
-export type ExplainCommandOptions = SourceOptions &
+export type ExplainCommandOptions = ExplainSourceOptions &
   Omit<QuestionOptions, "headers"> & {
     readonly header?: readonly string[];
     readonly expect?: readonly string[];
@@ -42,10 +42,10 @@ export type ExplainCommandOptions = SourceOptions &
     readonly output: "text" | "json";
   };
 
-const lackOfHeaders =
+const missingHeadersNote =
   "The log records only the headers host and user-agent, so the requests are explained without other headers.";
 
-type Run = {
+type ExplainRun = {
   readonly options: ExplainCommandOptions;
   readonly io: Io;
   readonly now: Explainer;
@@ -57,11 +57,11 @@ export async function runExplain(args: readonly string[], options: ExplainComman
   let before: Explainer | undefined;
   try {
     checkUsage(options);
-    const logged = loggedIn(args);
+    const logged = parseLogArgument(args);
     if (logged !== undefined) return await runLogged(logged, args.slice(1), options, io);
-    const question = options.requests === undefined ? questionOf(args[0] ?? "", options) : undefined;
+    const question = options.requests === undefined ? parseQuestionArgument(args[0] ?? "", options) : undefined;
     const namespace = question?.kind === "object" ? question.namespace : undefined;
-    now = await open(
+    now = await openExplainer(
       question === undefined ? args : args.slice(1),
       { ...options, question, ...(namespace && { namespace }) },
       io,
@@ -100,7 +100,7 @@ function usageProblem({ expect = [], send, accessLog, sendTo }: ExplainCommandOp
 
 const defaultsOf = (options: ExplainCommandOptions): QuestionOptions => ({ ...options, headers: options.header ?? [] });
 
-function questionOf(text: string, options: ExplainCommandOptions): Question {
+function parseQuestionArgument(text: string, options: ExplainCommandOptions): Question {
   const question = parseQuestion(text, defaultsOf(options));
   if (question.kind === "invalid") throw new ExplainError(question.message);
   const forRequests = [
@@ -124,7 +124,7 @@ function questionOf(text: string, options: ExplainCommandOptions): Question {
 const namesCluster = ({ context, kubeconfig, live }: ExplainCommandOptions) =>
   (context ?? kubeconfig ?? live) !== undefined;
 
-async function open(paths: readonly string[], options: ExplainCommandOptions, io: Io): Promise<Explainer> {
+async function openExplainer(paths: readonly string[], options: ExplainCommandOptions, io: Io): Promise<Explainer> {
   const isCluster = namesCluster(options);
   if (isCluster === paths.length > 0)
     throw new ExplainError("name either files and folders, or a cluster with --context or --live");
@@ -135,7 +135,7 @@ async function open(paths: readonly string[], options: ExplainCommandOptions, io
 const maxLostOf = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
 
 /** The parsed line, if the user's question is a line of an access log. */
-function loggedIn([question = ""]: readonly string[]): LoggedRequest | undefined {
+function parseLogArgument([question = ""]: readonly string[]): LoggedRequest | undefined {
   const logged = readAccessLogFields(question.trim());
   if (logged.status !== "") return logged;
   if (!/^(\{|\[\d{4}-)/.test(question)) return undefined;
@@ -154,7 +154,7 @@ async function runLogged(
 ): Promise<ExitCode> {
   if (options.expect ?? options.before ?? options.send ?? options.requests)
     throw new ExplainError("to test the requests of an access log, pass only its file, with --requests");
-  const now = paths.length > 0 || namesCluster(options) ? await open(paths, options, io) : undefined;
+  const now = paths.length > 0 || namesCluster(options) ? await openExplainer(paths, options, io) : undefined;
   const explanation = explainLogged(logged, now && (await replayLogged(logged, now, options).finally(now.close)));
   io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
   return explanation.certainty === "unknown" ? exitCodes.cannotSay : exitCodes.ok;
@@ -163,37 +163,37 @@ async function runLogged(
 async function replayLogged(logged: LoggedRequest, now: Explainer, options: ExplainCommandOptions) {
   const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: now.ports });
   if (found === undefined) return undefined;
-  const ask = askerOf(now, found);
+  const ask = createExplainRequest(now, found);
   const { explanation } = await runCase(found, (question) => ask(question, maxLostOf(options)), undefined);
-  return { ...explanation, notes: [...explanation.notes, lackOfHeaders, ...now.notes] };
+  return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...now.notes] };
 }
 
-async function runOne(question: Question, { options, io, now }: Run): Promise<ExitCode> {
-  const answer = await now.ask(question, maxLostOf(options));
-  if (answer.kind === "invalid") throw new ExplainError([answer.message, ...now.notes].join(". "));
+async function runOne(question: Question, { options, io, now }: ExplainRun): Promise<ExitCode> {
+  const explained = await now.ask(question, maxLostOf(options));
+  if (explained.kind === "invalid") throw new ExplainError([explained.message, ...now.notes].join(". "));
   const sent =
-    options.send && question.kind === "request" && answer.kind === "request"
-      ? await confirm(question, answer, options)
+    options.send && question.kind === "request" && explained.kind === "request"
+      ? await compareWithSentRequest(question, explained, options)
       : undefined;
   const explanation = {
-    ...answer,
-    steps: [...answer.steps, ...(sent ? [sent] : [])],
-    notes: [...answer.notes, ...now.notes],
+    ...explained,
+    steps: [...explained.steps, ...(sent ? [sent] : [])],
+    notes: [...explained.notes, ...now.notes],
   };
   io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
-  if (answer.certainty === "unknown") return exitCodes.cannotSay;
+  if (explained.certainty === "unknown") return exitCodes.cannotSay;
   return sent?.isProblem ? exitCodes.problems : exitCodes.ok;
 }
 
-async function confirm(
+async function compareWithSentRequest(
   question: RequestQuestion,
-  answer: RequestExplanation,
+  explained: RequestExplanation,
   { accessLog = "", sendTo }: ExplainCommandOptions,
 ) {
   const logged = await sendRequest(question, accessLog, sendTo);
   if ("kind" in logged) throw new ExplainError(logged.message);
   const agrees = agreesWithLog(
-    answer,
+    explained,
     logged,
     question.headers.some((header) => /^content-type: *application\/grpc($|\+)/i.test(header)),
   );
@@ -211,7 +211,7 @@ async function confirm(
   };
 }
 
-async function runFile(file: string, run: Run): Promise<ExitCode> {
+async function runFile(file: string, run: ExplainRun): Promise<ExitCode> {
   const { options, io, now, before } = run;
   const text = await readText(file, io).catch((error: unknown) => {
     throw new ExplainError(`cannot read ${file}: ${messageOf(error)}`);
@@ -223,7 +223,7 @@ async function runFile(file: string, run: Run): Promise<ExitCode> {
   });
   if (parsed.kind === "invalid") throw new ExplainError(parsed.message);
   const notes = [
-    ...(parsed.cases[0]?.loggedRoute === undefined ? [] : [lackOfHeaders]),
+    ...(parsed.cases[0]?.loggedRoute === undefined ? [] : [missingHeadersNote]),
     ...(parsed.skipped === 0 ? [] : [`Lines that are not valid HTTP requests were skipped: ${parsed.skipped}.`]),
   ];
   return await runCases(parsed.cases, notes, run);
@@ -237,26 +237,26 @@ async function readText(file: string, io: Io): Promise<string> {
   return decodeLeniently(bytes);
 }
 
-const askerOf =
+const createExplainRequest =
   ({ ask }: Explainer, { place }: ExplainCase): ExplainRequest =>
   async (question, maxLost) => {
-    const answer = await ask(question, maxLost);
-    if (answer.kind === "request") return answer;
-    throw new ExplainError([place, answer.kind === "invalid" && answer.message].filter(Boolean).join(": "));
+    const explained = await ask(question, maxLost);
+    if (explained.kind === "request") return explained;
+    throw new ExplainError([place, explained.kind === "invalid" && explained.message].filter(Boolean).join(": "));
   };
 
 async function runCases(
   cases: readonly ExplainCase[],
   fileNotes: readonly string[],
-  { options, io, now, before }: Run,
+  { options, io, now, before }: ExplainRun,
 ): Promise<ExitCode> {
   const results: CaseResult[] = [];
   const counts = { ok: 0, unexpected: 0, changed: 0, unknown: 0 };
   for (const each of cases) {
     const result = await runCase(
       { ...each, expect: [...each.expect, ...(options.expect ?? [])] },
-      askerOf(now, each),
-      before && askerOf(before, each),
+      createExplainRequest(now, each),
+      before && createExplainRequest(before, each),
     );
     counts[result.result]++;
     if (before !== undefined && result.result === "ok") continue;

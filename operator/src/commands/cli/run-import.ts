@@ -1,25 +1,25 @@
 import { collectInputs } from "../../inspect/check/index.ts";
 import {
-  formatReport,
+  formatImportReport,
   hasIngress,
   ImportError,
+  type ImportInput,
+  type ImportReport,
+  type ImportRunOptions,
   needsAttention,
   parseInputs,
   readCluster,
   readGateways,
-  type Report,
   type ReportFormat,
   runImport,
   runKeptProbes,
-  type RunOptions,
-  type Sources,
 } from "../import/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { fieldOf, messageOf, printable, printableLines } from "../../core/lib/index.ts";
-import { connectCommand } from "./connect-command.ts";
+import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 
-export type ImportCommandOptions = Omit<RunOptions, "env" | "tell" | "print"> & {
+export type ImportCommandOptions = Omit<ImportRunOptions, "env" | "tell" | "print"> & {
   readonly context?: string;
   readonly kubeconfig?: string;
   readonly output: ReportFormat;
@@ -35,7 +35,7 @@ export async function runImportCommand(
   const options: ImportCommandOptions = out === "-" ? rest : stated;
   try {
     const report = await run(paths, options, io);
-    (options.out === undefined ? io.err : io.out)(formatReport(report, options.output, options.verbose));
+    (options.out === undefined ? io.err : io.out)(formatImportReport(report, options.output, options.verbose));
     return needsAttention(report) ? exitCodes.problems : exitCodes.ok;
   } catch (error) {
     const isExpected =
@@ -47,7 +47,7 @@ export async function runImportCommand(
   }
 }
 
-async function run(paths: readonly string[], stated: ImportCommandOptions, io: Io): Promise<Report> {
+async function run(paths: readonly string[], stated: ImportCommandOptions, io: Io): Promise<ImportReport> {
   const { out, context, check, prove, log } = stated;
   const options = { ...stated, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
   if (check && out === undefined) throw new ImportError("--check needs --out");
@@ -63,8 +63,8 @@ async function run(paths: readonly string[], stated: ImportCommandOptions, io: I
   return runImport(parseInputs(read.inputs), options);
 }
 
-async function fromCluster(options: ImportCommandOptions, io: Io): Promise<Sources> {
-  const { api } = await connectCommand(options, io);
+async function fromCluster(options: ImportCommandOptions, io: Io): Promise<ImportInput> {
+  const { api } = await connectForCommand(options, io);
   try {
     const ofNginx = options.from === "envoy-gateway" ? undefined : await readCluster(api);
     return ofNginx && (options.from !== undefined || hasIngress(ofNginx)) ? ofNginx : await readGateways(api);

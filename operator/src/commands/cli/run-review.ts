@@ -1,7 +1,8 @@
-import type { DefaultsName } from "@gatewright/crd-types/internal";
+import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
+import { assumedDefaults, lacksClass } from "../../inspect/overview/index.ts";
 import {
   adviceForGaps,
   type AllowListEntry,
@@ -20,14 +21,45 @@ import {
   ReviewError,
   type ReviewOptions,
   type ReviewSource,
+  type ReviewVersion,
   sourceFromCluster,
   sourceFromInputs,
   translateVersion,
   translateVersions,
 } from "../../inspect/review/index.ts";
-import { notingDefaults } from "./assumed-defaults.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAccepted, readDocuments, readValues } from "./option-files.ts";
+
+/**
+ * Runs a review. If the review had to assume the class's defaults, and the latest defaults give a different result,
+ * adds a note that says so.
+ */
+function reviewWithDefaultsNote<
+  Versions extends readonly ReviewVersion[],
+  Result extends { readonly notes: readonly string[] },
+>(
+  options: ReviewOptions,
+  translate: (options: ReviewOptions) => Versions,
+  review: (versions: Versions) => Result,
+): Result {
+  const versions = translate(options);
+  const result = review(versions);
+  const assumes = (version: ReviewVersion) =>
+    lacksClass(version.changes, options.controllerName) && latestDefaultsMayDiffer(version);
+  if (options.defaults !== undefined || !versions.some(assumes)) return result;
+  const latest = review(translate({ ...options, defaults: latestDefaults }));
+  return JSON.stringify(latest) === JSON.stringify(result)
+    ? result
+    : { ...result, notes: [...result.notes, assumedDefaults] };
+}
+
+/**
+ * Whether the latest defaults could change the result. Under older defaults, anything that the latest would reorder or
+ * reject gets a warning; only a default Gateway does not.
+ */
+const latestDefaultsMayDiffer = ({ changes, configuration: { statuses } }: ReviewVersion): boolean =>
+  changes.some(({ object }) => object?.kind === "Gateway" && object.spec.defaultScope === "All") ||
+  [...statuses.keys()].some((key) => statuses.get(key)?.problems?.some(({ isWarning }) => isWarning));
 
 type CommonOptions = {
   readonly output: "text" | "json" | "markdown";
@@ -63,10 +95,10 @@ const settingsOf = async (options: CommonOptions, io: Io): Promise<ReviewOptions
 });
 
 export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io): Promise<ExitCode> =>
-  reporting(io, async () => {
+  withExitCode(io, async () => {
     const settings = await settingsOf(options, io);
-    const sides = await sidesOf(paths, options, settings, io);
-    const result = notingDefaults(
+    const sides = await readBothSources(paths, options, settings, io);
+    const result = reviewWithDefaultsNote(
       settings,
       (each) => translateVersions(sides, each),
       (versions) => diff(versions, options.maxClasses),
@@ -80,7 +112,7 @@ export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io):
     return fails;
   });
 
-async function sidesOf(
+async function readBothSources(
   paths: readonly string[],
   options: DiffOptions,
   settings: ReviewOptions,
@@ -105,7 +137,7 @@ async function sidesOf(
 }
 
 export const runExposure = (paths: readonly string[], options: ExposureOptions, io: Io): Promise<ExitCode> =>
-  reporting(io, async () => {
+  withExitCode(io, async () => {
     if (isCluster(options) === paths.length > 0)
       throw new ReviewError("name either files and folders, or a cluster with --context");
     const allowed = options.allow === undefined ? undefined : await readAllowedFile(options.allow, io);
@@ -113,7 +145,7 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const source = isCluster(options)
       ? sourceFromCluster(await readCluster(options, io))
       : readSource(await readInputs(paths, io), settings);
-    const result = notingDefaults(
+    const result = reviewWithDefaultsNote(
       settings,
       (each) => [translateVersion(source, each)] as const,
       ([version]) => computeExposure(version, options.maxClasses, allowed, options.strict),
@@ -130,7 +162,7 @@ const withAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result)
 });
 
 /** `run` resolves to true if the command has found something that gives exit code 1. */
-async function reporting(io: Io, run: () => Promise<boolean>): Promise<ExitCode> {
+async function withExitCode(io: Io, run: () => Promise<boolean>): Promise<ExitCode> {
   try {
     return (await run()) ? exitCodes.problems : exitCodes.ok;
   } catch (error) {
@@ -169,9 +201,9 @@ async function readAllowedFile(path: string, io: Io): Promise<readonly AllowList
 
 /** Reads the cluster, including the Secrets and ConfigMaps that only the objects in `applied` refer to. */
 async function readCluster(options: CommonOptions, io: Io, applied?: ReviewSource): Promise<ClusterObjects> {
-  const { connectCommand } = await import("./connect-command.ts");
+  const { connectForCommand } = await import("./connect-command.ts");
   const { readSnapshot } = await import("../../inspect/explain/kubernetes/index.ts");
-  const { api, namespace = "default" } = await connectCommand(options, io);
+  const { api, namespace = "default" } = await connectForCommand(options, io);
   if (io.terminal !== undefined) io.err("Reading the cluster…\n");
   return await readSnapshot(api, [namespace], applied?.changes).finally(api.close);
 }

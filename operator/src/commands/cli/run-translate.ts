@@ -1,25 +1,28 @@
 import { isIP } from "node:net";
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Document, visit } from "yaml";
-import { withInvalidObjects } from "../../gatewayapi/index.ts";
+import { formatOrigin } from "../../core/ir/index.ts";
 import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
+import { withInvalidObjects } from "../../gatewayapi/index.ts";
 import {
   assumedDefaults,
   createDanglingReferences,
+  createListenerLookup,
   formatProblem,
   invalidObjects,
   type Problem,
+  type RowContext,
+  statusToRow,
 } from "../../inspect/overview/index.ts";
-import type { ResourceType } from "../../xds/index.ts";
-import { envoyOutput } from "./envoy-output.ts";
+import type { ResourceType, XdsProblem } from "../../xds/index.ts";
+import { renderEnvoyConfig } from "./envoy-output.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
-import { readManifests } from "./manifests.ts";
+import { loadManifests } from "./manifests.ts";
 import { rootNamespace } from "./options.ts";
-import { problemsOf } from "./problems.ts";
 import { withoutSecretValues } from "./secret-values.ts";
-import { translateObjects } from "./translation.ts";
+import { type OfflineTranslation, translateObjects } from "./translation.ts";
 
-export type TranslateOptions = {
+export type TranslateCommandOptions = {
   readonly output: "yaml" | "json";
   readonly kind?: ResourceType;
   readonly gateway?: string;
@@ -30,14 +33,18 @@ export type TranslateOptions = {
   readonly controllerName: string;
 };
 
-export async function translate(paths: readonly string[], options: TranslateOptions, io: Io): Promise<ExitCode> {
-  const complain = (message: string): ExitCode => {
+export async function runTranslate(
+  paths: readonly string[],
+  options: TranslateCommandOptions,
+  io: Io,
+): Promise<ExitCode> {
+  const printError = (message: string): ExitCode => {
     io.err(`error: ${printable(message)}\n`);
     return exitCodes.failed;
   };
-  if (isIP(options.bind) === 0) return complain(`--bind ${options.bind}: it must be an IP address`);
-  const manifests = await readManifests(paths, options, io);
-  if (manifests.kind === "unreadable") return complain(manifests.message);
+  if (isIP(options.bind) === 0) return printError(`--bind ${options.bind}: it must be an IP address`);
+  const manifests = await loadManifests(paths, options, io);
+  if (manifests.kind === "unreadable") return printError(manifests.message);
   const invalid = invalidObjects(manifests.problems);
   const translation = await translateObjects(manifests.changes, {
     invalid,
@@ -50,15 +57,15 @@ export async function translate(paths: readonly string[], options: TranslateOpti
     dangling.apply(manifests.changes);
     const problems = [
       ...manifests.problems,
-      ...problemsOf(translation, manifests.place),
+      ...collectProblems(translation, manifests.place),
       ...withInvalidObjects(dangling.problems(), (name) => invalid.has(name)),
     ];
     for (const problem of problems)
       io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatProblem(problem))}\n`);
     const gateway = chooseGateway(translation.gateways, problems, options);
-    if (gateway.kind === "none") return complain(gateway.message);
+    if (gateway.kind === "none") return printError(gateway.message);
     const { kind, showSecrets } = options;
-    const output = envoyOutput(translation.xds, { gateway: gateway.key, kind, showSecrets });
+    const output = renderEnvoyConfig(translation.xds, { gateway: gateway.key, kind, showSecrets });
     io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
     // The defaults affect every Gateway's configuration, so the note would always appear. Show it only on a terminal.
     if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaults}\n`);
@@ -68,7 +75,7 @@ export async function translate(paths: readonly string[], options: TranslateOpti
   }
 }
 
-const format = (output: unknown, as: TranslateOptions["output"]): string =>
+const format = (output: unknown, as: TranslateCommandOptions["output"]): string =>
   printableLines(as === "json" ? `${JSON.stringify(output, undefined, 2)}\n` : formatYaml(output));
 
 function formatYaml(output: unknown): string {
@@ -84,13 +91,14 @@ function formatYaml(output: unknown): string {
   return document.toString({ lineWidth: 0 });
 }
 
-type Choice = { readonly kind: "one"; readonly key: string } | { readonly kind: "none"; readonly message: string };
+type GatewayChoice =
+  { readonly kind: "one"; readonly key: string } | { readonly kind: "none"; readonly message: string };
 
 function chooseGateway(
   gateways: readonly string[],
   problems: readonly Problem[],
-  { gateway, gatewayClass, controllerName }: TranslateOptions,
-): Choice {
+  { gateway, gatewayClass, controllerName }: TranslateCommandOptions,
+): GatewayChoice {
   const list = gateways.join(", ");
   if (gateway !== undefined)
     return gateways.includes(gateway)
@@ -119,4 +127,38 @@ function chooseGateway(
 function rejectionAmong(problems: readonly Problem[], isMeant: (object: string) => boolean): string | undefined {
   const found = problems.find(({ object = "", isWarning }) => !isWarning && isMeant(object));
   return found && `${found.object} is invalid: ${found.message}`;
+}
+
+/** The problems in the objects' statuses, and the configuration that Envoy would reject. */
+function collectProblems({ statuses, store, xds }: OfflineTranslation, place: RowContext["place"]): readonly Problem[] {
+  const context: RowContext = {
+    member: () => undefined,
+    listeners: createListenerLookup(store),
+    hostnames: () => [],
+    place,
+  };
+  const statusProblems = [...statuses.keys()].flatMap((key) => {
+    const status = statuses.get(key);
+    return status === undefined ? [] : statusToRow(status, context).problems;
+  });
+  const envoyProblems = [...xds.problems.keys()].flatMap((key) => {
+    const problem = xds.problems.get(key);
+    return problem === undefined ? [] : describeXdsProblem(problem, place);
+  });
+  const byText = new Map([...statusProblems, ...envoyProblems].map((problem) => [formatProblem(problem), problem]));
+  return [...byText.keys()].toSorted().flatMap((text) => byText.get(text) ?? []);
+}
+
+function describeXdsProblem(
+  { type, resource, origin, effect, violations }: XdsProblem,
+  place: RowContext["place"],
+): readonly Problem[] {
+  const object = origin === undefined ? `${type} ${resource}` : formatOrigin(origin);
+  const at = origin === undefined ? undefined : place(origin.kind, `${origin.namespace}/${origin.name}`);
+  const outcome = effect === "answers-500" ? "its requests are answered 500" : "it is left out";
+  return violations.map(({ path, message }) => ({
+    object,
+    ...(at === undefined ? {} : { place: at }),
+    message: `${path === "" ? "" : `${path}: `}${message}; ${outcome}`,
+  }));
 }

@@ -35,7 +35,7 @@ function placeholdersIn({
 const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[a-z\d]+/g) ?? [];
 
 /** Whether a filter may have built this regex from the value. Escaping keeps the value's words and their order. */
-function isMadeOf(pattern: string, value: string): boolean {
+function mayDeriveFrom(pattern: string, value: string): boolean {
   const [text, words] = [pattern.toLowerCase(), wordsOf(value)];
   let end = 0;
   for (const word of words) {
@@ -55,7 +55,7 @@ export function withoutSecretValues(json: unknown, store: Store): unknown {
         return text.replaceAll(value, () => placeholder);
       return text.trim() === value ? placeholder : text;
     }, stated);
-  const isSecretPattern = (pattern: string) => placeholders.some(([value]) => isMadeOf(pattern, value));
+  const isSecretPattern = (pattern: string) => placeholders.some(([value]) => mayDeriveFrom(pattern, value));
   function walk(value: unknown, field?: string): unknown {
     if (typeof value === "string") return field === "regex" && isSecretPattern(value) ? redacted : hide(value);
     if (typeof value !== "object" || value === null) return value;

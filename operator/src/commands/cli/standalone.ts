@@ -11,11 +11,11 @@ import {
   logFormatOption,
   logLevelOption,
   rootNamespace,
-  wholeNumber,
+  wholeNumberParser,
 } from "./options.ts";
 import { productVersion } from "./version.ts";
 
-type Options = {
+type StandaloneFlags = {
   readonly envoy?: string;
   readonly statusDir?: string;
   readonly bind: string;
@@ -57,7 +57,7 @@ export function standaloneCommand(io: Io, finish: Finish): Command {
     .addOption(logLevelOption("warn while the table is shown, otherwise info"))
     .addOption(logFormatOption())
     .addHelpText("after", examples)
-    .action(async (paths: string[], options: Options) => finish(report(io, await run(io, paths, options))));
+    .action(async (paths: string[], options: StandaloneFlags) => finish(reportEnd(io, await run(io, paths, options))));
 }
 
 const examples = `
@@ -71,29 +71,29 @@ Exit codes: 0 stopped by a signal, 1 problems with --strict, 2 could not run.
 `;
 
 /** More worker threads rarely help on a developer's machine. */
-const usualConcurrency = Math.min(2, availableParallelism());
+const defaultConcurrency = Math.min(2, availableParallelism());
 
 const adminPortOption = (): Option =>
   new Option("--admin-port <port>", "open Envoys' admin interfaces on loopback, starting with this port").argParser(
-    wholeNumber(1, 65_535),
+    wholeNumberParser(1, 65_535),
   );
 
 const dashboardPortOption = (): Option =>
   new Option("--dashboard-port <port>", "the dashboard's port (default: a free one)")
-    .argParser(wholeNumber(0, 65_535))
+    .argParser(wholeNumberParser(0, 65_535))
     .implies({ dashboard: true });
 
 const concurrencyOption = (): Option =>
   new Option("--concurrency <threads>", "worker threads of each Envoy")
-    .argParser(wholeNumber(1, 1024))
-    .default(usualConcurrency);
+    .argParser(wholeNumberParser(1, 1024))
+    .default(defaultConcurrency);
 
 const drainOption = (): Option =>
   new Option("--drain-seconds <seconds>", "how long requests in flight may take after a stop signal")
-    .argParser(wholeNumber(0, 3600))
+    .argParser(wholeNumberParser(0, 3600))
     .default(5);
 
-async function run(io: Io, paths: readonly string[], options: Options): Promise<StandaloneEnd> {
+async function run(io: Io, paths: readonly string[], options: StandaloneFlags): Promise<StandaloneEnd> {
   const { accessLog, logFormat, controllerName } = options;
   const accessLogPath = accessLog === true ? "stdout" : accessLog;
   // Imported lazily, so that help and usage errors are fast.
@@ -125,7 +125,7 @@ async function run(io: Io, paths: readonly string[], options: Options): Promise<
   });
 }
 
-function report(io: Io, end: StandaloneEnd): ExitCode {
+function reportEnd(io: Io, end: StandaloneEnd): ExitCode {
   if (end.kind === "failed") io.err(`error: ${printable(end.message)}\n`);
   return { ended: exitCodes.ok, problems: exitCodes.problems, failed: exitCodes.failed }[end.kind];
 }

@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
 import type { ResourceType } from "../../xds/index.ts";
 import type { Finish, Io } from "./io.ts";
-import { classOption, controllerOption, defaultsOption, objectName } from "./options.ts";
-import type { TranslateOptions } from "./run-translate.ts";
+import { classOption, controllerOption, defaultsOption, parseNamespacedName } from "./options.ts";
+import type { TranslateCommandOptions } from "./run-translate.ts";
 
 // A copy of the list of resource types, so that help and usage errors need not load the code of translation.
 const kinds: readonly ResourceType[] = [
@@ -21,7 +21,9 @@ export function translateCommand(io: Io, finish: Finish): Command {
     .argument("<file...>", "files or folders to read; - is standard input")
     .addOption(new Option("-o, --output <format>", "output format").choices(["yaml", "json"]).default("yaml"))
     .addOption(new Option("-k, --kind <kind>", "print only the Envoy resources of this type").choices(kinds))
-    .addOption(new Option("-g, --gateway <namespace/name>", "the Gateway, if there are several").argParser(objectName))
+    .addOption(
+      new Option("-g, --gateway <namespace/name>", "the Gateway, if there are several").argParser(parseNamespacedName),
+    )
     .option("--bind <address>", "the address of Gateways without spec.addresses", "0.0.0.0")
     .option("--show-secrets", "print private keys and other values of Secrets", false)
     .addOption(classOption())
@@ -38,8 +40,8 @@ Examples:
 Problems go to standard error. Exit codes: 0 translated, 1 translated with problems, 2 could not be translated.
 `,
     )
-    .action(async (paths: string[], options: TranslateOptions) => {
-      const { translate } = await import("./run-translate.ts");
-      finish(await translate(paths, options, io));
+    .action(async (paths: string[], options: TranslateCommandOptions) => {
+      const { runTranslate } = await import("./run-translate.ts");
+      finish(await runTranslate(paths, options, io));
     });
 }

@@ -5,13 +5,13 @@ import { dirname, join } from "node:path";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import { compareText, fieldOf, listOf, messageOf, textOf } from "../../core/lib/index.ts";
 import { ImportError } from "./import-error.ts";
-import { textsOf } from "./input/objects.ts";
+import { stringMapOf } from "./input/objects.ts";
 import type { FileChange } from "./report/report.ts";
 
 const indexFile = ".gatewright-import";
 const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.(?:yaml|sh)$/;
 
-export type Index = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
+export type ImportIndex = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
 
 /**
  * Reads a file, whatever its encoding and line ends. Git on Windows changes line ends, which must not count as an edit.
@@ -24,12 +24,12 @@ export function readIfPresent(file: string): string | undefined {
   }
 }
 
-export function readIndex(folder: string): Index {
+export function readImportIndex(folder: string): ImportIndex {
   const file = join(folder, indexFile);
   const text = readIfPresent(file) ?? "{}";
   try {
     const index: unknown = JSON.parse(text);
-    const hashes = [...textsOf(fieldOf(index, "files"))].filter(([name]) => ownFile.test(name));
+    const hashes = [...stringMapOf(fieldOf(index, "files"))].filter(([name]) => ownFile.test(name));
     return { hosts: listOf(fieldOf(index, "hosts")).map(textOf), hashes: new Map(hashes) };
   } catch {
     throw new ImportError(`${file} is damaged: restore it, or import into a new folder`);
@@ -43,15 +43,15 @@ export function replaceFile(file: string, text: string): void {
   renameSync(`${file}.tmp`, file);
 }
 
-export type Update = {
+export type FolderUpdate = {
   readonly files: ReadonlyMap<string, string>;
   readonly hosts: readonly string[];
   /** `check` changes nothing. `add` only adds files: it is for input that was not read completely. */
   readonly mode: "update" | "add" | "check";
 };
 
-export function updateFolder(folder: string, { files, hosts, mode }: Update): readonly FileChange[] {
-  const before = readIndex(folder);
+export function updateFolder(folder: string, { files, hosts, mode }: FolderUpdate): readonly FileChange[] {
+  const before = readImportIndex(folder);
   const hashes = new Map<string, string | undefined>();
   const changes: FileChange[] = [];
   for (const name of [...new Set([...files.keys(), ...before.hashes.keys()])].toSorted(compareText)) {

@@ -9,19 +9,25 @@
 // paths by regular expressions, and beside HTTP paths. RE2 has no look-ahead, so `/(?!admin)` is rewritten without one;
 // an excluded request reaches the next rule, even in another namespace.
 import { deepEqual, listOf, textOf } from "../../core/lib/index.ts";
-import { addGateway } from "./convert/gateway.ts";
-import { createOutput } from "./convert/output.ts";
+import { addIngressGateway } from "./convert/gateway.ts";
+import { createImportOutput } from "./convert/output.ts";
 import type { ConvertOptions } from "./convert/scope.ts";
-import { streamsOf } from "./convert/streams.ts";
-import { createLookup, dig, keyOf, type SourceObject } from "./input/objects.ts";
+import { parseStreamServices } from "./convert/streams.ts";
+import { createObjectLookup, dig, namespacedName, type SourceObject } from "./input/objects.ts";
 import { findControllers } from "./nginx/controller.ts";
 import { type Ingress, parseIngress } from "./nginx/ingress.ts";
 import { deniesEverybody } from "./nginx/locations.ts";
-import { isFor, servedIngresses } from "./nginx/served.ts";
-import { buildSite, hostsOf, type Location, type Server, type Site } from "./nginx/servers.ts";
+import { isServedByController, servedIngresses } from "./nginx/served.ts";
+import {
+  buildNginxConfig,
+  ingressHosts,
+  type NginxConfig,
+  type NginxLocation,
+  type NginxServer,
+} from "./nginx/servers.ts";
 import { isHostname } from "./nginx/values.ts";
 import { noteAnnotations, noteGlobalKeys } from "./report/catalog.ts";
-import { createNotes, type Decisions, type Note, type Notes } from "./report/notes.ts";
+import { createImportNotes, type Decisions, type ImportNotes, type Note } from "./report/notes.ts";
 
 export type ImportOptions = ConvertOptions & {
   readonly className: string | undefined;
@@ -33,16 +39,16 @@ export type ImportOptions = ConvertOptions & {
 /** Stands for tcp-services and udp-services in a list of hosts. */
 export const streamsHost = "tcp-udp";
 
-export type ImportedSite = Site & {
+export type ImportedController = NginxConfig & {
   /** In the form `namespace/name`. */
   readonly gateway: string;
-  readonly chosen: readonly Server[];
+  readonly chosen: readonly NginxServer[];
   readonly hasStreams: boolean;
-  readonly closed: ReadonlySet<Location>;
+  readonly closed: ReadonlySet<NginxLocation>;
 };
 
-export type Imported = {
-  readonly sites: readonly ImportedSite[];
+export type ImportedIngresses = {
+  readonly sites: readonly ImportedController[];
   readonly files: ReadonlyMap<string, string>;
   readonly notes: readonly Note[];
 };
@@ -51,13 +57,15 @@ export type Imported = {
  * Converts Ingresses to files of manifests, and notes for the report. The order of the objects does not affect the
  * result.
  */
-export function importObjects(objects: readonly SourceObject[], options: ImportOptions): Imported {
-  const notes = createNotes(options.decisions);
-  const output = createOutput();
+export function importObjects(objects: readonly SourceObject[], options: ImportOptions): ImportedIngresses {
+  const notes = createImportNotes(options.decisions);
+  const output = createImportOutput();
   const isChosen = (host: string) => options.hosts?.has(host) ?? true;
-  const controllers = findControllers(objects, createLookup(objects), options.className);
+  const controllers = findControllers(objects, createObjectLookup(objects), options.className);
   const ingresses = parseIngresses(objects, notes);
-  const others = ingresses.filter((ingress) => !controllers.some((controller) => isFor(ingress, controller)));
+  const others = ingresses.filter(
+    (ingress) => !controllers.some((controller) => isServedByController(ingress, controller)),
+  );
   // Files may lack the objects that tell whether ingress-nginx serves a class. A cluster has them all.
   const classes = new Set(objects.flatMap(({ kind, name }) => (kind === "IngressClass" ? name : [])));
   const isInDoubt = ({ className, locate }: Ingress) =>
@@ -67,18 +75,18 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
       ? classes.size === 0 || controllers.some(({ hasWorkload }) => !hasWorkload)
       : !classes.has(className) && !controllers.some(({ classNames }) => classNames.includes(className)));
   for (const source of others) noteOtherClass(source, isInDoubt(source), notes);
-  const sites = controllers.flatMap((controller): readonly ImportedSite[] => {
+  const sites = controllers.flatMap((controller): readonly ImportedController[] => {
     const served = servedIngresses(ingresses, controller, notes);
-    const site = buildSite(served, controller, notes);
-    const chosen = [...site.servers.values()].filter(({ host }) => isChosen(host));
-    const hasStreams = isChosen(streamsHost) && streamsOf(controller).length > 0;
+    const nginx = buildNginxConfig(served, controller, notes);
+    const chosen = [...nginx.servers.values()].filter(({ host }) => isChosen(host));
+    const hasStreams = isChosen(streamsHost) && parseStreamServices(controller).length > 0;
     if (chosen.length === 0 && !hasStreams) return [];
-    const closed = new Set<Location>();
-    addGateway({ ...site, options, notes, output, closed, needs: new Set(), unlogged: [] }, chosen, hasStreams);
+    const closed = new Set<NginxLocation>();
+    addIngressGateway({ ...nginx, options, notes, output, closed, needs: new Set(), unlogged: [] }, chosen, hasStreams);
     for (const server of chosen) confirmDenial(server, notes);
-    for (const settings of served) noteAnnotations(settings, site, notes);
+    for (const settings of served) noteAnnotations(settings, nginx, notes);
     noteGlobalKeys(controller, notes);
-    return [{ ...site, gateway: `${options.gatewayNamespace}/${controller.className}`, chosen, hasStreams, closed }];
+    return [{ ...nginx, gateway: `${options.gatewayNamespace}/${controller.className}`, chosen, hasStreams, closed }];
   });
   if (sites.length > 0 && ingresses.some(({ locate }) => locate !== undefined))
     notes.add({ topic: "other-ingresses" }, "differs", mayLackIngresses);
@@ -95,27 +103,27 @@ const mayLackIngresses =
   "other Ingresses of these hosts may be missing from the files: nginx merges the paths, guards and settings of all, in any namespace. " +
   "If the cluster has more, import from it with --host";
 
-function confirmDenial(server: Server, notes: Notes): void {
+function confirmDenial(server: NginxServer, notes: ImportNotes): void {
   if (!isEveryPath(server, (location) => deniesEverybody(server, location))) return;
   const subject = { source: server.members[0].ingress, topic: "denies-everybody", hosts: [server.host] };
   notes.confirm(subject, "as in nginx, the host refuses every request");
 }
 
 /** Whether the server has paths with a backend, and `test` holds for all of them. The other paths return 404 anyway. */
-function isEveryPath({ locations }: Server, test: (location: Location) => boolean): boolean {
+function isEveryPath({ locations }: NginxServer, test: (location: NginxLocation) => boolean): boolean {
   const served = locations.filter(({ backend }) => backend !== undefined);
   return served.length > 0 && served.every(test);
 }
 
 /** The hosts that serve no path, because something that they need cannot be imported. */
-export const closedHosts = ({ sites }: Imported): readonly string[] =>
+export const closedHosts = ({ sites }: ImportedIngresses): readonly string[] =>
   sites.flatMap(({ chosen, closed }) =>
     chosen.flatMap((server) => (isEveryPath(server, (location) => closed.has(location)) ? server.host : [])),
   );
 
-function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: Notes): void {
+function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: ImportNotes): void {
   const { className } = source;
-  const hosts = hostsOf(source);
+  const hosts = ingressHosts(source);
   const why =
     className === undefined
       ? "it has no class, and none is the default"
@@ -141,14 +149,14 @@ export const lacksIngresses = (notes: readonly Note[]): boolean =>
       ((topic === noClassTopic || topic.startsWith(classTopic)) && verdict === "decide"),
   );
 
-function parseIngresses(objects: readonly SourceObject[], notes: Notes): readonly Ingress[] {
+function parseIngresses(objects: readonly SourceObject[], notes: ImportNotes): readonly Ingress[] {
   const ingresses = new Map<string, Ingress>();
   for (const source of objects.filter(({ kind }) => kind === "Ingress")) {
     const ingress = parseIngress(source);
     const hosts = listOf(dig(source.value, "spec", "rules"))
       .map((rule) => textOf(dig(rule, "host")))
       .filter(isHostname);
-    const earlier = ingresses.get(keyOf(source));
+    const earlier = ingresses.get(namespacedName(source));
     if (earlier && !deepEqual(earlier.value, source.value))
       notes.confirm(
         { source, topic: "duplicate", hosts },
@@ -156,7 +164,7 @@ function parseIngresses(objects: readonly SourceObject[], notes: Notes): readonl
       );
     if (typeof ingress === "string")
       notes.ask({ source, topic: "invalid", hosts }, ingress, { accept: "leave the Ingress out" }, "blocked");
-    else ingresses.set(keyOf(source), ingress);
+    else ingresses.set(namespacedName(source), ingress);
   }
   return [...ingresses.values()];
 }

@@ -1,6 +1,6 @@
 export { ImportError } from "./import-error.ts";
 export { readCluster, readGateways } from "./input/cluster.ts";
-export { parseInputs, type Sources } from "./input/objects.ts";
-export { formatReport, type ReportFormat } from "./report/format.ts";
-export { needsAttention, type Report } from "./report/report.ts";
-export { hasIngress, runImport, runKeptProbes, type RunOptions } from "./run.ts";
+export { type ImportInput, parseInputs } from "./input/objects.ts";
+export { formatImportReport, type ReportFormat } from "./report/format.ts";
+export { type ImportReport, needsAttention } from "./report/report.ts";
+export { hasIngress, type ImportRunOptions, runImport, runKeptProbes } from "./run.ts";

@@ -2,29 +2,29 @@
 import { join } from "node:path";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import { resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
-import { ownNamespace } from "./convert/gateway.ts";
+import { defaultGatewayNamespace } from "./convert/gateway.ts";
 import { hasEnvoyGateway, importEnvoyGateway } from "./envoy-gateway/import.ts";
 import { attachFile } from "./envoy-gateway/routes.ts";
-import { readIfPresent, readIndex, replaceFile, updateFolder } from "./folder.ts";
+import { readIfPresent, readImportIndex, replaceFile, updateFolder } from "./folder.ts";
 import { ImportError } from "./import-error.ts";
 import {
   closedHosts,
-  type Imported,
+  type ImportedIngresses,
   importObjects,
   type ImportOptions,
   lacksIngresses,
   streamsHost,
 } from "./import.ts";
-import { parseInputs, type Sources, type Unreadable } from "./input/objects.ts";
-import { formatPlan, parsePlan } from "./prove/kept-probes.ts";
-import { type Plan, planProof } from "./prove/plan.ts";
+import { type ImportInput, parseInputs, type UnreadableDocument } from "./input/objects.ts";
+import { formatProofPlan, parseProofPlan } from "./prove/plan.ts";
+import { planProof, type ProofPlan } from "./prove/plan.ts";
 import { parseDecisions, withQuestions } from "./report/decisions.ts";
 import { type Decisions, type Note, unusedDecisions } from "./report/notes.ts";
-import { entriesOf, hostStates, objectStates, type Report } from "./report/report.ts";
+import { hostStates, type ImportReport, objectStates, toReportEntries } from "./report/report.ts";
 
 const installCrds = "Install the Gateway API's experimental CRDs, or import with --channel standard.";
 
-export type RunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerName" | "rootNamespace"> & {
+export type ImportRunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerName" | "rootNamespace"> & {
   /** Default: ingress-nginx, unless the input has objects of Envoy Gateway and no Ingress. */
   readonly from?: "ingress-nginx" | "envoy-gateway";
   readonly inPlace?: boolean;
@@ -47,10 +47,10 @@ export type RunOptions = Pick<ImportOptions, "channel" | "tidy" | "controllerNam
 
 const probesFile = "probes.jsonl";
 
-const decisionsFileOf = ({ decisions, out }: RunOptions) => decisions ?? (out && join(out, "decisions.txt"));
-const formatUnreadable = ({ file, line, message }: Unreadable) => `${file}:${line}: ${message}`;
+const decisionsFileOf = ({ decisions, out }: ImportRunOptions) => decisions ?? (out && join(out, "decisions.txt"));
+const formatUnreadable = ({ file, line, message }: UnreadableDocument) => `${file}:${line}: ${message}`;
 
-export async function runImport(sources: Sources, options: RunOptions): Promise<Report> {
+export async function runImport(sources: ImportInput, options: ImportRunOptions): Promise<ImportReport> {
   const hasPolicies = hasEnvoyGateway(sources.objects);
   const { from = hasPolicies && !hasIngress(sources) ? "envoy-gateway" : "ingress-nginx" } = options;
   if (from === "envoy-gateway") return fromEnvoyGateway(sources, options);
@@ -60,23 +60,24 @@ export async function runImport(sources: Sources, options: RunOptions): Promise<
   return fromIngresses(sources, options);
 }
 
-export const hasIngress = ({ objects }: Sources): boolean => objects.some(({ kind }) => kind === "Ingress");
+export const hasIngress = ({ objects }: ImportInput): boolean => objects.some(({ kind }) => kind === "Ingress");
 
 /**
- * Converts with the user's answers, and adds the open questions to their file. `lack` is the error message for an input
- * with nothing to convert.
+ * Converts with the user's answers, and adds the open questions to their file. `emptyInputMessage` is the error message
+ * for an input with nothing to convert.
  */
 function withDecisions<T extends { readonly notes: readonly Note[] }>(
-  { unreadable }: Sources,
-  options: RunOptions,
-  lack: string,
+  { unreadable }: ImportInput,
+  options: ImportRunOptions,
+  emptyInputMessage: string,
   convert: (decisions: Decisions) => T,
 ): T {
   const file = decisionsFileOf(options) ?? "";
   const text = readIfPresent(file) ?? "";
   const decisions = parseDecisions(file, text);
   const imported = convert(decisions);
-  if (imported.notes.length === 0) throw new ImportError([lack, ...unreadable.map(formatUnreadable)].join("\n"));
+  if (imported.notes.length === 0)
+    throw new ImportError([emptyInputMessage, ...unreadable.map(formatUnreadable)].join("\n"));
   for (const line of options.host ? [] : unusedDecisions(decisions, imported.notes))
     options.tell(`warning: ${file}: "${line}" answers no question`);
   const extended = withQuestions(text, imported.notes);
@@ -89,7 +90,7 @@ function write(
   files: ReadonlyMap<string, string>,
   hosts: readonly string[],
   isIncomplete: boolean,
-  options: RunOptions,
+  options: ImportRunOptions,
 ) {
   const { out, check, print } = options;
   if (out !== undefined)
@@ -98,7 +99,7 @@ function write(
   return [];
 }
 
-function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
+function fromEnvoyGateway(sources: ImportInput, options: ImportRunOptions): ImportReport {
   const { objects, unreadable } = sources;
   const { out, check, inPlace: isInPlace = false } = options;
   const unfit = Object.entries({
@@ -115,22 +116,22 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
     importEnvoyGateway(objects, { ...options, className: options.class, isInPlace, decisions }),
   );
   const files = write(imported.files, [], unreadable.length > 0, options);
-  const notes = entriesOf(imported.notes);
+  const notes = toReportEntries(imported.notes);
   const script = out !== undefined && imported.files.has(attachFile) ? `: sh ${join(out, attachFile)}` : "";
   const steps = isInPlace
     ? [
-        `Replace the Gateways, whose addresses may change: ${applying(options)}`,
+        `Replace the Gateways, whose addresses may change: ${applyCommand(options)}`,
         "To go back, apply the old Gateways and routes.",
       ]
     : [
-        `Run both side by side: ${applying(options)}`,
+        `Run both side by side: ${applyCommand(options)}`,
         `Add the new Gateway to the parentRefs of each route${script}`,
-        ...switching(imported.gateways, "Envoy Gateway again. Its objects have not changed."),
+        ...switchSteps(imported.gateways, "Envoy Gateway again. Its objects have not changed."),
       ];
   const closed = [...new Set(notes.flatMap(({ object, answer }) => (answer === "deny" ? (object ?? []) : [])))];
   const replacing = closed.map((object) => `Write a replacement for ${object}: until then, its requests get 403.`);
   const preparing = [
-    ...deciding(imported.notes, options),
+    ...decisionSteps(imported.notes, options),
     ...replacing,
     ...(imported.hasSessions ? [installCrds] : []),
   ];
@@ -138,7 +139,7 @@ function fromEnvoyGateway(sources: Sources, options: RunOptions): Report {
   return { hosts: [], objects: objectStates(notes), notes, unreadable, files, nextSteps };
 }
 
-async function fromIngresses(sources: Sources, options: RunOptions): Promise<Report> {
+async function fromIngresses(sources: ImportInput, options: ImportRunOptions): Promise<ImportReport> {
   const { objects, unreadable } = sources;
   const { out, check } = options;
   const imported = withDecisions(
@@ -156,8 +157,8 @@ async function fromIngresses(sources: Sources, options: RunOptions): Promise<Rep
   const plan = options.prove && imported.sites.length > 0 ? await planProof(imported, objects, options.log) : undefined;
   const { proof, kept = [] } = plan ? await runProof(await inputs(), plan, options) : {};
   if (plan && out !== undefined && !check && !isIncomplete)
-    replaceFile(join(out, probesFile), formatPlan({ ...plan, testCases: kept }));
-  const notes = entriesOf(imported.notes);
+    replaceFile(join(out, probesFile), formatProofPlan({ ...plan, testCases: kept }));
+  const notes = toReportEntries(imported.notes);
   const hosts = hostStates(
     hostsOf(imported).filter((host) => host !== streamsHost),
     notes,
@@ -173,13 +174,17 @@ async function fromIngresses(sources: Sources, options: RunOptions): Promise<Rep
   };
 }
 
-const hostsOf = ({ sites }: Imported): readonly string[] =>
+const hostsOf = ({ sites }: ImportedIngresses): readonly string[] =>
   sites.flatMap(({ chosen, hasStreams }) => [...chosen.map(({ host }) => host), ...(hasStreams ? [streamsHost] : [])]);
 
-function convertIngresses({ objects }: Sources, options: RunOptions, decisions: Decisions): Imported {
-  const { out, host, gatewayNamespace = ownNamespace } = options;
+function convertIngresses(
+  { objects }: ImportInput,
+  options: ImportRunOptions,
+  decisions: Decisions,
+): ImportedIngresses {
+  const { out, host, gatewayNamespace = defaultGatewayNamespace } = options;
   // `--host` adds to the hosts that earlier runs have imported into the folder.
-  const hosts = host && new Set([...host, ...(out === undefined ? [] : readIndex(out).hosts)]);
+  const hosts = host && new Set([...host, ...(out === undefined ? [] : readImportIndex(out).hosts)]);
   const imported = importObjects(objects, { ...options, className: options.class, gatewayNamespace, hosts, decisions });
   const known = new Set([...hostsOf(imported), ...imported.notes.flatMap((note) => note.hosts ?? [])]);
   const unknown = host?.find((each) => !known.has(each));
@@ -188,11 +193,11 @@ function convertIngresses({ objects }: Sources, options: RunOptions, decisions: 
 }
 
 /** Replays the probes that an earlier proof has kept, for CI when the Ingresses are gone. */
-export async function runKeptProbes(folder: string, options: RunOptions): Promise<Report> {
+export async function runKeptProbes(folder: string, options: ImportRunOptions): Promise<ImportReport> {
   const file = join(folder, probesFile);
   const text = readIfPresent(file);
   if (text === undefined) throw new ImportError(`${file} does not exist: run --prove with the Ingresses first`);
-  const { proof } = await runProof(await readFolder(folder), parsePlan(file, text), options);
+  const { proof } = await runProof(await readFolder(folder), parseProofPlan(file, text), options);
   return { hosts: [], notes: [], unreadable: [], files: [], proof, nextSteps: [] };
 }
 
@@ -202,7 +207,7 @@ async function readFolder(folder: string): Promise<readonly Input[]> {
   return read.inputs;
 }
 
-async function runProof(inputs: readonly Input[], plan: Plan, options: RunOptions) {
+async function runProof(inputs: readonly Input[], plan: ProofPlan, options: ImportRunOptions) {
   const { env, tell, controllerName, rootNamespace, against = [] } = options;
   const envoy = await resolveSupportedEnvoy({ path: options.envoy, env, report: tell });
   if (envoy.kind === "unavailable") throw new ImportError(envoy.message);
@@ -228,26 +233,27 @@ async function runProof(inputs: readonly Input[], plan: Plan, options: RunOption
   };
 }
 
-const deciding = (notes: readonly Note[], options: RunOptions): readonly string[] =>
+const decisionSteps = (notes: readonly Note[], options: ImportRunOptions): readonly string[] =>
   notes.some(({ question, verdict }) => question && verdict !== "decided")
     ? [`Answer the open decisions in ${decisionsFileOf(options) ?? "a file for --decisions"}, and import again.`]
     : [];
 
-const applying = ({ out }: RunOptions): string => `kubectl apply ${out === undefined ? "-f -" : `-R -f ${out}`}`;
+const applyCommand = ({ out }: ImportRunOptions): string =>
+  `kubectl apply ${out === undefined ? "-f -" : `-R -f ${out}`}`;
 
-const switching = (gateways: readonly string[], back: string): readonly string[] => [
+const switchSteps = (gateways: readonly string[], back: string): readonly string[] => [
   ...gateways.map((gateway) => `Find the new address: kubectl get gateway -n ${gateway.replace("/", " ")}`),
   "Try a host: curl --connect-to ::ADDRESS: https://HOST/",
   "Shift traffic: lower the TTL of the host's DNS record, then point it to the new address.",
   `To go back, point it to ${back}`,
 ];
 
-function stepsFromNginx({ sites: [site], notes }: Imported, options: RunOptions): readonly string[] {
-  if (site === undefined) return deciding(notes, options);
+function stepsFromNginx({ sites: [nginx], notes }: ImportedIngresses, options: ImportRunOptions): readonly string[] {
+  if (nginx === undefined) return decisionSteps(notes, options);
   return [
-    ...deciding(notes, options),
+    ...decisionSteps(notes, options),
     ...(options.channel === "experimental" ? [installCrds] : []),
-    `Run both side by side: ${applying(options)}`,
-    ...switching([site.gateway], "ingress-nginx again. No Ingress has changed."),
+    `Run both side by side: ${applyCommand(options)}`,
+    ...switchSteps([nginx.gateway], "ingress-nginx again. No Ingress has changed."),
   ];
 }

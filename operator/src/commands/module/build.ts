@@ -4,7 +4,7 @@ import { loadAuthoring, ModuleFault } from "../../modules/index.ts";
 import { InputError } from "./input-error.ts";
 
 /** A file with a dynamic module or a wasm plugin. */
-export type Build = {
+export type ModuleBuild = {
   /** The field of a TrafficExtension that names such a module. */
   readonly form: "dynamicModule" | "wasm";
   readonly bytes: Buffer;
@@ -18,7 +18,7 @@ export type Build = {
 };
 
 // The default image is Debian 12 with nothing but glibc: https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy
-const ofGlibc = /^(?:ld-linux.*|lib(?:anl|c|dl|m|mvec|pthread|resolv|rt|util))\.so\.\d$/;
+const glibcLibraries = /^(?:ld-linux.*|lib(?:anl|c|dl|m|mvec|pthread|resolv|rt|util))\.so\.\d$/;
 const imageGlibcMinor = 36;
 
 const staticFlags: Readonly<Record<string, string>> = {
@@ -27,7 +27,7 @@ const staticFlags: Readonly<Record<string, string>> = {
 };
 
 /** Reads a module's file without loading its code. */
-export async function readBuild(file: string): Promise<Build> {
+export async function readModuleBuild(file: string): Promise<ModuleBuild> {
   const { assertWasm, readNativeModule, envoyOfAbi } = await loadAuthoring();
   const bytes = await readFile(file);
   const content = { bytes, sha256: hash("sha256", bytes) };
@@ -40,7 +40,7 @@ export async function readBuild(file: string): Promise<Build> {
     }
     const { architecture, abiVersion = "", libraries, glibcMinor } = await readNativeModule(file);
     const missing = libraries
-      .filter((library) => !ofGlibc.test(library))
+      .filter((library) => !glibcLibraries.test(library))
       .map(
         (library) =>
           `${file} needs ${library}, which Envoy's default image lacks: link it statically${staticFlags[library] ?? ""}, or set spec.proxy.image of the MeshConfig`,

@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import { readObjects } from "../../cluster/source/index.ts";
 import { type Fields, fieldsOf } from "../../core/lib/index.ts";
-import type { Build } from "./build.ts";
+import type { ModuleBuild } from "./build.ts";
 import { InputError } from "./input-error.ts";
 import { findYamlFile } from "./yaml-file.ts";
 
@@ -12,13 +12,13 @@ export type ExtensionOptions = {
   readonly rootNamespace: string;
 };
 
-export type Extension = Fields & { readonly metadata: Fields; readonly spec: Fields };
+export type ExtensionManifest = Fields & { readonly metadata: Fields; readonly spec: Fields };
 
 /**
  * Returns the module's TrafficExtension with this URL and hash filled in. Throws an `InputError` if the result is
  * invalid.
  */
-export type Completing = (source: { readonly url: string; readonly sha256: string }) => Extension;
+export type CompleteExtension = (source: { readonly url: string; readonly sha256: string }) => ExtensionManifest;
 
 const kind = "TrafficExtension";
 
@@ -26,11 +26,11 @@ const kind = "TrafficExtension";
  * Reads the author's TrafficExtension. If there is none, the extension and its filter are named after the module's
  * file.
  */
-export async function readExtension(
+export async function readExtensionManifest(
   file: string,
-  form: Build["form"],
+  form: ModuleBuild["form"],
   { extension, rootNamespace }: ExtensionOptions,
-): Promise<Completing> {
+): Promise<CompleteExtension> {
   const stem = basename(file)
     .replace(/^lib(?=.*\.so)/, "")
     .replace(/\..*$/, "");

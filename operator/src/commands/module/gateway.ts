@@ -7,9 +7,9 @@ import { fieldOf, type Fields, listOf, type Logger, pause, silentLogger, textOf 
 import { statusKey } from "../../gatewayapi/index.ts";
 import { askAdmin, createWatchdog, type Outputs } from "../../serve/envoy/index.ts";
 import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../standalone/index.ts";
-import type { Extension } from "./extension.ts";
+import type { ExtensionManifest } from "./extension.ts";
 
-export type GatewayOptions = {
+export type TestGatewayOptions = {
   /** The path of Envoy's binary. */
   readonly envoy: string;
   readonly env: NodeJS.ProcessEnv;
@@ -20,16 +20,16 @@ export type GatewayOptions = {
 };
 
 /** `problems` say why the extension does not run. */
-export type Gateway = { readonly port: number; readonly problems: readonly string[] };
+export type TestGateway = { readonly port: number; readonly problems: readonly string[] };
 
 const controllerName = "gatewright.dev/module-test";
 const loopback = "127.0.0.1";
 const maxWaitMs = 180_000;
 
-export async function withGateway<T>(
-  extension: Extension,
-  options: GatewayOptions,
-  use: (gateway: Gateway) => Promise<T>,
+export async function withTestGateway<T>(
+  extension: ExtensionManifest,
+  options: TestGatewayOptions,
+  use: (gateway: TestGateway) => Promise<T>,
 ): Promise<T> {
   const rootNamespace = textOf(extension.metadata["namespace"]);
   const backend = createServer(echo);
@@ -78,7 +78,7 @@ export async function withGateway<T>(
     const spare = createServer();
     const port = await listen(spare);
     await spare[Symbol.asyncDispose]();
-    const objects = [...surroundings(rootNamespace, port, backendPort), extension];
+    const objects = [...supportingObjects(rootNamespace, port, backendPort), extension];
     const json = objects.map((object) => JSON.stringify(object)).join("\n");
     session.reconciler.apply(loadText("test", Buffer.from(json)).changes);
     session.reconciler.synced();
@@ -106,7 +106,7 @@ const echo: RequestListener = (request, response) => {
   );
 };
 
-function surroundings(namespace: string, port: number, backendPort: number): readonly Fields[] {
+function supportingObjects(namespace: string, port: number, backendPort: number): readonly Fields[] {
   const name = "test";
   const metadata = { namespace, name };
   const [gateway, config] = ["gateway.networking.k8s.io/v1", "config.aether.io"];

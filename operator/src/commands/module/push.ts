@@ -1,12 +1,11 @@
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { fieldOf, textOf } from "../../core/lib/index.ts";
-import { formatEnvoyVersion, loadAuthoring, parseEnvoyVersion } from "../../modules/index.ts";
-import { type Build, readBuild } from "./build.ts";
-import { type ExtensionOptions, readExtension } from "./extension.ts";
+import { fieldOf, Sensitive, textOf } from "../../core/lib/index.ts";
+import { formatEnvoyVersion, loadAuthoring, loadSigning, parseEnvoyVersion } from "../../modules/index.ts";
+import { type ModuleBuild, readModuleBuild } from "./build.ts";
+import { type ExtensionOptions, readExtensionManifest } from "./extension.ts";
 import { InputError } from "./input-error.ts";
-import { signerFor } from "./signing-key.ts";
 
 export type PushModuleOptions = ExtensionOptions & {
   readonly envoyVersion?: string;
@@ -27,11 +26,11 @@ export async function pushModule(image: string, files: readonly string[], option
   const { packImage, parseImageReference, pushImage, versionAnnotation } = await loadAuthoring();
   const target = image.replace(/^oci:\/\//, "");
   const stem = parseImageReference(target).repository.split("/").at(-1);
-  const sign = options.key === undefined ? undefined : await signerFor(options.key, env);
-  const builds = await Promise.all(files.map(readBuild));
+  const sign = options.key === undefined ? undefined : await createImageSigner(options.key, env);
+  const builds = await Promise.all(files.map(readModuleBuild));
   const { form, sha256 } = firstOf(builds);
   for (const { missing, warnings } of builds) for (const line of [...missing, ...warnings]) tell(`warning: ${line}`);
-  const complete = await readExtension(files[0] ?? "", form, options);
+  const complete = await readExtensionManifest(files[0] ?? "", form, options);
 
   const { metadata } = complete({ url: target, sha256 });
   const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
@@ -56,8 +55,8 @@ export async function pushModule(image: string, files: readonly string[], option
 }
 
 /**
- * Replaces a file in one step, by way of a hidden file. Standalone mode ignores hidden files, so it sees the old
- * content or the new one, and never an empty file.
+ * Replaces a file in one step, through a hidden file. Standalone mode ignores hidden files, so it sees the old content
+ * or the new one, and never an empty file.
  */
 async function replaceFile(file: string, text: string): Promise<void> {
   const hidden = join(dirname(file), `.${basename(file)}.${process.pid}`);
@@ -69,7 +68,7 @@ async function replaceFile(file: string, text: string): Promise<void> {
   }
 }
 
-function firstOf(builds: readonly Build[]): Build {
+function firstOf(builds: readonly ModuleBuild[]): ModuleBuild {
   const [first, second] = builds;
   const libraries = builds.filter(({ form }) => form === "dynamicModule");
   const processors = new Set(libraries.map(({ architecture }) => architecture));
@@ -77,11 +76,31 @@ function firstOf(builds: readonly Build[]): Build {
   throw new InputError("give one wasm plugin, or one library for each CPU architecture");
 }
 
-function versionOf(builds: readonly Build[], stated: string): string {
+function versionOf(builds: readonly ModuleBuild[], stated: string): string {
   const [text, ...others] = new Set(builds.map(({ envoyVersion }) => stated || envoyVersion));
   if (text === undefined || others.length > 0)
     throw new InputError("the files do not say which Envoy they were built for: add --envoy-version");
   const version = parseEnvoyVersion(text);
   if (version === undefined) throw new InputError(`"${text}" is not an Envoy version, such as 1.40`);
   return formatEnvoyVersion(version);
+}
+
+/** Opens the key of `--key` as cosign does, and returns a function that signs an image with it. */
+async function createImageSigner(source: string, env: NodeJS.ProcessEnv) {
+  const { parsePrivateKey, signImage } = await loadSigning();
+  const key = parsePrivateKey(await readKey(source, env), new Sensitive(env["COSIGN_PASSWORD"] ?? ""));
+  if (typeof key === "string") throw new InputError(`--key: ${source} ${key}`);
+  return (repository: Parameters<typeof signImage>[0], digest: string) => signImage(repository, digest, key);
+}
+
+async function readKey(source: string, env: NodeJS.ProcessEnv): Promise<string> {
+  // Catch a key that is given in place of its file name, because the error for the missing file would print it.
+  if (source.includes("PRIVATE KEY")) throw new InputError("--key takes a file or env://NAME, not the key itself");
+  const [, scheme, name = ""] = /^(\w+):\/\/(.*)$/.exec(source) ?? [];
+  if (scheme === undefined) return readFile(source, "utf8");
+  if (scheme !== "env")
+    throw new InputError(`--key takes a file or env://NAME; for ${scheme}://, push without it and run cosign sign`);
+  const text = env[name];
+  if (!text) throw new InputError(`--key: the variable ${name} is not set`);
+  return text;
 }

@@ -3,31 +3,31 @@ import { text } from "node:stream/consumers";
 import { type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { findYamlFile } from "./yaml-file.ts";
 
-type Headers = Readonly<Record<string, string>>;
+type HeaderMap = Readonly<Record<string, string>>;
 
 /** An entry of `requests.yaml`. */
 export type TestRequest = {
   readonly name?: string;
   readonly method?: string;
   readonly path?: string;
-  readonly headers?: Headers;
+  readonly headers?: HeaderMap;
   readonly body?: string;
-  readonly expect?: { readonly status?: number; readonly headers?: Headers; readonly body?: string };
+  readonly expect?: { readonly status?: number; readonly headers?: HeaderMap; readonly body?: string };
 };
 
 const string = { type: "string" };
-const ofMessage = { headers: { type: "object", additionalProperties: string }, body: string };
+const messageFields = { headers: { type: "object", additionalProperties: string }, body: string };
 const properties = {
   name: string,
   method: { ...string, pattern: "^[A-Z]+$" },
   path: { ...string, pattern: "^/[!-~]*$" },
-  ...ofMessage,
-  expect: { type: "object", properties: { status: { type: "integer" }, ...ofMessage } },
+  ...messageFields,
+  expect: { type: "object", properties: { status: { type: "integer" }, ...messageFields } },
 };
 const schema: Schema = { type: "array", minItems: 1, items: { type: "object", properties } };
 
 /** Reads the requests of a test. Without a file there is one request, which must get any response. */
-export async function readRequests(stated: string | undefined, module: string): Promise<readonly TestRequest[]> {
+export async function readTestRequests(stated: string | undefined, module: string): Promise<readonly TestRequest[]> {
   const file = await findYamlFile(stated, module, "requests.yaml");
   if (file === undefined) return [{}];
   const value = file.value ?? [];
@@ -36,9 +36,10 @@ export async function readRequests(stated: string | undefined, module: string): 
   return Array.isArray(value) ? value : [];
 }
 
-export const titleOf = ({ name, method = "GET", path = "/" }: TestRequest): string => name ?? `${method} ${path}`;
+export const testRequestTitle = ({ name, method = "GET", path = "/" }: TestRequest): string =>
+  name ?? `${method} ${path}`;
 
-export type Outcome = { readonly status: number; readonly mismatches: readonly string[] };
+export type TestResult = { readonly status: number; readonly mismatches: readonly string[] };
 
 const timeoutMs = 30_000;
 
@@ -46,7 +47,7 @@ const timeoutMs = 30_000;
  * Sends the request to a port of loopback, and compares the response with the request's `expect`. Rejects if no
  * response comes.
  */
-export function tryRequest(port: number, sent: TestRequest): Promise<Outcome> {
+export function runTestRequest(port: number, sent: TestRequest): Promise<TestResult> {
   const { method, path, headers = {}, body, expect = {} } = sent;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);

@@ -1,11 +1,11 @@
 import { pathToFileURL } from "node:url";
 import { fieldOf, fieldsOf, type Logger, messageOf, silentLogger } from "../../core/lib/index.ts";
 import { byLine, godebugSetting, isCgoCheck, resolveEnvoy } from "../../serve/envoy/index.ts";
-import { type Build, readBuild } from "./build.ts";
-import { type Extension, type ExtensionOptions, readExtension } from "./extension.ts";
-import { type Gateway, withGateway } from "./gateway.ts";
+import { type ModuleBuild, readModuleBuild } from "./build.ts";
+import { type ExtensionManifest, type ExtensionOptions, readExtensionManifest } from "./extension.ts";
+import { type TestGateway, withTestGateway } from "./gateway.ts";
 import { InputError } from "./input-error.ts";
-import { readRequests, type TestRequest, titleOf, tryRequest } from "./requests.ts";
+import { readTestRequests, runTestRequest, type TestRequest, testRequestTitle } from "./requests.ts";
 
 export type TestModuleOptions = ExtensionOptions & {
   /** The file with the requests. Default: `requests.yaml` beside the module, if it exists. */
@@ -23,18 +23,18 @@ export type TestModuleOptions = ExtensionOptions & {
 const maxLogLines = 40;
 /** Envoy's binary has no symbols, and its backtrace lacks the frame that has crashed. */
 const bareFrame = /^envoy: (#\d+: \[0x\w+\]$|Backtrace \(|Address mapping: )/;
-const findCrash = (envoy: string) =>
+const crashAdvice = (envoy: string) =>
   `to see the hook and line of the crash, build with -g, repeat the test after "ulimit -c unlimited", and run: gdb -batch -ex bt ${envoy} core`;
 
 /** Loads the file in an Envoy of its own, and sends requests through it. Returns whether everything passed. */
 export async function testModule(file: string, options: TestModuleOptions): Promise<boolean> {
   const { env, print, tell, customImage } = options;
-  const build = await readBuild(file);
+  const build = await readModuleBuild(file);
   if (build.form === "dynamicModule" && process.platform !== "linux")
     throw new InputError("only Envoy for Linux can load a dynamic module: run this in a container");
-  const complete = await readExtension(file, build.form, options);
+  const complete = await readExtensionManifest(file, build.form, options);
   const extension = complete({ url: pathToFileURL(file).href, sha256: build.sha256 });
-  const requests = await readRequests(options.requests, file);
+  const requests = await readTestRequests(options.requests, file);
   const envoy = await resolveEnvoy({ path: options.envoy, env, report: tell });
   if (envoy.kind === "unavailable") throw new InputError(envoy.message);
   if (envoy.warning !== undefined) tell(`warning: ${envoy.warning}`);
@@ -51,13 +51,15 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   for (const line of customImage ? [] : build.missing) fail(line);
   const { logger, log, others } = createLog(tell);
   const outputs = { stdout: byLine(tell) };
-  const passed = await withGateway(forTest(extension, build), { envoy: envoy.path, env, logger, outputs }, (gateway) =>
-    sendAll(gateway, requests, { print, fail }),
+  const passed = await withTestGateway(
+    forTest(extension, build),
+    { envoy: envoy.path, env, logger, outputs },
+    (gateway) => sendAll(gateway, requests, { print, fail }),
   );
 
   const readable = others.filter((line) => !bareFrame.test(line));
   if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) tell(line);
-  if (readable.length < others.length) tell(`hint: ${findCrash(envoy.path)}`);
+  if (readable.length < others.length) tell(`hint: ${crashAdvice(envoy.path)}`);
   if ([...failures, ...log].some(isCgoCheck))
     tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebugSetting}`);
   else if (env["GODEBUG"]?.includes("cgocheck=0"))
@@ -73,16 +75,16 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
 function createLog(tell: (line: string) => void) {
   const log: string[] = [];
   const others: string[] = [];
-  const noting = (isWarning: boolean) => (fields: object, message: string) => {
+  const collecting = (isWarning: boolean) => (fields: object, message: string) => {
     log.push(message);
     if (isFromCode(fields, message)) tell(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
     else if (isWarning) others.push(message);
   };
   const logger: Logger = {
     ...silentLogger,
-    debug: noting(false),
-    warn: noting(true),
-    error: noting(true),
+    debug: collecting(false),
+    warn: collecting(true),
+    error: collecting(true),
     child: () => logger,
   };
   return { logger, log, others };
@@ -100,14 +102,14 @@ function isFromCode(fields: object, message: string): boolean {
 }
 
 /** The extension without the fields that refer to objects of a cluster. */
-function forTest({ spec, ...extension }: Extension, { form }: Build): Extension {
+function forTest({ spec, ...extension }: ExtensionManifest, { form }: ModuleBuild): ExtensionManifest {
   const { imagePullSecret: _, ...code } = fieldsOf(spec[form]);
   return { ...extension, spec: { phase: spec["phase"], bufferSize: spec["bufferSize"], [form]: code } };
 }
 
 /** Sends the test requests, and returns how many passed. */
 async function sendAll(
-  { port, problems }: Gateway,
+  { port, problems }: TestGateway,
   requests: readonly TestRequest[],
   { print, fail }: Record<"print" | "fail", (line: string) => void>,
 ): Promise<number> {
@@ -115,13 +117,13 @@ async function sendAll(
   let passed = 0;
   for (const request of problems.length > 0 ? [] : requests) {
     try {
-      const { status, mismatches } = await tryRequest(port, request);
-      if (mismatches.length > 0) fail(`${titleOf(request)}: ${mismatches.join("; ")}`);
-      else print(`ok    ${titleOf(request)} (${status})`);
+      const { status, mismatches } = await runTestRequest(port, request);
+      if (mismatches.length > 0) fail(`${testRequestTitle(request)}: ${mismatches.join("; ")}`);
+      else print(`ok    ${testRequestTitle(request)} (${status})`);
       passed += Number(mismatches.length === 0);
     } catch (error) {
       // Envoy has crashed or hangs, so later results would say nothing.
-      fail(`${titleOf(request)}: no response: ${messageOf(error)}`);
+      fail(`${testRequestTitle(request)}: no response: ${messageOf(error)}`);
       break;
     }
   }

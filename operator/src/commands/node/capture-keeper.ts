@@ -3,7 +3,7 @@ import type { CapturePoint } from "../../xds/index.ts";
 import { formatCaptureTest, type TestTarget } from "./capture-test.ts";
 import type { Capture } from "./captures.ts";
 import type { Enforcer } from "./enforcer.ts";
-import { formatFlag } from "./flags.ts";
+import { formatFlag } from "./handover-flags.ts";
 import type { Lapses } from "./lapses.ts";
 import { applyRules, listTable } from "./nft.ts";
 import { removeReplyRouting, routeReplies } from "./reply-routing.ts";
@@ -27,7 +27,7 @@ export type CaptureKeeper = {
   readonly close: () => Promise<void>;
 };
 
-export type KeeperOptions = {
+export type CaptureKeeperOptions = {
   /** Where Envoy receives captured connections. */
   readonly point: CapturePoint;
   /** The address and port that `gatewright capture-test` calls. Undefined until they are known. */
@@ -50,7 +50,7 @@ const stayClosedTable = "inet gatewright_stay_closed";
 
 /** Creates the keeper of a node's rules. It calls `onChange` with the captures once the kernel has them. */
 export function createCaptureKeeper(
-  { point, run, logger, testTarget }: KeeperOptions,
+  { point, run, logger, testTarget }: CaptureKeeperOptions,
   lapses: Pick<Lapses, "onWritten">,
   onChange: (captures: readonly Capture[]) => void,
   enforcer: Omit<Enforcer, "set" | "report">,

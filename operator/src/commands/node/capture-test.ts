@@ -3,7 +3,7 @@ import { lookup } from "node:dns/promises";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { jumpTo } from "./mtls-chains.ts";
-import { families, isOf, lines, openTimeout, replaceChain, table } from "./nft.ts";
+import { ipFamilies, isInFamily, nftScript, nftTable, openTimeout, replaceChain } from "./nft.ts";
 
 /**
  * What the capture test calls: the cluster IP of a Service without endpoints. Its port is the health port's number,
@@ -11,7 +11,7 @@ import { families, isOf, lines, openTimeout, replaceChain, table } from "./nft.t
  */
 export type TestTarget = { readonly address: string; readonly port: number };
 
-const pausesMs = { unknown: 2_000, known: 30_000 };
+const lookupIntervalsMs = { unknown: 2_000, known: 30_000 };
 
 /** Returns a function that gives the Service's last known address. */
 export function followTestService(host: string, port: number, logger: Logger): () => TestTarget | undefined {
@@ -24,7 +24,7 @@ export function followTestService(host: string, port: number, logger: Logger): (
       if (!hasWarned) logger.warn({ err: messageOf(error) }, "the capture test's Service has no address; trying again");
       hasWarned = true;
     }
-    systemClock.after(target === undefined ? pausesMs.unknown : pausesMs.known, () => void resolve());
+    systemClock.after(target === undefined ? lookupIntervalsMs.unknown : lookupIntervalsMs.known, () => void resolve());
   }
   void resolve();
   return () => target;
@@ -40,15 +40,15 @@ export function formatCaptureTest(
   { addresses, transparentMark }: CapturePoint,
   target: TestTarget | undefined,
 ): string {
-  const family = target && families.find((each) => isOf(each, target.address));
-  const node = family && addresses.find((address) => isOf(family, address));
+  const family = target && ipFamilies.find((each) => isInFamily(each, target.address));
+  const node = family && addresses.find((address) => isInFamily(family, address));
   const chain = (...rules: readonly string[]) =>
     replaceChain("test", "nat hook output priority -105", [jumpTo("captureOwn"), ...rules]);
-  if (target === undefined || family === undefined || node === undefined) return lines(...chain());
+  if (target === undefined || family === undefined || node === undefined) return nftScript(...chain());
   const { ip, suffix } = family;
   const backend = transparentMark === undefined ? node : `${ip} saddr`;
-  return lines(
-    `add element ${table} services${suffix} { ${target.address} . ${target.port} timeout ${openTimeout} }`,
+  return nftScript(
+    `add element ${nftTable} services${suffix} { ${target.address} . ${target.port} timeout ${openTimeout} }`,
     ...chain(`${ip} daddr ${target.address} tcp dport ${target.port} dnat ${ip} to ${backend}`),
   );
 }

@@ -47,7 +47,7 @@ describe("readCaptures()", () => {
     );
   });
 
-  it("tells whether connections are refused without Envoy", () => {
+  it("reports whether connections are refused without Envoy", () => {
     const metadata = { filter_metadata: { "gatewright.node": { failureMode: "closed" } } };
     assert.deepEqual(
       readCaptures({ configs: [listener({ metadata })] }).map(({ isClosed }) => isClosed),

@@ -2,7 +2,7 @@ import { callerFilter, capturedMetadata, consumerOf, filteredAction, passedOnCha
 import { isFields } from "../../core/lib/index.ts";
 
 /** A filter chain of Envoy. */
-export type Chain = {
+export type CaptureChain = {
   readonly name: string;
   readonly isHttp: boolean;
   /** Set if connections of this chain use the client pod's identity when they call mTLS ports. */
@@ -14,7 +14,7 @@ export type KnownPod = {
   /** Distinguishes the pods that have had this address: it changes when another pod gets the address. */
   readonly id: string;
   /** The filter chain for the consumer routes of the pod's namespace, if that has any. */
-  readonly chain: Chain | undefined;
+  readonly chain: CaptureChain | undefined;
 };
 
 /**
@@ -25,7 +25,7 @@ export type Capture = {
   readonly address: string;
   readonly port: number;
   /** The filter chain for pods without consumer routes. Undefined if their connections are not captured. */
-  readonly others: Chain | undefined;
+  readonly others: CaptureChain | undefined;
   /** The node's pods of this IP family; undefined if the port has no consumer routes. */
   readonly pods: readonly KnownPod[] | undefined;
   /** Whether the port has filters that apply to the requests of all pods. */
@@ -41,62 +41,62 @@ export const failsOpen = ({ isClosed }: Capture): boolean => !isClosed;
  * one that is still warming up cannot take connections yet.
  */
 export function readCaptures(dump: unknown): readonly Capture[] {
-  return list(dump, "configs").flatMap((entry) => capturesOf(field(entry, "active_state", "listener")));
+  return dumpList(dump, "configs").flatMap((entry) => capturesOf(dumpField(entry, "active_state", "listener")));
 }
 
 function capturesOf(listener: unknown): readonly Capture[] {
-  const metadata = field(listener, "metadata", "filter_metadata", capturedMetadata);
+  const metadata = dumpField(listener, "metadata", "filter_metadata", capturedMetadata);
   if (metadata === undefined) return [];
-  const isClosed = field(metadata, "failureMode") === "closed";
-  const chains = list(listener, "filter_chains").map((chain) => ({
-    name: String(field(chain, "name")),
-    isHttp: field(list(chain, "filters").at(-1), "name") === "envoy.filters.network.http_connection_manager",
+  const isClosed = dumpField(metadata, "failureMode") === "closed";
+  const chains = dumpList(listener, "filter_chains").map((chain) => ({
+    name: String(dumpField(chain, "name")),
+    isHttp: dumpField(dumpList(chain, "filters").at(-1), "name") === "envoy.filters.network.http_connection_manager",
     ...(hasCallerFilter(chain) && { identifiesPods: true as const }),
   }));
   const consumers = chains.filter(({ name }) => consumerOf(name) !== undefined);
   const others = chains.find((chain) => !consumers.includes(chain) && chain.name !== passedOnChain);
-  const matcher = field(listener, "filter_chain_matcher");
-  const isFiltered = field(matcher, "on_no_match", "action", "name") === filteredAction;
+  const matcher = dumpField(listener, "filter_chain_matcher");
+  const isFiltered = dumpField(matcher, "on_no_match", "action", "name") === filteredAction;
   const known = consumers.length === 0 ? undefined : podsOf(matcher, consumers);
-  return socketsOf(listener).map(({ address, port }) => {
+  return listenerSockets(listener).map(({ address, port }) => {
     const pods = known?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
     return { address, port, others, pods, isFiltered, isClosed };
   });
 }
 
 export const hasCallerFilter = (chain: unknown): boolean =>
-  list(chain, "filters").some((filter) => field(filter, "name") === callerFilter);
+  dumpList(chain, "filters").some((filter) => dumpField(filter, "name") === callerFilter);
 
-export function socketsOf(listener: unknown): readonly Pick<Capture, "address" | "port">[] {
-  return [listener, ...list(listener, "additional_addresses")]
-    .map((each) => field(each, "address", "socket_address"))
+export function listenerSockets(listener: unknown): readonly Pick<Capture, "address" | "port">[] {
+  return [listener, ...dumpList(listener, "additional_addresses")]
+    .map((each) => dumpField(each, "address", "socket_address"))
     .flatMap((socket) => {
-      const [address, port] = [field(socket, "address"), field(socket, "port_value")];
+      const [address, port] = [dumpField(socket, "address"), dumpField(socket, "port_value")];
       return typeof address === "string" && typeof port === "number" ? { address, port } : [];
     });
 }
 
-function podsOf(matcher: unknown, consumers: readonly Chain[]): readonly KnownPod[] {
-  const map = field(matcher, "matcher_tree", "exact_match_map", "map");
+function podsOf(matcher: unknown, consumers: readonly CaptureChain[]): readonly KnownPod[] {
+  const map = dumpField(matcher, "matcher_tree", "exact_match_map", "map");
   // The addresses are sorted, because Envoy prints a map in any order.
   return Object.keys(isFields(map) ? map : {})
     .toSorted()
     .map((address) => {
-      const action = field(map, address, "action");
-      const chain = consumers.find(({ name }) => name === field(action, "typed_config", "value"));
-      return { address, id: String(field(action, "name")), chain };
+      const action = dumpField(map, address, "action");
+      const chain = consumers.find(({ name }) => name === dumpField(action, "typed_config", "value"));
+      return { address, id: String(dumpField(action, "name")), chain };
     });
 }
 
 export const isIPv6 = (address: string): boolean => address.includes(":");
 
-export function field(value: unknown, ...path: readonly string[]): unknown {
+export function dumpField(value: unknown, ...path: readonly string[]): unknown {
   let found = value;
   for (const name of path) found = isFields(found) ? found[name] : undefined;
   return found;
 }
 
-export function list(value: unknown, name: string): readonly unknown[] {
-  const found = field(value, name);
+export function dumpList(value: unknown, name: string): readonly unknown[] {
+  const found = dumpField(value, name);
   return Array.isArray(found) ? found : [];
 }

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
-import type { Flags } from "./flags.ts";
+import type { HandoverFlags } from "./handover-flags.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
 /**
- * The pause between two counts of open connections. Connections that were still being established when the captures
- * ended are accepted during the first pause.
+ * The interval between two counts of open connections. Connections that were still being established when the captures
+ * ended are accepted during the first interval.
  */
 const pollMs = 300;
 
@@ -15,7 +15,7 @@ const closing = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
  * Closes Envoy's listening sockets, which leaves the capture port to the other Envoy that listens on it. Linux resets
  * the connections that a closing socket has not accepted yet, so new ones are held meanwhile.
  */
-export async function stopAccepting(admin: AdminAddress, flags: Flags): Promise<void> {
+export async function stopAccepting(admin: AdminAddress, flags: HandoverFlags): Promise<void> {
   await flags.set("closing", true);
   const deadline = performance.now() + closing.maxMs;
   await sleep(closing.acceptMs);
@@ -40,8 +40,8 @@ export async function drainConnections(admin: AdminAddress, awaited: "all" | "tc
  * Counts Envoy's open connections. Envoy has no gauge of TCP connections, so this subtracts HTTP connections from all.
  */
 async function countConnections(admin: AdminAddress): Promise<{ readonly all: number; readonly tcp: number }> {
-  const answer = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
-  const sum = (gauges: RegExp) => sumOf([...(answer?.body ?? "").matchAll(gauges)], ([, value]) => Number(value));
+  const response = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
+  const sum = (gauges: RegExp) => sumOf([...(response?.body ?? "").matchAll(gauges)], ([, value]) => Number(value));
   const all = sum(/^listener\.(?!admin\.|.*\.(?:worker_\d+|main_thread)\.).* (\d+)$/gm);
   return { all, tcp: all - sum(/^http\.(?!admin\.).* (\d+)$/gm) };
 }

@@ -2,9 +2,9 @@
 // never admits a pod that Envoy does not know yet.
 import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
 import { callerText } from "../../xds/index.ts";
-import { field, hasCallerFilter, list, socketsOf } from "./captures.ts";
+import { dumpField, dumpList, hasCallerFilter, listenerSockets } from "./captures.ts";
 
-export type Enforced = MeshNode & {
+export type EnforcedMtls = MeshNode & {
   readonly kind: "enforced";
   /** The addresses and ports of Services whose connections get the identity of their pod. */
   readonly identified: readonly { readonly address: string; readonly port: number }[];
@@ -13,7 +13,7 @@ export type Enforced = MeshNode & {
 };
 
 export type Enforcement =
-  | Enforced
+  | EnforcedMtls
   /** No port is enrolled. */
   | { readonly kind: "none" }
   /** A port is enrolled, but Envoy does not have the node's pods yet. The rules stay as they are. */
@@ -30,12 +30,12 @@ export const callersPath = `/config_dump?mask=ecds_filters&name_regex=${callerFi
  * Envoy.
  */
 export async function readEnforcement(dump: unknown, readCallers: () => Promise<string>): Promise<Enforcement> {
-  const listeners = list(dump, "configs").map((entry) => field(entry, "active_state", "listener"));
-  const identified = listeners.filter(identifiesPods).flatMap(socketsOf);
-  const receiver = listeners.find((listener) => field(listener, "name") === receiverName);
-  const text = field(receiver, "filter_chain_matcher", "on_no_match", "action", "name");
+  const listeners = dumpList(dump, "configs").map((entry) => dumpField(entry, "active_state", "listener"));
+  const identified = listeners.filter(identifiesPods).flatMap(listenerSockets);
+  const receiver = listeners.find((listener) => dumpField(listener, "name") === receiverName);
+  const text = dumpField(receiver, "filter_chain_matcher", "on_no_match", "action", "name");
   if (typeof text !== "string" || text === closingChain) {
-    const isInUse = identified.length > 0 || list(dump, "configs").some(isWantedReceiver);
+    const isInUse = identified.length > 0 || dumpList(dump, "configs").some(isWantedReceiver);
     return { kind: isInUse ? "unknown" : "none" };
   }
   const node: MeshNode = JSON.parse(text);
@@ -51,15 +51,15 @@ export async function readEnforcement(dump: unknown, readCallers: () => Promise<
  * listener while it drains.
  */
 const isWantedReceiver = (entry: unknown): boolean =>
-  field(entry, "name") === receiverName &&
-  ["active_state", "warming_state", "error_state"].some((state) => field(entry, state) !== undefined);
+  dumpField(entry, "name") === receiverName &&
+  ["active_state", "warming_state", "error_state"].some((state) => dumpField(entry, state) !== undefined);
 
-const identifiesPods = (listener: unknown): boolean => list(listener, "filter_chains").some(hasCallerFilter);
+const identifiesPods = (listener: unknown): boolean => dumpList(listener, "filter_chains").some(hasCallerFilter);
 
 /**
  * The pods whose connections the kernel need not hold, because Envoy has their identity. Each is `address incarnation`.
  */
-export const releasedPods = (enforced: Enforced | undefined): ReadonlySet<string> =>
+export const releasedPods = (enforced: EnforcedMtls | undefined): ReadonlySet<string> =>
   new Set(
     enforced?.pods
       .filter(({ address }) => !enforced.pending.includes(address))
@@ -67,7 +67,7 @@ export const releasedPods = (enforced: Enforced | undefined): ReadonlySet<string
   );
 
 /** The addresses of the pods with enrolled ports that have gone since `before`. */
-export function formerReceivers({ pods }: Enforced, before: Enforced | undefined): readonly string[] {
+export function deletedReceiverAddresses({ pods }: EnforcedMtls, before: EnforcedMtls | undefined): readonly string[] {
   const uids = new Map(pods.map(({ address, uid }) => [address, uid]));
   return (before?.pods ?? []).flatMap(({ address, uid, ports }) => (ports && uids.get(address) !== uid ? address : []));
 }

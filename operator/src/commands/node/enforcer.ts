@@ -4,7 +4,7 @@ import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
 import { unmarkConnections } from "./conntrack.ts";
-import { type Enforced, type Enforcement, formerReceivers, releasedPods } from "./enforcement.ts";
+import { deletedReceiverAddresses, type EnforcedMtls, type Enforcement, releasedPods } from "./enforcement.ts";
 import { formatMtls, formatNoMtls } from "./mtls-rules.ts";
 import { createReceiverRoutes } from "./receiver-routes.ts";
 import { marks } from "./ruleset.ts";
@@ -32,7 +32,7 @@ export type Enforcer = {
  * deletion later than the pod's node does, and would otherwise wait for its connect timeout before it tries another
  * pod.
  */
-const formerMs = 15_000;
+const deletedPodGraceMs = 15_000;
 
 /**
  * Creates the part of the rules that enforces mTLS. It calls `onPods` with the pods whose connections the kernel no
@@ -47,14 +47,14 @@ export function createEnforcer(
   let wanted: Enforcement = { kind: "unknown" };
   let inEffect: Enforcement = wanted;
   /** What was written last. */
-  let last: Enforced | undefined;
+  let last: EnforcedMtls | undefined;
   /** For each address, when its pod was deleted. */
-  const former = new Map<string, number>();
+  const deletedAtMs = new Map<string, number>();
   const route = createReceiverRoutes(point, run);
   /**
-   * The addresses that have a local route. We add a route after its nftables redirect, and remove it before. Without the
-   * redirect, nobody answers a SYN. Its retransmissions reuse the conntrack entry and miss the redirect too, so the
-   * caller waits for its connect timeout.
+   * The addresses that have a local route. We add a route after its nftables redirect, and remove it before. Without
+   * the redirect, nobody replies to a SYN. Its retransmissions reuse the conntrack entry and miss the redirect too, so
+   * the caller waits for its connect timeout.
    */
   let routed: readonly string[] = [];
 
@@ -78,9 +78,12 @@ export function createEnforcer(
   }
 
   /** The addresses whose mTLS connections the receiver takes: those of its pods, and of pods that have just gone. */
-  function receivedAddresses(enforced: Enforced): readonly string[] {
-    for (const [address, sinceMs] of former) if (performance.now() - sinceMs > formerMs) former.delete(address);
-    return [...new Set([...enforced.pods.flatMap(({ address, ports }) => (ports ? address : [])), ...former.keys()])];
+  function receivedAddresses(enforced: EnforcedMtls): readonly string[] {
+    for (const [address, sinceMs] of deletedAtMs)
+      if (performance.now() - sinceMs > deletedPodGraceMs) deletedAtMs.delete(address);
+    return [
+      ...new Set([...enforced.pods.flatMap(({ address, ports }) => (ports ? address : [])), ...deletedAtMs.keys()]),
+    ];
   }
 
   /** Returns the nftables commands. If they enforce mTLS, `received` lists the addresses that they redirect. */
@@ -91,8 +94,8 @@ export function createEnforcer(
     }
     const enforced = enforcement.kind === "enforced" ? enforcement : last;
     if (enforced === undefined) return { commands: "" };
-    for (const address of formerReceivers(enforced, last)) {
-      former.set(address, performance.now());
+    for (const address of deletedReceiverAddresses(enforced, last)) {
+      deletedAtMs.set(address, performance.now());
       await endConnectionsTo(address);
     }
     const received = receivedAddresses(enforced);
@@ -127,7 +130,7 @@ export function createEnforcer(
       if (inEffect.kind === "unknown") return silentReport("Envoy has not yet received the list of this node's pods");
       return {
         steps: inEffect.steps,
-        targets: targetsOf(inEffect),
+        targets: chooseDialTargets(inEffect),
         ...(process.getgid?.() === 0 && {
           problem: "the mesh's pod runs in group 0, so routes can bypass mTLS; apply its current DaemonSet",
         }),
@@ -140,7 +143,7 @@ export function createEnforcer(
  * Chooses one pod of each enrolled port for the testing pod to dial. It prefers a ready pod: one that is not ready may
  * refuse connections even without our rules.
  */
-function targetsOf({ pods }: Enforced): readonly DialTarget[] {
+function chooseDialTargets({ pods }: EnforcedMtls): readonly DialTarget[] {
   const all = pods.flatMap(({ address, ports = [] }) => ports.map((port) => ({ address, ...port })));
   return [...Map.groupBy(all, enrolledPortKey)].flatMap(([port, own]) => {
     const { address, targetPort = 0, refusesPlaintext = false } = own.find(({ isReady }) => isReady) ?? own[0] ?? {};

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { envoyHeapBytes } from "./envoy-heap.ts";
+import { envoyHeapBytes } from "./start-node.ts";
 
 describe("the heap of a node's Envoy", () => {
   it("fits into the container's limit beside the node's process", () => {

@@ -6,31 +6,31 @@
 // let a client provoke one, to switch the guards off. `tproxy` could see whether Envoy listens, but needs another
 // kernel module. The price is that the first connection after a kill is always refused.
 import { type Capture, failsOpen } from "./captures.ts";
-import { addSet, elementOf, type Family, openTimeout, replaceElements, table } from "./nft.ts";
+import { addSet, captureElement, type IpFamily, nftTable, openTimeout, replaceElements } from "./nft.ts";
 
 /** Declares two sets: `open` has the ports that fail open, and `down` contains the protocol TCP while Envoy is gone. */
-export const failOpenSets = (families: readonly Family[]): readonly string[] => [
+export const failOpenSets = (families: readonly IpFamily[]): readonly string[] => [
   ...families.map(({ suffix, type }) => addSet(`open${suffix}`, `${type} . inet_service`)),
-  `add set ${table} down { typeof meta l4proto; flags dynamic, timeout; timeout ${openTimeout}; size 1; }`,
+  `add set ${nftTable} down { typeof meta l4proto; flags dynamic, timeout; timeout ${openTimeout}; size 1; }`,
 ];
 
 /**
  * A rule for the output hook, which fills the set `down` if a captured connection is refused while the flag `alive` has
- * expired. A refusal is a reset with the sequence number 0: the kernel's answer to a SYN for which no socket listens.
+ * expired. A refusal is a reset with the sequence number 0: the kernel's reply to a SYN for which no socket listens.
  */
-export const noticeRefusal = ({ ip }: Family, address: string, port: number, capturedMark: number): string =>
+export const detectRefusalRule = ({ ip }: IpFamily, address: string, port: number, capturedMark: number): string =>
   `${ip} saddr ${address} tcp sport ${port} tcp flags & (rst | ack) == rst | ack tcp sequence 0 ` +
   `ct mark & ${capturedMark} != 0 tcp sport != @alive add @down { meta l4proto }`;
 
 /** A rule that lets connections pass while Envoy is down. It goes at the start of each chain that captures or resets connections. */
-export const passWhileDown = ({ suffix, ip }: Family): string =>
+export const bypassWhileDownRule = ({ suffix, ip }: IpFamily): string =>
   `meta l4proto tcp meta l4proto @down ct original ${ip} daddr . ct original proto-dst @open${suffix} counter accept`;
 
-export const openElements = ({ suffix }: Family, captures: readonly Capture[]): readonly string[] =>
-  replaceElements(`open${suffix}`, captures.filter(failsOpen).map(elementOf));
+export const openElements = ({ suffix }: IpFamily, captures: readonly Capture[]): readonly string[] =>
+  replaceElements(`open${suffix}`, captures.filter(failsOpen).map(captureElement));
 
 /**
  * The command that empties the set `down`. A process that writes captures knows whether Envoy runs, so it needs no
  * record of a refused connection.
  */
-export const forgetRefusal = `flush set ${table} down`;
+export const flushDownSet = `flush set ${nftTable} down`;

@@ -12,7 +12,15 @@
 // filters, and stays held at a port with filters. Connections that were opened before a capture are reset if the port
 // has filters. Otherwise they may last 60 s, since a lost request is worse than a route that applies late.
 import type { Capture } from "./captures.ts";
-import { addDynamicSet, addSet, deleteElements, elementOf, type Family, replaceChain, replaceElements } from "./nft.ts";
+import {
+  addDynamicSet,
+  addSet,
+  captureElement,
+  deleteElements,
+  type IpFamily,
+  replaceChain,
+  replaceElements,
+} from "./nft.ts";
 
 /**
  * In a mesh that fails open, an unknown client is held for at most this long. It may never become known: the operator
@@ -27,9 +35,9 @@ const maxHold = "4s500ms";
 export const probePort = 9;
 
 /**
- * The traits that tell a pod from an earlier one with the same IP address: its MAC address, and the node's interface to
- * it (unless pods share a bridge). For each trait, the set `seen` lists the addresses whose trait is known, and the set
- * `values` pairs each address with its trait.
+ * The traits that distinguish a pod from an earlier one with the same IP address: its MAC address, and the node's
+ * interface to it (unless pods share a bridge). For each trait, the set `seen` lists the addresses whose trait is
+ * known, and the set `values` pairs each address with its trait.
  */
 const traits = [
   { seen: "seen", values: "macs", field: "ether saddr", type: "ether_addr" },
@@ -37,7 +45,7 @@ const traits = [
 ] as const;
 
 /** The sets and chains that the rules below use. */
-export const holdObjects = (family: Family): readonly string[] => {
+export const holdObjects = (family: IpFamily): readonly string[] => {
   const { suffix, type } = family;
   return [
     // `consumed` has the ports with consumer routes, and `closed` those of them that fail closed.
@@ -52,7 +60,7 @@ export const holdObjects = (family: Family): readonly string[] => {
 };
 
 /** The sets of the known pods and their traits, and the chain that records the traits. */
-export function traitObjects(family: Family): readonly string[] {
+export function traitObjects(family: IpFamily): readonly string[] {
   const { suffix, type } = family;
   return [
     addSet(`pods${suffix}`, type),
@@ -66,14 +74,14 @@ export function traitObjects(family: Family): readonly string[] {
   ];
 }
 
-const learnChain = ({ suffix, ip }: Family): readonly string[] =>
+const learnChain = ({ suffix, ip }: IpFamily): readonly string[] =>
   traits.flatMap(({ seen, values, field }) => {
     const [source, pair] = [`${ip} saddr`, `${ip} saddr . ${field}`];
     const remember = `update @${values}${suffix} { ${pair} timeout 8d } update @${seen}${suffix} { ${source} timeout 7d }`;
     return [`${pair} @${values}${suffix} ${remember}`, `${source} != @${seen}${suffix} ${remember}`];
   });
 
-function holdChain({ suffix, ip }: Family): readonly string[] {
+function holdChain({ suffix, ip }: IpFamily): readonly string[] {
   const [source, port] = [`${ip} saddr`, `${ip} daddr . tcp dport`];
   const asConsumer = `${source} . ${port} @clients${suffix}`;
   return [
@@ -92,10 +100,11 @@ function holdChain({ suffix, ip }: Family): readonly string[] {
  * A rule that notes the traits of the pod that has sent a packet. It skips the loopback interface, where Envoy sends
  * packets with the addresses of pods.
  */
-export const learnRule = ({ suffix, ip }: Family): string => `${ip} saddr @pods${suffix} iif != lo jump learn${suffix}`;
+export const learnRule = ({ suffix, ip }: IpFamily): string =>
+  `${ip} saddr @pods${suffix} iif != lo jump learn${suffix}`;
 
 /** Expressions that each match packets from a pod that the node does not know. */
-export const unknownPodMatches = ({ suffix, ip }: Family): readonly string[] => [
+export const unknownPodMatches = ({ suffix, ip }: IpFamily): readonly string[] => [
   `${ip} saddr != @pods${suffix}`,
   // These match a new pod that has the address of a pod whose end has not been reported yet.
   ...traits.map(
@@ -104,28 +113,28 @@ export const unknownPodMatches = ({ suffix, ip }: Family): readonly string[] => 
 ];
 
 /** The rules that hold new connections. They go at the start of the NAT chain that captures, which sees only the first packet of a connection. */
-export const holdRules = (family: Family): readonly string[] =>
+export const holdRules = (family: IpFamily): readonly string[] =>
   unknownPodMatches(family).map(
     (match) => `${family.ip} daddr . tcp dport @consumed${family.suffix} ${match} jump hold${family.suffix}`,
   );
 
-export const forgetTraits = ({ suffix }: Family, addresses: readonly string[]): readonly string[] =>
+export const forgetTraits = ({ suffix }: IpFamily, addresses: readonly string[]): readonly string[] =>
   traits.flatMap(({ seen }) => deleteElements(`${seen}${suffix}`, addresses));
 
 /** Replaces the ports and pods of a family, and forgets what the kernel has noted about addresses whose pod has changed. */
 export function holdElements(
-  family: Family,
+  family: IpFamily,
   captures: readonly Capture[],
   before: readonly Capture[],
 ): readonly string[] {
   const { suffix } = family;
   const known = knownPods(captures);
-  const changed = [...known.symmetricDifference(knownPods(before))].map(addressOf);
+  const changed = [...known.symmetricDifference(knownPods(before))].map(addressOfPodKey);
   const consumed = captures.filter(({ pods }) => pods !== undefined);
   return [
-    ...replaceElements(`consumed${suffix}`, consumed.map(elementOf)),
-    ...replaceElements(`closed${suffix}`, consumed.filter(({ isClosed }) => isClosed).map(elementOf)),
-    ...replaceElements(`pods${suffix}`, [...known].map(addressOf)),
+    ...replaceElements(`consumed${suffix}`, consumed.map(captureElement)),
+    ...replaceElements(`closed${suffix}`, consumed.filter(({ isClosed }) => isClosed).map(captureElement)),
+    ...replaceElements(`pods${suffix}`, [...known].map(addressOfPodKey)),
     ...forgetTraits(family, changed),
     ...deleteElements(`held${suffix}`, changed),
   ];
@@ -139,4 +148,4 @@ export function knownPods(captures: readonly Capture[]): ReadonlySet<string> {
   return new Set([...first].filter((pod) => others.every((pods) => pods.has(pod))));
 }
 
-export const addressOf = (pod: string): string => pod.slice(0, pod.indexOf(" "));
+export const addressOfPodKey = (pod: string): string => pod.slice(0, pod.indexOf(" "));

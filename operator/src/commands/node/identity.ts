@@ -4,7 +4,7 @@ import type { Logger } from "../../core/lib/index.ts";
 import { keepNodeIdentity, type NodeIdentity } from "../../mesh/node-identity/index.ts";
 import { type AdsIdentity, adsIdentityFiles, type SocketLocation } from "../../xds/index.ts";
 
-export type IdentityOptions = {
+export type NodeCredentialOptions = {
   readonly ads: SocketLocation;
   /** The certificate that all nodes share, and the operator's name. Omitted if xDS comes from a Unix socket. */
   readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName">;
@@ -28,7 +28,7 @@ export async function prepareIdentity({
   tokenFile,
   folder,
   logger,
-}: IdentityOptions): Promise<{ readonly identity?: AdsIdentity; readonly own?: NodeIdentity }> {
+}: NodeCredentialOptions): Promise<{ readonly identity?: AdsIdentity; readonly own?: NodeIdentity }> {
   if (shared === undefined) return {};
   const { secretFolder, serverName } = shared;
   const own =

@@ -7,21 +7,23 @@ import { callersPath, type Enforcement, readEnforcement } from "./enforcement.ts
 const counters = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
 
 /**
- * The pause between two polls is `factor` times the duration of the last poll, within these bounds. Polls cost Envoy
+ * The interval between two polls is `factor` times the duration of the last poll, within these bounds. Polls cost Envoy
  * more as the number of Services grows.
  */
-const pause = { minMs: 150, maxMs: 1_000, factor: 50 };
+const pollInterval = { minMs: 150, maxMs: 1_000, factor: 50 };
 
 const timeoutMs = 15_000;
 
-/** An Envoy that exits closes its socket before we learn of the exit. This pause lets the exit be the reported cause. */
+/**
+ * An Envoy that exits closes its socket before we learn of the exit. This delay lets the exit be the reported cause.
+ */
 const retryMs = 1_000;
 
 /**
- * Asks Envoy's admin interface, and asks again if it does not answer. One timeout does not mean that Envoy hangs: this
- * process or the whole node may have stalled.
+ * Sends a request to Envoy's admin interface, and retries once if it does not respond. One timeout does not mean that
+ * Envoy hangs: this process or the whole node may have stalled.
  */
-async function askTwice(admin: AdminAddress, path: string) {
+async function getWithRetry(admin: AdminAddress, path: string) {
   const ask = () => askAdmin(admin, "GET", path, timeoutMs);
   return (await ask()) ?? (await sleep(retryMs).then(ask));
 }
@@ -35,9 +37,10 @@ export function watchListeners(
   let seen: string | undefined;
 
   async function read(counted: string | undefined): Promise<void> {
-    const dump = counted === undefined ? undefined : await askTwice(admin, "/config_dump?resource=dynamic_listeners");
+    const dump =
+      counted === undefined ? undefined : await getWithRetry(admin, "/config_dump?resource=dynamic_listeners");
     const listeners: unknown = dump?.status === 200 ? JSON.parse(dump.body) : undefined;
-    const readCallers = async () => (await askTwice(admin, callersPath))?.body ?? "";
+    const readCallers = async () => (await getWithRetry(admin, callersPath))?.body ?? "";
     const enforcement = listeners === undefined ? undefined : await readEnforcement(listeners, readCallers);
     if (watching.signal.aborted) return;
     // The pods' identities arrive without changing a listener's counter, so the watch keeps polling until all have
@@ -51,10 +54,10 @@ export function watchListeners(
   async function poll(): Promise<void> {
     while (!watching.signal.aborted) {
       const startedMs = performance.now();
-      const counted = await askTwice(admin, counters);
+      const counted = await getWithRetry(admin, counters);
       const tookMs = performance.now() - startedMs;
       if (counted?.body !== seen) await read(counted?.body);
-      await sleep(Math.min(pause.maxMs, Math.max(pause.minMs, tookMs * pause.factor)));
+      await sleep(Math.min(pollInterval.maxMs, Math.max(pollInterval.minMs, tookMs * pollInterval.factor)));
     }
   }
 

@@ -1,6 +1,6 @@
 // The rules for mTLS are in separate chains, which are empty while no port is enrolled. They have no hooks: the table's
 // other chains jump to them. A release without mTLS rewrites those other chains, which disables these rules.
-import { families, table } from "./nft.ts";
+import { ipFamilies, nftTable } from "./nft.ts";
 
 export const mtlsChains = {
   capture: "mtls_capture",
@@ -13,7 +13,9 @@ export const mtlsChains = {
 } as const;
 
 /** The commands that create the chains for mTLS. A chain that exists keeps its rules. */
-export const addMtlsChains: readonly string[] = Object.values(mtlsChains).map((name) => `add chain ${table} ${name}`);
+export const addMtlsChains: readonly string[] = Object.values(mtlsChains).map(
+  (name) => `add chain ${nftTable} ${name}`,
+);
 
 export const jumpTo = (chain: keyof typeof mtlsChains): string => `jump ${mtlsChains[chain]}`;
 
@@ -26,4 +28,4 @@ export const closingMtlsSets: readonly string[] = [
   "mtls_identified",
   "mtls_receivers",
   "mtls_held",
-].flatMap((name) => families.map(({ suffix }) => `${name}${suffix}`));
+].flatMap((name) => ipFamilies.map(({ suffix }) => `${name}${suffix}`));

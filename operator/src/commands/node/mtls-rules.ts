@@ -1,22 +1,31 @@
 // The kernel's part of mTLS: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
 import { meshPort } from "../../core/ir/index.ts";
 import { type CapturePoint, receivedMark } from "../../xds/index.ts";
-import { type Enforced, releasedPods } from "./enforcement.ts";
-import { addressOf, forgetTraits, learnRule, probePort, traitObjects, unknownPodMatches } from "./hold-rules.ts";
+import { type EnforcedMtls, releasedPods } from "./enforcement.ts";
+import { addressOfPodKey, forgetTraits, learnRule, probePort, traitObjects, unknownPodMatches } from "./hold-rules.ts";
 import { mtlsChains } from "./mtls-chains.ts";
-import { addSet, families, type Family, isOf, lines, replaceChain, replaceElements, table } from "./nft.ts";
+import {
+  addSet,
+  ipFamilies,
+  type IpFamily,
+  isInFamily,
+  nftScript,
+  nftTable,
+  replaceChain,
+  replaceElements,
+} from "./nft.ts";
 import { marks } from "./ruleset.ts";
 
-type Rules = Readonly<Record<keyof typeof mtlsChains, readonly string[]>>;
+type MtlsRules = Readonly<Record<keyof typeof mtlsChains, readonly string[]>>;
 
 /**
  * Changes a family's suffix, so that the rules of `hold-rules.ts` use separate sets of known pods for mTLS. The sets
  * for consumer routes cannot be shared, because they list other pods.
  */
-const ownSets = (family: Family): Family => ({ ...family, suffix: `_mtls${family.suffix}` });
+const withMtlsSuffix = (family: IpFamily): IpFamily => ({ ...family, suffix: `_mtls${family.suffix}` });
 
 export const formatNoMtls = (): string =>
-  lines(...Object.values(mtlsChains).flatMap((chain) => replaceChain(chain, undefined, [])));
+  nftScript(...Object.values(mtlsChains).flatMap((chain) => replaceChain(chain, undefined, [])));
 
 /**
  * The commands that enforce mTLS. `uplinks` are the interfaces that lead to other nodes, and `received` the addresses
@@ -25,53 +34,58 @@ export const formatNoMtls = (): string =>
 export function formatMtls(
   point: CapturePoint,
   { uplinks, received }: { readonly uplinks: readonly string[]; readonly received: readonly string[] },
-  enforced: Enforced,
-  before: Enforced | undefined,
+  enforced: EnforcedMtls,
+  before: EnforcedMtls | undefined,
 ): string {
-  const rules = families.map((family) => rulesOf(family, point, uplinks));
-  const chain = (name: keyof Rules) =>
+  const rules = ipFamilies.map((family) => buildMtlsRules(family, point, uplinks));
+  const chain = (name: keyof MtlsRules) =>
     replaceChain(
       mtlsChains[name],
       undefined,
       rules.flatMap((own) => own[name]),
     );
-  return lines(
-    ...families.flatMap((family) => [
-      ...objectsOf(family),
+  return nftScript(
+    ...ipFamilies.flatMap((family) => [
+      ...declareMtlsObjects(family),
       ...replaceElements(
         `mtls_receivers${family.suffix}`,
-        received.filter((address) => isOf(family, address)),
+        received.filter((address) => isInFamily(family, address)),
       ),
-      ...elementsOf(family, enforced, before),
+      ...mtlsSetElements(family, enforced, before),
     ]),
     ...(["capture", "captureOwn", "newcomers", "servers", "forward", "input", "output"] as const).flatMap(chain),
   );
 }
 
-function objectsOf(family: Family): readonly string[] {
+function declareMtlsObjects(family: IpFamily): readonly string[] {
   const { suffix, type } = family;
   return [
     addSet(`mtls_receivers${suffix}`, type),
     addSet(`mtls_refused${suffix}`, `${type} . inet_service`),
     addSet(`mtls_identified${suffix}`, `${type} . inet_service`),
-    `add set ${table} mtls_held${suffix} { typeof tcp dport; flags timeout; }`,
-    ...traitObjects(ownSets(family)),
+    `add set ${nftTable} mtls_held${suffix} { typeof tcp dport; flags timeout; }`,
+    ...traitObjects(withMtlsSuffix(family)),
     // Drops the packets of unknown pods. TCP sends them again, so they get through once the kubelet has reported the
     // pod.
     ...replaceChain(
       `mtls_unknown${suffix}`,
       undefined,
-      unknownPodMatches(ownSets(family)).map((match) => `${match} counter drop`),
+      unknownPodMatches(withMtlsSuffix(family)).map((match) => `${match} counter drop`),
     ),
   ];
 }
 
-function elementsOf(family: Family, enforced: Enforced, before: Enforced | undefined): readonly string[] {
+function mtlsSetElements(
+  family: IpFamily,
+  enforced: EnforcedMtls,
+  before: EnforcedMtls | undefined,
+): readonly string[] {
   const { suffix } = family;
-  const isOwn = ({ address }: { readonly address: string }) => isOf(family, address);
+  const isOwn = ({ address }: { readonly address: string }) => isInFamily(family, address);
   const serving = enforced.pods.filter(isOwn).filter(({ ports }) => ports !== undefined);
   const released = releasedPods(enforced);
-  const addressesIn = (pods: ReadonlySet<string>) => [...pods].map(addressOf).filter((each) => isOf(family, each));
+  const addressesIn = (pods: ReadonlySet<string>) =>
+    [...pods].map(addressOfPodKey).filter((each) => isInFamily(family, each));
   return [
     ...replaceElements(
       `mtls_refused${suffix}`,
@@ -84,14 +98,14 @@ function elementsOf(family: Family, enforced: Enforced, before: Enforced | undef
       enforced.identified.filter(isOwn).map(({ address, port }) => `${address} . ${port}`),
     ),
     ...replaceElements(`mtls_held${suffix}`, enforced.heldPorts.map(String)),
-    ...replaceElements(`pods${ownSets(family).suffix}`, addressesIn(released)),
-    ...forgetTraits(ownSets(family), addressesIn(released.symmetricDifference(releasedPods(before)))),
+    ...replaceElements(`pods${withMtlsSuffix(family).suffix}`, addressesIn(released)),
+    ...forgetTraits(withMtlsSuffix(family), addressesIn(released.symmetricDifference(releasedPods(before)))),
   ];
 }
 
-function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: readonly string[]): Rules {
+function buildMtlsRules(family: IpFamily, { addresses, port }: CapturePoint, uplinks: readonly string[]): MtlsRules {
   const { suffix, ip } = family;
-  const node = addresses.find((address) => isOf(family, address));
+  const node = addresses.find((address) => isInFamily(family, address));
   const receive =
     node === undefined
       ? []
@@ -105,7 +119,7 @@ function rulesOf(family: Family, { addresses, port }: CapturePoint, uplinks: rea
   // A pod that the node does not know may belong to an enrolled Service. So it must not complete a handshake on any
   // port number that is enrolled.
   const holdNewServers = `${isSynAck} tcp sport @mtls_held${suffix} meta iifkind { "veth", "bridge" }${notUplink} jump mtls_unknown${suffix}`;
-  const learn = learnRule(ownSets(family));
+  const learn = learnRule(withMtlsSuffix(family));
   return {
     capture: [...receive, `${ip} daddr . tcp dport @mtls_identified${suffix} jump mtls_unknown${suffix}`],
     captureOwn: receive,

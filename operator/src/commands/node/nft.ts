@@ -2,17 +2,17 @@
 import { type Capture, isIPv6 } from "./captures.ts";
 import type { RunProgram } from "./run-program.ts";
 
-export const table = "inet gatewright";
+export const nftTable = "inet gatewright";
 
 /** An IP family in nftables. `suffix` ends the names of its sets and chains. */
-export type Family = { readonly suffix: string; readonly type: string; readonly ip: "ip" | "ip6" };
+export type IpFamily = { readonly suffix: string; readonly type: string; readonly ip: "ip" | "ip6" };
 
-export const families: readonly Family[] = [
+export const ipFamilies: readonly IpFamily[] = [
   { suffix: "4", type: "ipv4_addr", ip: "ip" },
   { suffix: "6", type: "ipv6_addr", ip: "ip6" },
 ];
 
-export const isOf = ({ ip }: Family, address: string): boolean => isIPv6(address) === (ip === "ip6");
+export const isInFamily = ({ ip }: IpFamily, address: string): boolean => isIPv6(address) === (ip === "ip6");
 
 /**
  * Declares the key of a set, by `typeof` if it is a single address. nft 1.1.3 stores a key of a single `type` in a form
@@ -20,30 +20,30 @@ export const isOf = ({ ip }: Family, address: string): boolean => isIPv6(address
  * Concatenations and `typeof` are safe. https://github.com/kubernetes/kubernetes/issues/136786
  */
 function declare(key: string): string {
-  const family = families.find(({ type }) => type === key);
+  const family = ipFamilies.find(({ type }) => type === key);
   return family === undefined ? `type ${key}` : `typeof ${family.ip} saddr`;
 }
 
 /** The command that creates a set. A set that exists keeps its elements. */
 export const addSet = (name: string, key: string): string =>
-  `add set ${table} ${name} { ${declare(key)}; flags timeout; }`;
+  `add set ${nftTable} ${name} { ${declare(key)}; flags timeout; }`;
 
 /** The command that creates a set to which rules add elements. */
 export const addDynamicSet = (name: string, key: string, timeout: string): string =>
-  `add set ${table} ${name} { ${declare(key)}; flags dynamic, timeout; timeout ${timeout}; size 65535; }`;
+  `add set ${nftTable} ${name} { ${declare(key)}; flags dynamic, timeout; timeout ${timeout}; size 65535; }`;
 
 /** The commands that create a chain or replace its rules. A chain without a hook is reached by `jump`. */
 export const replaceChain = (name: string, hook: string | undefined, rules: readonly string[]): readonly string[] => [
-  `add chain ${table} ${name}${hook === undefined ? "" : ` { type ${hook}; policy accept; }`}`,
-  `flush chain ${table} ${name}`,
-  ...rules.map((rule) => `add rule ${table} ${name} ${rule}`),
+  `add chain ${nftTable} ${name}${hook === undefined ? "" : ` { type ${hook}; policy accept; }`}`,
+  `flush chain ${nftTable} ${name}`,
+  ...rules.map((rule) => `add rule ${nftTable} ${name} ${rule}`),
 ];
 
 const elementsIn = (verb: string, set: string, elements: readonly string[]): readonly string[] =>
-  elements.length === 0 ? [] : [`${verb} element ${table} ${set} { ${[...new Set(elements)].join(", ")} }`];
+  elements.length === 0 ? [] : [`${verb} element ${nftTable} ${set} { ${[...new Set(elements)].join(", ")} }`];
 
 export const replaceElements = (set: string, elements: readonly string[]): readonly string[] => [
-  `flush set ${table} ${set}`,
+  `flush set ${nftTable} ${set}`,
   ...elementsIn("add", set, elements),
 ];
 
@@ -61,11 +61,11 @@ export const openTimeout = `${openTimeoutMs / 60_000}m`;
 /** Whether a listed element has the timeout of captures that fail open. In earlier versions that timeout was 6 s. */
 export const isOpenTimeout = (timeout: string | undefined): boolean => timeout === openTimeout || timeout === "6s";
 
-export const elementOf = ({ address, port, isClosed }: Capture): string =>
+export const captureElement = ({ address, port, isClosed }: Capture): string =>
   `${address} . ${port}${isClosed ? "" : ` timeout ${openTimeout}`}`;
 
 /** The output of `nft list table` for our table. Empty if the table does not exist. */
-export const listTable = async (run: RunProgram): Promise<string> => (await run("nft", [`list table ${table}`])).out;
+export const listTable = async (run: RunProgram): Promise<string> => (await run("nft", [`list table ${nftTable}`])).out;
 
 type ListedElement = { readonly key: string; readonly timeout: string | undefined };
 
@@ -76,7 +76,7 @@ export const listedElements = (listing: string, set: string): readonly ListedEle
     return { key, timeout };
   });
 
-export const lines = (...text: readonly string[]): string => `${text.join("\n")}\n`;
+export const nftScript = (...text: readonly string[]): string => `${text.join("\n")}\n`;
 
 /** Runs commands as one transaction. Throws if it fails. */
 export async function applyRules(run: RunProgram, commands: string): Promise<void> {

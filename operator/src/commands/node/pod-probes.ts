@@ -1,6 +1,6 @@
 import type { Capture } from "./captures.ts";
-import { addressOf, knownPods, probePort } from "./hold-rules.ts";
-import { families, isOf } from "./nft.ts";
+import { addressOfPodKey, knownPods, probePort } from "./hold-rules.ts";
+import { ipFamilies, isInFamily } from "./nft.ts";
 import { sendSyn } from "./send-syn.ts";
 
 export type PodProbes = {
@@ -15,8 +15,8 @@ const timeoutMs = 4_000;
 const repeatMs = 3_600_000;
 
 /**
- * Makes each reported pod send a packet. From it, the kernel learns to tell this pod from the next one that gets its
- * address.
+ * Makes each reported pod send a packet. From it, the kernel learns to distinguish this pod from the next one that gets
+ * its address.
  */
 export function createPodProbes(): PodProbes {
   let known: ReadonlySet<string> = new Set();
@@ -31,8 +31,12 @@ export function createPodProbes(): PodProbes {
 }
 
 export const podsOfCaptures = (captures: readonly Capture[]): ReadonlySet<string> =>
-  new Set(families.flatMap((family) => Array.from(knownPods(captures.filter(({ address }) => isOf(family, address))))));
+  new Set(
+    ipFamilies.flatMap((family) =>
+      Array.from(knownPods(captures.filter(({ address }) => isInFamily(family, address)))),
+    ),
+  );
 
 function probe(pods: ReadonlySet<string>): void {
-  for (const pod of pods) void sendSyn(addressOf(pod), probePort, timeoutMs);
+  for (const pod of pods) void sendSyn(addressOfPodKey(pod), probePort, timeoutMs);
 }

@@ -4,7 +4,7 @@
 import { meshPort } from "../../core/ir/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
-import { lines } from "./nft.ts";
+import { nftScript } from "./nft.ts";
 import { addRouting } from "./routing.ts";
 import type { RunProgram } from "./run-program.ts";
 
@@ -27,7 +27,7 @@ export function createReceiverRoutes(
       const gone = routed?.filter((address) => isOwn(address) && !wanted.includes(address));
       const removals = gone?.map((address) => `route delete ${routeTo(address)}`) ?? [`route flush table ${table}`];
       if (removals.length > 0) {
-        const commands = lines(...(wanted.length === 0 ? [`rule delete ${rule}`] : []), ...removals);
+        const commands = nftScript(...(wanted.length === 0 ? [`rule delete ${rule}`] : []), ...removals);
         await run("ip", [family, "-force", "-batch", "-"], commands);
       }
       // Existing routes are written too, because a network manager may have deleted them.

@@ -1,6 +1,6 @@
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
-import { lines } from "./nft.ts";
+import { nftScript } from "./nft.ts";
 import { addRouting } from "./routing.ts";
 import { marks } from "./ruleset.ts";
 import type { RunProgram } from "./run-program.ts";
@@ -30,6 +30,6 @@ export async function routeReplies(point: CapturePoint, run: RunProgram): Promis
 }
 
 export async function removeReplyRouting(point: CapturePoint, run: RunProgram): Promise<void> {
-  const commands = lines(...rules.map((rule) => `rule delete ${rule}`).toReversed(), `route delete ${route}`);
+  const commands = nftScript(...rules.map((rule) => `rule delete ${rule}`).toReversed(), `route delete ${route}`);
   for (const family of familiesOf(point)) await run("ip", [family, "-force", "-batch", "-"], commands);
 }

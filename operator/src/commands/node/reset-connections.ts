@@ -1,6 +1,6 @@
 import { isIPv6 } from "./captures.ts";
 import { deleteConnection, type TrackedConnection } from "./conntrack.ts";
-import { replaceChain, table } from "./nft.ts";
+import { nftTable, replaceChain } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
 import { sendSyn } from "./send-syn.ts";
 
@@ -8,11 +8,11 @@ import { sendSyn } from "./send-syn.ts";
 const timeoutMs = 200;
 
 /**
- * Resets connections, and tells each client at once, so that its pool opens a new one for the next request.
+ * Resets connections, and notifies each client at once, so that its pool opens a new one for the next request.
  *
- * A reset needs the connection's sequence number. So the node sends a SYN from the Service's address: the client replies with the number that
- * it expects, and the node's kernel answers that with a reset. If this fails, the client's next packet gets one.
- * https://www.rfc-editor.org/rfc/rfc9293#section-3.5.1
+ * A reset needs the connection's sequence number. So the node sends a SYN from the Service's address: the client
+ * replies with the number that it expects, and the node's kernel replies to that with a reset. If this fails, the
+ * client's next packet gets one. https://www.rfc-editor.org/rfc/rfc9293#section-3.5.1
  */
 export async function resetConnections(run: RunProgram, connections: readonly TrackedConnection[]): Promise<void> {
   if (connections.length === 0) return;
@@ -24,7 +24,7 @@ export async function resetConnections(run: RunProgram, connections: readonly Tr
     if (code === 0) sent.push(sendSyn(connection.source, connection.sourcePort, timeoutMs));
   }
   await Promise.all(sent);
-  await run("nft", [`flush chain ${table} resets`]);
+  await run("nft", [`flush chain ${nftTable} resets`]);
 }
 
 function fromService({ source, sourcePort, destination, port }: TrackedConnection): string {

@@ -1,22 +1,22 @@
 import type { CapturePoint } from "../../xds/index.ts";
 import type { Capture } from "./captures.ts";
-import { failOpenSets, forgetRefusal, noticeRefusal, openElements, passWhileDown } from "./fail-open.ts";
-import { flagSets } from "./flags.ts";
+import { bypassWhileDownRule, detectRefusalRule, failOpenSets, flushDownSet, openElements } from "./fail-open.ts";
+import { flagSets } from "./handover-flags.ts";
 import { holdElements, holdObjects, holdRules, learnRule, probePort } from "./hold-rules.ts";
 import { addMtlsChains, closingMtlsSets, jumpTo } from "./mtls-chains.ts";
 import {
   addDynamicSet,
   addSet,
-  elementOf,
-  families,
-  type Family,
-  isOf,
+  captureElement,
+  ipFamilies,
+  type IpFamily,
+  isInFamily,
   isOpenTimeout,
-  lines,
   listedElements,
+  nftScript,
+  nftTable,
   replaceChain,
   replaceElements,
-  table,
 } from "./nft.ts";
 
 /** Captures are renewed this often. */
@@ -49,13 +49,13 @@ export const marks = {
  * translates a connection's address counts.
  */
 export function formatTable({ addresses, port, transparentMark }: CapturePoint): string {
-  const receiving = families.flatMap((family) => {
-    const address = addresses.find((each) => isOf(family, each));
+  const receiving = ipFamilies.flatMap((family) => {
+    const address = addresses.find((each) => isInFamily(family, each));
     return address === undefined ? [] : [{ ...family, address }];
   });
-  return lines(
-    `add table ${table}`,
-    ...families.flatMap(({ suffix, type }) => [
+  return nftScript(
+    `add table ${nftTable}`,
+    ...ipFamilies.flatMap(({ suffix, type }) => [
       addSet(`services${suffix}`, `${type} . inet_service`),
       addSet(`clients${suffix}`, `${type} . ${type} . inet_service`),
       addSet(`filtered${suffix}`, `${type} . inet_service`),
@@ -63,17 +63,17 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
     ]),
     ...flagSets,
     ...addMtlsChains,
-    ...failOpenSets(families),
+    ...failOpenSets(ipFamilies),
     ...replaceChain("refusals", "filter hook output priority -5", [
       jumpTo("output"),
-      ...receiving.map((family) => noticeRefusal(family, family.address, port, marks.captured)),
+      ...receiving.map((family) => detectRefusalRule(family, family.address, port, marks.captured)),
     ]),
-    ...families.flatMap(holdObjects),
+    ...ipFamilies.flatMap(holdObjects),
     ...replaceChain("newcomers", "nat hook prerouting priority -106", [
       jumpTo("newcomers"),
       ...receiving.map(learnRule),
     ]),
-    // Learns the traits (MAC address and interface) of pods that open no connection, from their answers to a client's
+    // Learns the traits (MAC address and interface) of pods that open no connection, from their replies to a client's
     // SYN or to the node's probe.
     ...replaceChain("servers", "filter hook prerouting priority -106", [
       jumpTo("servers"),
@@ -87,7 +87,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
     ...(["forward", "input"] as const).flatMap((hook) =>
       replaceChain(`bypass_${hook}`, `filter hook ${hook} priority -5`, [
         jumpTo(hook),
-        ...receiving.map(passWhileDown),
+        ...receiving.map(bypassWhileDownRule),
         ...receiving.map(bypassRule),
       ]),
     ),
@@ -100,7 +100,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
         const target = (mark: number) =>
           `ct mark set ct mark | ${mark} dnat ${ip} to ${suffix === "6" ? `[${address}]` : address}:${port}`;
         return [
-          passWhileDown(family),
+          bypassWhileDownRule(family),
           ...holdRules(family),
           `${ip} saddr . ${ip} daddr . tcp dport @clients${suffix} ${target(marks.captured + marks.consumer)}`,
           `${ip} daddr . tcp dport @services${suffix} ${target(marks.captured)}`,
@@ -130,7 +130,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
  * Resets a connection that bypasses a port's filters as soon as its client sends data. Acknowledgements pass, so a response that is on its
  * way still arrives.
  */
-const bypassRule = ({ suffix, ip }: Family): string =>
+const bypassRule = ({ suffix, ip }: IpFamily): string =>
   `tcp flags & psh != 0 ct direction original ct mark & ${marks.captured} == 0 iif != lo ` +
   `ct original ${ip} daddr . ct original proto-dst @filtered${suffix} counter reject with tcp reset`;
 
@@ -138,7 +138,7 @@ const bypassRule = ({ suffix, ip }: Family): string =>
  * The return path: a backend replies to the client's address, from which Envoy has connected. These chains, and the
  * routing rules of `routeReplies`, deliver such replies to Envoy.
  */
-function returnPath(receiving: readonly (Family & { readonly address: string })[]): readonly string[] {
+function returnPath(receiving: readonly (IpFamily & { readonly address: string })[]): readonly string[] {
   const transparent = `ct mark & ${marks.transparent} != 0`;
   const markReply = (mark: number) => `ct direction reply ${transparent} meta mark set meta mark | ${mark}`;
   return [
@@ -168,45 +168,45 @@ function returnPath(receiving: readonly (Family & { readonly address: string })[
 
 /** The commands that replace the captures `before` with `captures`, in one transaction. */
 export const formatCaptures = (captures: readonly Capture[], before: readonly Capture[]): string =>
-  lines(
-    ...families.flatMap((family) => {
-      const isOwn = ({ address }: Capture) => isOf(family, address);
+  nftScript(
+    ...ipFamilies.flatMap((family) => {
+      const isOwn = ({ address }: Capture) => isInFamily(family, address);
       const own = captures.filter(isOwn);
       return [
-        ...replaceElements(`services${family.suffix}`, own.filter(({ others }) => others).map(elementOf)),
+        ...replaceElements(`services${family.suffix}`, own.filter(({ others }) => others).map(captureElement)),
         ...replaceElements(`clients${family.suffix}`, own.flatMap(consumerElements)),
-        ...replaceElements(`filtered${family.suffix}`, own.filter(({ isFiltered }) => isFiltered).map(elementOf)),
+        ...replaceElements(`filtered${family.suffix}`, own.filter(({ isFiltered }) => isFiltered).map(captureElement)),
         ...holdElements(family, own, before.filter(isOwn)),
         ...openElements(family, own),
       ];
     }),
-    forgetRefusal,
+    flushDownSet,
   );
 
 const consumerElements = (capture: Capture): readonly string[] =>
-  (capture.pods ?? []).flatMap(({ address, chain }) => (chain ? `${address} . ${elementOf(capture)}` : []));
+  (capture.pods ?? []).flatMap(({ address, chain }) => (chain ? `${address} . ${captureElement(capture)}` : []));
 
 /**
  * The commands that hold new connections to these addresses of the node, instead of refusing them. TCP retries until
  * the next process ends the pause. If no process comes, the pause expires.
  */
 export const formatPause = (addresses: readonly string[]): string =>
-  lines(
-    ...families.flatMap((family) =>
+  nftScript(
+    ...ipFamilies.flatMap((family) =>
       replaceElements(
         `paused${family.suffix}`,
-        addresses.filter((address) => isOf(family, address)).map((address) => `${address} timeout 1m`),
+        addresses.filter((address) => isInFamily(family, address)).map((address) => `${address} timeout 1m`),
       ),
     ),
   );
 
 const captureSets = ["services", "clients", "filtered", "consumed", "closed"].flatMap((name) =>
-  families.map(({ suffix }) => `${name}${suffix}`),
+  ipFamilies.map(({ suffix }) => `${name}${suffix}`),
 );
 
 /** Gives the captures that fail closed a new timeout, or none. `listing` is the output of `nft list table`. */
 export const formatClosedExpiry = (listing: string, timeout?: string): string =>
-  lines(
+  nftScript(
     ...[...captureSets, ...closingMtlsSets].flatMap((set) => {
       const closed = listedElements(listing, set)
         .filter((element) => !isOpenTimeout(element.timeout))
@@ -216,4 +216,4 @@ export const formatClosedExpiry = (listing: string, timeout?: string): string =>
   );
 
 /** The commands that remove our table, whether or not it exists. */
-export const formatRemoval = (): string => lines(`add table ${table}`, `delete table ${table}`);
+export const formatRemoval = (): string => nftScript(`add table ${nftTable}`, `delete table ${nftTable}`);

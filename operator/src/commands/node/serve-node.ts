@@ -10,13 +10,14 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { silentReport } from "../../core/ir/index.ts";
-import { flagsOf } from "./flags.ts";
+import { reportPath, silentReport } from "../../core/ir/index.ts";
+import { fieldOf, messageOf } from "../../core/lib/index.ts";
+import { type Endpoints, serveHealth, serveMetrics } from "../../core/telemetry/index.ts";
+import { createHandoverFlags } from "./handover-flags.ts";
 import { applyRules, listTable } from "./nft.ts";
-import { type NodePorts, openNodePorts } from "./node-ports.ts";
 import { routeReplies } from "./reply-routing.ts";
 import { formatTable, renewalMs } from "./ruleset.ts";
-import { type Node, type NodeOptions, startNode } from "./start-node.ts";
+import { type NodeOptions, type RunningNode, startNode } from "./start-node.ts";
 import { formatUpgradeHold } from "./upgrade-hold.ts";
 
 export type ServeOptions = NodeOptions & {
@@ -40,12 +41,12 @@ const pollMs = 100;
  */
 export async function serveNode(options: ServeOptions): Promise<string | undefined> {
   const { point, folder, run, logger, drainMs, handoverMs, ending } = options;
-  const flags = flagsOf(point.port, run);
+  const flags = createHandoverFlags(point.port, run);
   const isEnding = ending.then(() => true);
   // A file for the startup probe, since the health port may still belong to the old process. Once the probe passes,
   // Kubernetes stops the old one.
   const startedFile = join(folder, "started");
-  let node: Node | undefined;
+  let node: RunningNode | undefined;
 
   const problem = () => (node === undefined ? "Envoy is starting" : node.problem());
   const report = () => node?.report() ?? silentReport("Envoy is starting");
@@ -107,5 +108,28 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
     logger.info({}, isHandover ? "handing over to the node's other process" : "shutting down");
     await (isHandover ? node?.handOver(handoverMs ?? drainMs, closePorts) : node?.stop(drainMs));
     await closePorts();
+  }
+}
+
+type NodePorts =
+  | { readonly kind: "open"; readonly close: () => Promise<unknown> }
+  | { readonly kind: "taken" | "failed"; readonly message: string };
+
+/** Serves health and metrics. The ports are also a lock: only the process that has them writes the node's captures. */
+async function openNodePorts(
+  { healthPort, metricsPort }: { readonly healthPort: number; readonly metricsPort: number },
+  { problem, metrics, report }: Pick<RunningNode, "problem" | "metrics" | "report">,
+): Promise<NodePorts> {
+  const open: Endpoints[] = [];
+  const close = () => Promise.all(open.splice(0).map((each) => each.close()));
+  try {
+    open.push(await serveHealth(healthPort, [{ name: "envoy", problem }], { [reportPath]: report }));
+    open.push(await serveMetrics(metricsPort, { contentType: "text/plain; version=0.0.4", text: metrics }));
+    return { kind: "open", close };
+  } catch (error) {
+    const port = open.length === 0 ? `--health-port ${healthPort}` : `--metrics-port ${metricsPort}`;
+    await close();
+    const kind = fieldOf(error, "code") === "EADDRINUSE" ? "taken" : "failed";
+    return { kind, message: `${port} cannot be opened: ${messageOf(error)}` };
   }
 }

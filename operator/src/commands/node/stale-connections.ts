@@ -1,7 +1,7 @@
 import { networkInterfaces } from "node:os";
 import { bypassing, consumerOf } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
-import type { Capture, Chain } from "./captures.ts";
+import type { Capture, CaptureChain } from "./captures.ts";
 import { listConnections, type TrackedConnection } from "./conntrack.ts";
 import { resetConnections } from "./reset-connections.ts";
 import { marks } from "./ruleset.ts";
@@ -21,19 +21,19 @@ const sweepMs = 1_000;
  * The filter chain that a new connection would take, by `address port client`. `client` is the address of a pod with
  * consumer routes, or empty in the entry for all other pods.
  */
-type Paths = ReadonlyMap<
+type ChainsByClient = ReadonlyMap<
   string,
-  Chain & {
+  CaptureChain & {
     readonly isFiltered: boolean;
     /**
-     * The pod's id. It makes the paths differ when a new pod gets the address, which starts a sweep: that pod may have
-     * bypassed Envoy until it was reported.
+     * The pod's id. It makes the entries differ when a new pod gets the address, which starts a sweep: that pod may
+     * have bypassed Envoy until it was reported.
      */
     readonly id: string;
   }
 >;
 
-const pathsOf = (captures: readonly Capture[]): Paths =>
+const chainsByClient = (captures: readonly Capture[]): ChainsByClient =>
   new Map(
     captures.flatMap(({ address, port, others, pods = [], isFiltered }) =>
       [{ address: "", id: "", chain: others }, ...pods].flatMap(({ address: client, id, chain }) =>
@@ -42,17 +42,17 @@ const pathsOf = (captures: readonly Capture[]): Paths =>
     ),
   );
 
-const pathOf = (paths: Paths, { source, destination, port }: TrackedConnection) =>
-  paths.get(`${destination} ${port} ${source}`) ?? paths.get(`${destination} ${port} `);
+const chainFor = (chains: ChainsByClient, { source, destination, port }: TrackedConnection) =>
+  chains.get(`${destination} ${port} ${source}`) ?? chains.get(`${destination} ${port} `);
 
 /**
- * The filter chain that `paths`, from the last sweep, give this connection. Undefined if the connection was opened
- * after that sweep: its conntrack mark says that it uses a consumer route, but `paths` give it none. This happens with
+ * The filter chain that `chains`, from the last sweep, give this connection. Undefined if the connection was opened
+ * after that sweep: its conntrack mark says that it uses a consumer route, but `chains` give it none. This happens with
  * a new pod. The kernel drops the pod's SYNs until its namespace is known (hold-rules.ts), and a retry can succeed
  * before the next sweep.
  */
-function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | undefined {
-  const path = pathOf(paths, connection);
+function earlierChainFor(chains: ChainsByClient, connection: TrackedConnection): CaptureChain | undefined {
+  const path = chainFor(chains, connection);
   return (connection.mark & marks.consumer) !== 0 && consumerOf(path?.name ?? "") === undefined ? undefined : path;
 }
 
@@ -61,14 +61,14 @@ function earlierPathOf(paths: Paths, connection: TrackedConnection): Chain | und
  * (`due`). When a namespace's consumer routes are deleted, its HTTP connections switch to the Service's own routes
  * without a reset.
  */
-const isOutdated = (taken: Chain, due: Chain): boolean =>
+const isOutdated = (taken: CaptureChain, due: CaptureChain): boolean =>
   taken.isHttp !== due.isHttp ||
   (due.identifiesPods === true && taken.identifiesPods !== true) ||
   (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
 
-type Observed = {
+type ObservedConnection = {
   /** The filter chain that the connection is in. Undefined if it bypasses Envoy. */
-  readonly taken: Chain | undefined;
+  readonly taken: CaptureChain | undefined;
   readonly staleSinceMs?: number;
 };
 
@@ -81,11 +81,11 @@ const connectionKey = ({ source, sourcePort, destination, port, replyPort }: Tra
  * hardly any request is cut off.
  */
 export function createStaleConnections(run: RunProgram, envoyPort: number, logger: Logger): StaleConnections {
-  let current: Paths = new Map();
-  /** The paths as of the last sweep. Connections that the sweep has not seen were opened under these paths. */
+  let current: ChainsByClient = new Map();
+  /** The chains as of the last sweep. Connections that the sweep has not seen were opened under these. */
   let swept = current;
   /** What the last sweep found out about each connection, by `connectionKey`. */
-  let observed = new Map<string, Observed>();
+  let observed = new Map<string, ObservedConnection>();
   let work = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
@@ -94,11 +94,11 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   /**
    * Finds a connection's filter chain, and whether the connection is stale. Undefined if it does not concern the mesh.
    */
-  function observe(connection: TrackedConnection, paths: Paths): Observed | undefined {
+  function observe(connection: TrackedConnection, chains: ChainsByClient): ObservedConnection | undefined {
     const earlier = observed.get(connectionKey(connection));
-    const due = pathOf(paths, connection);
+    const due = chainFor(chains, connection);
     const taken =
-      connection.replyPort === envoyPort ? (earlier?.taken ?? earlierPathOf(swept, connection) ?? due) : undefined;
+      connection.replyPort === envoyPort ? (earlier?.taken ?? earlierChainFor(swept, connection) ?? due) : undefined;
     if (due === undefined || (taken !== undefined && !isOutdated(taken, due))) return taken && { taken };
     return { taken, staleSinceMs: earlier?.staleSinceMs ?? performance.now() };
   }
@@ -107,22 +107,22 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
    * Looks at all connections once, and resets the stale ones that are due. Resolves to whether stale connections
    * remain.
    */
-  async function sweep(paths: Paths): Promise<boolean> {
+  async function sweep(chains: ChainsByClient): Promise<boolean> {
     // Skip clients in the node's own network, because they are never captured.
     const local = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
     const connections = (await listConnections(run)).filter(({ source }) => !local.has(source));
-    const remaining = new Map<string, Observed>();
+    const remaining = new Map<string, ObservedConnection>();
     const due: TrackedConnection[] = [];
     for (const connection of connections) {
-      const state = observe(connection, paths);
+      const state = observe(connection, chains);
       if (state === undefined || isClosed) continue;
-      if (paths === current && isDue(connection, state, paths)) due.push(connection);
+      if (chains === current && isDue(connection, state, chains)) due.push(connection);
       else remaining.set(connectionKey(connection), state);
     }
     await resetConnections(run, due);
     for (const { source, destination, port } of due)
       logger.info({ source, destination, port }, "reset a connection that was opened before its routes changed");
-    [observed, swept, isFailing] = [remaining, paths, false];
+    [observed, swept, isFailing] = [remaining, chains, false];
     return remaining.values().some(({ staleSinceMs }) => staleSinceMs !== undefined);
   }
 
@@ -133,21 +133,21 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
     return true;
   }
 
-  async function sweepAndRepeat(paths: Paths): Promise<void> {
+  async function sweepAndRepeat(chains: ChainsByClient): Promise<void> {
     clearTimeout(timer);
-    if (!isClosed && (await sweep(paths).catch(onFailure))) timer = setTimeout(enqueue, sweepMs).unref();
+    if (!isClosed && (await sweep(chains).catch(onFailure))) timer = setTimeout(enqueue, sweepMs).unref();
   }
 
   function enqueue(): void {
-    const paths = current;
-    work = work.then(() => sweepAndRepeat(paths));
+    const chains = current;
+    work = work.then(() => sweepAndRepeat(chains));
   }
 
   return {
     update: (captures) => {
-      const paths = pathsOf(captures);
-      if (deepEqual(paths, current)) return;
-      current = paths;
+      const chains = chainsByClient(captures);
+      if (deepEqual(chains, current)) return;
+      current = chains;
       enqueue();
     },
     isSettled: () => swept === current && observed.values().every(({ staleSinceMs }) => staleSinceMs === undefined),
@@ -158,10 +158,14 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   };
 }
 
-function isDue(connection: TrackedConnection, { taken, staleSinceMs }: Observed, paths: Paths): boolean {
+function isDue(
+  connection: TrackedConnection,
+  { taken, staleSinceMs }: ObservedConnection,
+  chains: ChainsByClient,
+): boolean {
   if (staleSinceMs === undefined) return false;
   // A connection of a former TCPRoute is reset at once, because no rule of the kernel stops it from bypassing the
   // port's filters.
-  if (taken?.isHttp === false && pathOf(paths, connection)?.isFiltered === true) return true;
+  if (taken?.isHttp === false && chainFor(chains, connection)?.isFiltered === true) return true;
   return connection.idleSeconds * 1000 >= bypassing.idleMs || performance.now() - staleSinceMs >= bypassing.patienceMs;
 }

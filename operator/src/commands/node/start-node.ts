@@ -1,29 +1,28 @@
 import { join } from "node:path";
+import { defaultHeapBytes, nodeClusterOf, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import { askAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
-import { nodeClusterOf, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import { buildBootstrap } from "../../xds/index.ts";
-import { type CaptureKeeper, createCaptureKeeper, type KeeperOptions } from "./capture-keeper.ts";
+import { type CaptureKeeper, type CaptureKeeperOptions, createCaptureKeeper } from "./capture-keeper.ts";
 import type { Capture } from "./captures.ts";
 import { drainConnections, stopAccepting } from "./drain-connections.ts";
 import type { Enforcement } from "./enforcement.ts";
 import { createEnforcer } from "./enforcer.ts";
-import { envoyHeapBytes } from "./envoy-heap.ts";
-import { flagsOf } from "./flags.ts";
-import { type IdentityOptions, prepareIdentity } from "./identity.ts";
+import { createHandoverFlags } from "./handover-flags.ts";
+import { type NodeCredentialOptions, prepareIdentity } from "./identity.ts";
 import { createLapses } from "./lapses.ts";
 import { watchListeners } from "./listener-watch.ts";
 import { createPodProbes, podsOfCaptures } from "./pod-probes.ts";
 import { createStaleConnections } from "./stale-connections.ts";
 
-export type NodeOptions = KeeperOptions &
-  IdentityOptions & {
+export type NodeOptions = CaptureKeeperOptions &
+  NodeCredentialOptions & {
     /** The path of the Envoy binary. */
     readonly envoy: string;
     readonly nodeName: string;
     readonly concurrency: number;
   };
 
-export type Node = {
+export type RunningNode = {
   /** Why the node cannot handle requests. Undefined if it can. */
   readonly problem: () => string | undefined;
   /** The statistics of this process, and those of Envoy while it runs, in Prometheus' text format. */
@@ -47,7 +46,7 @@ export type Node = {
 const maxTcpDrainMs = 5_000;
 
 /** Runs an Envoy for requests to Services, and captures their connections while that Envoy can accept them. */
-export async function startNode(options: NodeOptions): Promise<Node> {
+export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { point, folder, logger, run } = options;
   const { identity, own } = await prepareIdentity(options);
   const stale = createStaleConnections(run, point.port, logger);
@@ -144,7 +143,7 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     },
     handOver: async (drainMs, onLeft) => {
       stopFollowing();
-      if (current !== undefined) await stopAccepting(envoy.admin, flagsOf(point.port, run));
+      if (current !== undefined) await stopAccepting(envoy.admin, createHandoverFlags(point.port, run));
       await keeper?.leave();
       await onLeft();
       // Wait for idle HTTP connections too, instead of closing them: a client may be sending its next request at that
@@ -165,3 +164,17 @@ export async function startNode(options: NodeOptions): Promise<Node> {
     },
   };
 }
+
+/**
+ * The part of the container's memory that is kept for this Node.js process, and for Envoy's memory outside its heap.
+ */
+const reservedBytes = 160 * 2 ** 20;
+
+/**
+ * The heap size at which Envoy sheds load, so that the kernel does not kill the container. A `limitBytes` of 0 means
+ * that the container has no limit.
+ */
+export const envoyHeapBytes = (limitBytes: number): number =>
+  limitBytes === 0
+    ? defaultHeapBytes
+    : Math.floor(Math.min(defaultHeapBytes, Math.max(limitBytes - reservedBytes, limitBytes / 4)));

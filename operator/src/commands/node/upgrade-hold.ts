@@ -1,13 +1,13 @@
 // For an upgrade from a release that cannot hand over, and deletes its table with all captures when it ends. A second
 // table holds new connections to the captured ports until the new process captures them again.
-import { families, lines, listedElements, table } from "./nft.ts";
+import { ipFamilies, listedElements, nftScript, nftTable } from "./nft.ts";
 
-const holdTable = `${table}_upgrade`;
+const holdTable = `${nftTable}_upgrade`;
 
 /** How long the hold lasts if the next process never gets ready. */
 const timeout = "1m";
 
-export const upgradeHoldRemoval = lines(`add table ${holdTable}`, `delete table ${holdTable}`);
+export const upgradeHoldRemoval = nftScript(`add table ${holdTable}`, `delete table ${holdTable}`);
 
 /**
  * The commands that create the second table from `listing`, the output of `nft list table`. Its chain runs after ours
@@ -15,10 +15,10 @@ export const upgradeHoldRemoval = lines(`add table ${holdTable}`, `delete table 
  */
 export const formatUpgradeHold = (listing: string): string =>
   upgradeHoldRemoval +
-  lines(
+  nftScript(
     `add table ${holdTable}`,
     `add chain ${holdTable} hold { type nat hook prerouting priority -104; policy accept; }`,
-    ...families.flatMap(({ suffix, type, ip }) =>
+    ...ipFamilies.flatMap(({ suffix, type, ip }) =>
       [
         { set: `services${suffix}`, key: type, fields: `${ip} daddr` },
         { set: `clients${suffix}`, key: `${type} . ${type}`, fields: `${ip} saddr . ${ip} daddr` },

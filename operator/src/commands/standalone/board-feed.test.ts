@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
-import { createBoard, type RowChange } from "./board.ts";
-import { createBoardFeed } from "./board-feed.ts";
+import { createStatusBoard, type RowChange } from "./board.ts";
+import { createBoardFeed } from "./board.ts";
 import { context, routeStatus } from "./testing/rows.ts";
 
 describe("createBoardFeed()", () => {
   it("shows statuses that were added together in one update, and yields to the event loop meanwhile", async () => {
     const statuses = new Map<string, DesiredStatus>();
     for (let index = 0; index < 25; index++) statuses.set(`HTTPRoute demo/r${index}`, routeStatus(`r${index}`));
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     const shown: (readonly RowChange[])[] = [];
     const feed = createBoardFeed({
       board,
@@ -32,7 +32,7 @@ describe("createBoardFeed()", () => {
   });
 
   it("uses the latest status of objects that change while it works", async () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     let problem: string | undefined;
     const feed = createBoardFeed({
       board,

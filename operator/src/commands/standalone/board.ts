@@ -1,5 +1,5 @@
-import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
+import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import {
   type GatewayRow,
   type Problem,
@@ -15,7 +15,7 @@ export type RowChange = { readonly before: Row | undefined; readonly after: Row 
  * The rows of the status table that standalone mode shows, one for each object. An update computes only the rows of
  * changed objects.
  */
-export type Board = {
+export type StatusBoard = {
   /** Updates rows by changed statuses. Returns the rows that look different. */
   readonly update: (statuses: Iterable<readonly [string, DesiredStatus | undefined]>) => readonly RowChange[];
   /** Updates the rows of Gateways and ListenerSets, which also show the state of their Envoys. */
@@ -29,7 +29,7 @@ export type Board = {
   readonly troubled: () => readonly string[];
 };
 
-export function createBoard(context: RowContext): Board {
+export function createStatusBoard(context: RowContext): StatusBoard {
   const rows = new Map<string, Row>();
   const gatewayStatuses = new Map<string, DesiredStatus>();
 
@@ -60,13 +60,13 @@ export function createBoard(context: RowContext): Board {
     refreshGateways: () => update([...gatewayStatuses]),
     gateways: () => all("gateway").toSorted(byGateway),
     routes: () =>
-      all("route").toSorted((left, right) => Number(isFine(left)) - Number(isFine(right)) || byName(left, right)),
+      all("route").toSorted((left, right) => Number(isHealthy(left)) - Number(isHealthy(right)) || byName(left, right)),
     problems: () => [...rows.values()].flatMap(({ problems }) => problems),
     troubled: () => [...rows].flatMap(([key, { problems }]) => (problems.length > 0 ? [key] : [])),
   };
 }
 
-const isFine = (route: RouteRow): boolean => route.isAttached && route.problems.length === 0;
+const isHealthy = (route: RouteRow): boolean => route.isAttached && route.problems.length === 0;
 
 function byGateway(left: GatewayRow, right: GatewayRow): number {
   if (left.gateway !== right.gateway) return compareText(left.gateway, right.gateway);
@@ -76,3 +76,50 @@ function byGateway(left: GatewayRow, right: GatewayRow): number {
 
 const byName = (left: { readonly name: string }, right: { readonly name: string }): number =>
   compareText(left.name, right.name);
+
+type StatusBoardFeed = {
+  /** Adds keys of statuses that may have changed. */
+  readonly push: (keys: Iterable<string>) => void;
+  /** Resolves when all added statuses are on the board. */
+  readonly settled: () => Promise<void>;
+};
+
+type BoardFeedOptions = {
+  readonly board: StatusBoard;
+  readonly statusOf: (key: string) => DesiredStatus | undefined;
+  /** Called once for all statuses that were added together. */
+  readonly show: (changes: readonly RowChange[]) => void;
+  /** How many rows are updated before the event loop runs other work. Default: 400, which takes a few milliseconds. */
+  readonly sliceSize?: number;
+};
+
+/**
+ * Updates the board (the rows of the status table) with changed statuses. It works in slices, because at the start
+ * there may be ten thousand, and serving Envoys must not wait for them.
+ */
+export function createBoardFeed({ board, statusOf, show, sliceSize = 400 }: BoardFeedOptions): StatusBoardFeed {
+  const pending = new Set<string>();
+  let working = Promise.resolve();
+  let isWorking = false;
+
+  async function work(): Promise<void> {
+    isWorking = true;
+    const changes: RowChange[] = [];
+    while (pending.size > 0) {
+      const slice = pending.values().take(sliceSize).toArray();
+      for (const key of slice) pending.delete(key);
+      changes.push(...board.update(slice.map((key) => [key, statusOf(key)] as const)));
+      if (pending.size > 0) await new Promise((resolve) => setImmediate(resolve));
+    }
+    isWorking = false;
+    show(changes);
+  }
+
+  return {
+    push: (keys) => {
+      for (const key of keys) pending.add(key);
+      if (!isWorking) working = work();
+    },
+    settled: () => working,
+  };
+}

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createLogger } from "../../core/lib/index.ts";
-import { createBoard } from "./board.ts";
+import { createStatusBoard } from "./board.ts";
 import { createLogDisplay } from "./display.ts";
 import { createTerminalDisplay } from "./terminal-display.ts";
 import { context, gatewayStatus, ready, routeStatus } from "./testing/rows.ts";
@@ -11,7 +11,7 @@ describe("createLogDisplay()", () => {
   beforeEach(() => (lines.length = 0));
 
   it("logs each change once", () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     const display = createLogDisplay(logger);
     display.show(board.update([["Gateway demo/web", gatewayStatus]]));
     display.show(board.update([["HTTPRoute demo/app", routeStatus("app", "Service demo/none is not there")]]));
@@ -31,7 +31,7 @@ describe("createLogDisplay()", () => {
   it("logs a listener that becomes valid when its port is bound", () => {
     const member = { ...ready, spot: { ...ready.spot, ports: new Map() } } as typeof ready;
     let now = member;
-    const board = createBoard({ ...context(), member: () => now });
+    const board = createStatusBoard({ ...context(), member: () => now });
     const display = createLogDisplay(logger);
     display.show(board.update([["Gateway demo/web", { ...gatewayStatus }]]));
     now = ready;
@@ -43,7 +43,7 @@ describe("createLogDisplay()", () => {
   });
 
   it("counts the lines above the limit, but always logs those of Gateways", () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     const statuses = Array.from(
       { length: 500 },
       (_, index) => [`HTTPRoute demo/r${index}`, routeStatus(`r${index}`)] as const,
@@ -74,7 +74,7 @@ describe("createLogDisplay()", () => {
   });
 
   it("does not call a problem solved if only its message changes", () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     const display = createLogDisplay(logger);
     for (const message of ["one", "two"]) {
       display.show(board.update([["HTTPRoute demo/app", routeStatus("app", message)]]));
@@ -97,7 +97,7 @@ describe("a problem that moves to another line", () => {
     const lines: string[] = [];
     const logger = createLogger({ level: "info", format: "text", write: (line) => lines.push(line) });
     let line = 7;
-    const board = createBoard({ ...context(), place: () => `routes.yaml:${line}` });
+    const board = createStatusBoard({ ...context(), place: () => `routes.yaml:${line}` });
     const status = routeStatus("app", "Service demo/none is not there");
     const display = createLogDisplay(logger);
     display.show(board.update([["HTTPRoute demo/app", status]]));
@@ -119,7 +119,7 @@ describe("createTerminalDisplay()", () => {
   function setUp() {
     const screen: string[] = [];
     let resize = () => {};
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     const display = createTerminalDisplay({
       terminal: {
         columns: 100,

@@ -14,17 +14,17 @@ export type Display = {
 const maxLines = 20;
 
 /** The hint that says where to find the problems that are only counted. */
-const tellsAll = ": see `gatewright check`";
+const seeCheckHint = ": see `gatewright check`";
 
 /** Logs changes, for output that is not a terminal. */
 export function createLogDisplay(logger: Logger): Display {
-  let fileProblems: Problems = new Map();
+  let fileProblems: ProblemsByKey = new Map();
 
-  function showProblems(before: Problems, after: Problems): void {
+  function showProblems(before: ProblemsByKey, after: ProblemsByKey): void {
     const added = onlyIn(after, before);
     const reworded = new Set(added.map(topicOf));
     const solved = onlyIn(before, after).filter((problem) => !reworded.has(topicOf(problem)));
-    limited(added.map(formatProblem), "problem", (line) => logger.warn({}, line), tellsAll);
+    limited(added.map(formatProblem), "problem", (line) => logger.warn({}, line), seeCheckHint);
     limited(solved.map(formatProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
   }
 
@@ -41,7 +41,7 @@ export function createLogDisplay(logger: Logger): Display {
       showProblems(problemsIn(changes, "before"), problemsIn(changes, "after"));
     },
     showFileProblems: (problems) => {
-      const now = byIdentity(problems);
+      const now = byProblemKey(problems);
       showProblems(fileProblems, now);
       fileProblems = now;
     },
@@ -50,12 +50,12 @@ export function createLogDisplay(logger: Logger): Display {
 }
 
 /**
- * Problems by an identity that leaves out the line number, so that a problem which has only moved counts as neither new
- * nor solved.
+ * Problems by a key that leaves out the line number, so that a problem which has only moved counts as neither new nor
+ * solved.
  */
-type Problems = ReadonlyMap<string, Problem>;
+type ProblemsByKey = ReadonlyMap<string, Problem>;
 
-function identityOf(problem: Problem): string {
+function problemKey(problem: Problem): string {
   const file = problem.place?.replace(/(?::\d+)+$/, "");
   return formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) });
 }
@@ -64,15 +64,15 @@ function identityOf(problem: Problem): string {
  * Identifies a problem apart from its message. A problem does not count as solved if another one with the same topic
  * replaces it.
  */
-const topicOf = (problem: Problem): string => identityOf({ ...problem, message: problem.isWarning ? "warning" : "" });
+const topicOf = (problem: Problem): string => problemKey({ ...problem, message: problem.isWarning ? "warning" : "" });
 
-const byIdentity = (problems: readonly Problem[]): Problems =>
-  new Map(problems.map((problem) => [identityOf(problem), problem]));
+const byProblemKey = (problems: readonly Problem[]): ProblemsByKey =>
+  new Map(problems.map((problem) => [problemKey(problem), problem]));
 
-const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): Problems =>
-  byIdentity(changes.flatMap((change) => change[side]?.problems ?? []));
+const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): ProblemsByKey =>
+  byProblemKey(changes.flatMap((change) => change[side]?.problems ?? []));
 
-const onlyIn = (problems: Problems, others: Problems): readonly Problem[] =>
+const onlyIn = (problems: ProblemsByKey, others: ProblemsByKey): readonly Problem[] =>
   [...problems].flatMap(([identity, problem]) => (others.has(identity) ? [] : [problem]));
 
 const isGateway = (row: Row | undefined): boolean => row?.kind === "gateway" && row.name === row.gateway;
@@ -84,14 +84,14 @@ const linesOf = (changes: readonly RowChange[]): readonly string[] =>
 
 function describeChange({ before, after }: RowChange): string | undefined {
   if (after === undefined)
-    return before === undefined || before.kind === "other" ? undefined : `${nameOf(before)} was deleted`;
-  const now = describe(after);
-  return before !== undefined && now === describe(before) ? undefined : now;
+    return before === undefined || before.kind === "other" ? undefined : `${rowTitle(before)} was deleted`;
+  const now = describeRow(after);
+  return before !== undefined && now === describeRow(before) ? undefined : now;
 }
 
-const nameOf = (row: Row): string => (isGateway(row) ? `Gateway ${row.name}` : row.name);
+const rowTitle = (row: Row): string => (isGateway(row) ? `Gateway ${row.name}` : row.name);
 
-function describe(row: Row): string | undefined {
+function describeRow(row: Row): string | undefined {
   switch (row.kind) {
     case "gateway":
       return describeGateway(row);
@@ -115,7 +115,7 @@ function describeGateway(row: GatewayRow): string | undefined {
     const behind = filters === undefined ? "" : ` behind ${filters.join(" and ")}`;
     return `${listener} at ${url}${host}${note === undefined ? "" : ` (${note})`}${behind}`;
   });
-  return `${nameOf(row)} serves ${parts.join(", ")}`;
+  return `${rowTitle(row)} serves ${parts.join(", ")}`;
 }
 
 function describeRoute({ name, gateways, hostnames, isAttached }: RouteRow): string {

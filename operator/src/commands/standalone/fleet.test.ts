@@ -9,17 +9,17 @@ import { freePort } from "../../../../test/support/free-port.ts";
 import { send } from "../../../../test/support/http-client.ts";
 import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import { createFleet, type Fleet } from "./fleet.ts";
+import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
 import { createWatchdog, type Watchdog } from "../../serve/envoy/index.ts";
-import { inspectHost } from "./host.ts";
-import type { Want } from "./placement.ts";
+import { inspectHostNetwork } from "./host.ts";
+import type { GatewaySocketNeeds } from "./placement.ts";
 import { directResponse } from "../../serve/envoy/testing/index.ts";
 
-describe("createFleet()", () => {
+describe("createEnvoyFleet()", () => {
   let folder: string;
   let guard: Watchdog;
-  let fleet: Fleet;
-  let wants: readonly Want[] = [];
+  let fleet: EnvoyFleet;
+  let wants: readonly GatewaySocketNeeds[] = [];
   const placements = new Map<string, Placement>();
   const states = new Map<string, ProxyState>();
   const notes: string[] = [];
@@ -52,12 +52,12 @@ describe("createFleet()", () => {
         else map.set(key, value);
         wake();
       };
-    fleet = createFleet({
+    fleet = createEnvoyFleet({
       wants: () => wants,
       place: note(placements),
       published: () => published,
       report: note(states),
-      host: await inspectHost(),
+      host: await inspectHostNetwork(),
       bindAddress: "127.0.0.1",
       envoy: {
         binary: await envoyBinary(),

@@ -3,17 +3,17 @@ import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
 import type { GatewayKey } from "../../core/ir/index.ts";
 import { deepEqual, type Logger } from "../../core/lib/index.ts";
 import { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "../../serve/envoy/index.ts";
-import { type Host, probePort, type PortState } from "./host.ts";
-import { placementOf, planPlacements, socketKey, type Spot, type Want } from "./placement.ts";
+import { type HostNetwork, type PortState, probePort } from "./host.ts";
+import { type AddressPlan, type GatewaySocketNeeds, planPlacements, socketKey, toPlacement } from "./placement.ts";
 
 export type FleetOptions = {
   /** Returns the Gateways to serve. */
-  readonly wants: () => readonly Want[];
+  readonly wants: () => readonly GatewaySocketNeeds[];
   readonly place: (gateway: GatewayKey, placement: Placement | undefined) => void;
   /** Resolves when the configuration for all placements so far is published. */
   readonly published: () => Promise<void>;
   readonly report: (gateway: GatewayKey, state: ProxyState | undefined) => void;
-  readonly host: Host;
+  readonly host: HostNetwork;
   readonly bindAddress: string;
   readonly envoy: Pick<
     EnvoyProcessOptions,
@@ -34,8 +34,8 @@ export type FleetOptions = {
   readonly retryMs?: number;
 };
 
-export type Member = {
-  readonly spot: Spot;
+export type FleetMember = {
+  readonly spot: AddressPlan;
   readonly state: ProxyState;
   readonly pid: number | undefined;
   readonly adminSocketPath: string | undefined;
@@ -44,10 +44,10 @@ export type Member = {
 };
 
 /** The Envoys of this host, one for each Gateway. */
-export type Fleet = {
+export type EnvoyFleet = {
   /** Starts and stops Envoys as needed. Call it whenever the result of `wants` may have changed. */
   readonly refresh: () => void;
-  readonly members: () => ReadonlyMap<GatewayKey, Member>;
+  readonly members: () => ReadonlyMap<GatewayKey, FleetMember>;
   /** Resolves when all Gateways of this moment have an address. */
   readonly planned: () => Promise<void>;
   /** Drains and stops all Envoys. */
@@ -56,7 +56,7 @@ export type Fleet = {
   readonly kill: () => void;
 };
 
-export function createFleet(options: FleetOptions): Fleet {
+export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
   const { host, bindAddress, logger, place, report, onChange } = options;
   const probe = options.probe ?? probePort;
   const retryMs = options.retryMs ?? 1_000;
@@ -64,8 +64,8 @@ export function createFleet(options: FleetOptions): Fleet {
   const states = new Map<GatewayKey, ProxyState>();
   /** Envoys of deleted Gateways that are still draining. */
   const leaving = new Map<GatewayKey, Promise<void>>();
-  let spots: ReadonlyMap<GatewayKey, Spot> = new Map();
-  let planned: readonly Want[] = [];
+  let plans: ReadonlyMap<GatewayKey, AddressPlan> = new Map();
+  let planned: readonly GatewaySocketNeeds[] = [];
   let busy = new Map<string, string>();
   let retry: NodeJS.Timeout | undefined;
   let started = 0;
@@ -89,10 +89,10 @@ export function createFleet(options: FleetOptions): Fleet {
   async function plan(): Promise<void> {
     if (isClosed) return;
     const wants = planned;
-    const next = await findPlaces(wants);
+    const next = await assignAddresses(wants);
     if (isClosed) return;
-    const before = spots;
-    spots = next;
+    const before = plans;
+    plans = next;
     for (const key of before.keys()) if (!next.has(key)) leave(key);
     for (const [key, spot] of next) if (!deepEqual(before.get(key), spot)) settle(key, spot, before.get(key));
     clearTimeout(retry);
@@ -105,11 +105,11 @@ export function createFleet(options: FleetOptions): Fleet {
   }
 
   /** Plans, probes new sockets, and plans again without those that cannot be bound. */
-  async function findPlaces(wants: readonly Want[]): Promise<ReadonlyMap<GatewayKey, Spot>> {
-    const held = new Set([...spots.values()].flatMap(socketsOf));
+  async function assignAddresses(wants: readonly GatewaySocketNeeds[]): Promise<ReadonlyMap<GatewayKey, AddressPlan>> {
+    const held = new Set([...plans.values()].flatMap(socketsOf));
     for (;;) {
-      const next = planPlacements({ wants, previous: spots, host, bindAddress, busy });
-      let isNews = false;
+      const next = planPlacements({ wants, previous: plans, host, bindAddress, busy });
+      let hasChanged = false;
       for (const [address, port] of [...next.values()].flatMap(addressesOf)) {
         const socket = socketKey(address, port);
         if (held.has(socket)) continue;
@@ -118,19 +118,19 @@ export function createFleet(options: FleetOptions): Fleet {
           held.add(socket);
           continue;
         }
-        busy.set(socket, explain(state, address, port));
-        isNews = true;
+        busy.set(socket, describePortState(state, address, port));
+        hasChanged = true;
       }
-      if (!isNews) return next;
+      if (!hasChanged) return next;
     }
   }
 
-  function settle(key: GatewayKey, spot: Spot, before: Spot | undefined): void {
+  function settle(key: GatewayKey, spot: AddressPlan, before: AddressPlan | undefined): void {
     // Log each new problem, but only at debug level, because the Gateway's status shows it too.
-    for (const problem of problemsOf(spot)) {
-      if (before === undefined || !problemsOf(before).includes(problem)) logger.debug({ gateway: key }, problem);
+    for (const problem of addressProblems(spot)) {
+      if (before === undefined || !addressProblems(before).includes(problem)) logger.debug({ gateway: key }, problem);
     }
-    place(key, placementOf(spot, host));
+    place(key, toPlacement(spot, host));
     if (spot.kind === "unplaced") leaveProcess(key, "Gateway has no address");
     else if (!envoys.has(key)) start(key);
   }
@@ -138,7 +138,7 @@ export function createFleet(options: FleetOptions): Fleet {
   function start(key: GatewayKey): void {
     const { bootstrap, ...common } = options.envoy;
     const launch = () => {
-      if (isClosed || spots.get(key)?.kind !== "placed" || envoys.has(key)) return;
+      if (isClosed || plans.get(key)?.kind !== "placed" || envoys.has(key)) return;
       const envoy = startEnvoyProcess({
         ...common,
         folder: join(options.folder, `envoy-${started++}`),
@@ -186,7 +186,7 @@ export function createFleet(options: FleetOptions): Fleet {
     planned: () => work,
     members: () =>
       new Map(
-        [...spots].map(([key, spot]): [GatewayKey, Member] => {
+        [...plans].map(([key, spot]): [GatewayKey, FleetMember] => {
           const envoy = envoys.get(key);
           const state = states.get(key) ?? { kind: "pending", message: "Envoy has not started" };
           const restarts = envoy?.restarts() ?? 0;
@@ -207,22 +207,22 @@ export function createFleet(options: FleetOptions): Fleet {
   };
 }
 
-const addressesOf = (spot: Spot): [string, number][] =>
+const addressesOf = (spot: AddressPlan): [string, number][] =>
   spot.kind === "unplaced"
     ? []
     : [...spot.ports.values()].flatMap((at): [string, number][] =>
         at.kind === "bound" ? [[spot.address, at.port]] : [],
       );
 
-const socketsOf = (spot: Spot): string[] => addressesOf(spot).map(([address, port]) => socketKey(address, port));
+const socketsOf = (spot: AddressPlan): string[] => addressesOf(spot).map(([address, port]) => socketKey(address, port));
 
 /** Problems of a Gateway's address and ports. */
-export const problemsOf = (spot: Spot): readonly string[] =>
+export const addressProblems = (spot: AddressPlan): readonly string[] =>
   spot.kind === "unplaced"
     ? [spot.reason]
     : [...spot.ports.values()].flatMap((at) => (at.kind === "unavailable" ? [at.reason] : []));
 
-function explain(state: Exclude<PortState, "free">, address: string, port: number): string {
+function describePortState(state: Exclude<PortState, "free">, address: string, port: number): string {
   if (state === "noAddress") return `${address} is not an address of this host`;
   const why = state === "busy" ? "is in use by another process" : "needs privileges that you lack";
   return `port ${port} of ${address} ${why}`;

@@ -4,7 +4,7 @@ import { networkInterfaces } from "node:os";
 import { isAnyAddress } from "../../core/lib/index.ts";
 
 /** Which addresses and ports this process can bind. */
-export type Host = {
+export type HostNetwork = {
   /** Whether every address in 127.0.0.0/8 is available without configuration, as on Linux. */
   readonly wholeLoopback: boolean;
   /** Ports below this need privileges that the process lacks. */
@@ -14,7 +14,7 @@ export type Host = {
   readonly mainAddress: string;
 };
 
-export async function inspectHost(): Promise<Host> {
+export async function inspectHostNetwork(): Promise<HostNetwork> {
   const wholeLoopback = process.platform === "linux";
   const addresses = Object.values(networkInterfaces()).flatMap((entries) => entries ?? []);
   return {

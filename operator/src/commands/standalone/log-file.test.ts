@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createLogger } from "../../core/lib/index.ts";
-import { openLogFile } from "./log-file.ts";
+import { openLogFile } from "./run.ts";
 
 describe("openLogFile()", () => {
   it("says once that the disk is full", async function () {

@@ -24,7 +24,7 @@ export function keepModuleRecords(
   const stored = Object.entries(fieldsOf(parseJson(saved)));
   trials.restore(new Map(stored.map(([key, record]) => [key, readTrialRecord(record)])));
   function save(): void {
-    const records = [...trials.records()].map(([key, record]) => [key, lasting(record)]);
+    const records = [...trials.records()].map(([key, record]) => [key, persistentPart(record)]);
     const text = records.length === 0 ? "" : JSON.stringify(Object.fromEntries(records));
     if (text === saved) return;
     saved = text;
@@ -38,7 +38,7 @@ export function keepModuleRecords(
 }
 
 /** The part of a record that survives a restart. Edits do not, because each run restarts the generations of objects. */
-const lasting = ({ served, withdrawal, verdicts = {} }: TrialRecord): TrialRecord => ({
+const persistentPart = ({ served, withdrawal, verdicts = {} }: TrialRecord): TrialRecord => ({
   served,
   withdrawal: withdrawal && { ...withdrawal, edit: "" },
   verdicts,

@@ -1,38 +1,42 @@
 import assert from "node:assert/strict";
-import type { Host } from "./host.ts";
+import type { HostNetwork } from "./host.ts";
 import { requestKey } from "../../core/ir/index.ts";
-import { placementOf, planPlacements, socketKey, type Spot, type Want } from "./placement.ts";
+import { type AddressPlan, type GatewaySocketNeeds, planPlacements, socketKey, toPlacement } from "./placement.ts";
 
-const linux: Host = {
+const linux: HostNetwork = {
   wholeLoopback: true,
   firstFreePort: 1024,
   hasAddress: (address) => address.startsWith("127.") || address === "192.0.2.7" || address === "0.0.0.0",
   mainAddress: "192.0.2.7",
 };
-const mac: Host = { ...linux, wholeLoopback: false };
+const mac: HostNetwork = { ...linux, wholeLoopback: false };
 
-const want = (key: string, ports: number[], requested: Want["requested"] = []): Want => ({ key, ports, requested });
+const want = (key: string, ports: number[], requested: GatewaySocketNeeds["requested"] = []): GatewaySocketNeeds => ({
+  key,
+  ports,
+  requested,
+});
 
 function plan(
-  wants: readonly Want[],
+  wants: readonly GatewaySocketNeeds[],
   {
     previous = new Map(),
     host = linux,
     bindAddress = "127.0.0.1",
     busy = [],
   }: {
-    previous?: ReadonlyMap<string, Spot>;
-    host?: Host;
+    previous?: ReadonlyMap<string, AddressPlan>;
+    host?: HostNetwork;
     bindAddress?: string;
     busy?: readonly [string, number][];
   } = {},
-): ReadonlyMap<string, Spot> {
+): ReadonlyMap<string, AddressPlan> {
   const taken = new Map(busy.map(([address, port]) => [socketKey(address, port), `port ${port} is taken`]));
   return planPlacements({ wants, previous, host, bindAddress, busy: taken });
 }
 
 /** The assigned sockets in short form: `address port->bound …`. */
-function show(spots: ReadonlyMap<string, Spot>, key: string): string {
+function show(spots: ReadonlyMap<string, AddressPlan>, key: string): string {
   const spot = spots.get(key);
   if (spot === undefined) return "none";
   if (spot.kind === "unplaced") return spot.reason;
@@ -141,7 +145,7 @@ describe("placementOf()", () => {
   it("returns where to bind, and which ports are unavailable", () => {
     const [spot] = plan([want("a/one", [80, 8080])], { busy: [["127.0.0.1", 8080]] }).values();
     assert(spot !== undefined);
-    const placement = placementOf(spot, linux);
+    const placement = toPlacement(spot, linux);
     assert.deepEqual(placement.addresses, [{ type: "IPAddress", value: "127.0.0.1" }]);
     assert.deepEqual(placement.bind(80), { address: "127.0.0.1", port: 10080 });
     assert.deepEqual([...(placement.unavailablePorts ?? [])], [[8080, "port 8080 is taken"]]);
@@ -157,7 +161,7 @@ describe("placementOf()", () => {
     for (const entries of [asked, asked.slice(0, 1)]) {
       const [spot] = plan([want("a/one", [8080], entries)]).values();
       assert(spot !== undefined);
-      const { unusableAddresses } = placementOf(spot, linux);
+      const { unusableAddresses } = toPlacement(spot, linux);
       const why = entries.map((entry) => unusableAddresses?.get(requestKey(entry)));
       const words = [
         "there is no cluster",
@@ -172,6 +176,6 @@ describe("placementOf()", () => {
   it("returns a reachable address for sockets that are bound to all addresses", () => {
     const [spot] = plan([want("a/one", [8080])], { bindAddress: "0.0.0.0" }).values();
     assert(spot !== undefined);
-    assert.deepEqual(placementOf(spot, linux).addresses, [{ type: "IPAddress", value: "192.0.2.7" }]);
+    assert.deepEqual(toPlacement(spot, linux).addresses, [{ type: "IPAddress", value: "192.0.2.7" }]);
   });
 });

@@ -1,14 +1,14 @@
-// Envoy cannot tell us that a port is taken: it binds with `SO_REUSEPORT`, so two Envoys share a port without an error,
-// and it does not retry a rejected listener. So we first bind each new socket without that option. If somebody takes
-// the port between that probe and Envoy's bind, Envoy rejects the listener.
+// Envoy does not report that a port is taken: it binds with `SO_REUSEPORT`, so two Envoys share a port without an
+// error, and it does not retry a rejected listener. So we first bind each new socket without that option. If somebody
+// takes the port between that probe and Envoy's bind, Envoy rejects the listener.
 import type { GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
 import { addressRequest, type Placement } from "../../gatewayapi/index.ts";
 import { requestKey } from "../../core/ir/index.ts";
 import { compareText, isAnyAddress } from "../../core/lib/index.ts";
-import type { Host } from "./host.ts";
+import type { HostNetwork } from "./host.ts";
 
 /** A Gateway that needs an address. */
-export type Want = {
+export type GatewaySocketNeeds = {
   /** In the form `namespace/name`. */
   readonly key: string;
   /** The ports of its listeners. */
@@ -16,12 +16,12 @@ export type Want = {
   readonly requested: readonly GatewaySpecAddress[];
 };
 
-export type Spot =
+export type AddressPlan =
   | {
       readonly kind: "placed";
       readonly address: string;
       /** Keyed by the listener's port. */
-      readonly ports: ReadonlyMap<number, PortSpot>;
+      readonly ports: ReadonlyMap<number, PortPlan>;
       readonly unusable: UnusableAddresses;
     }
   | { readonly kind: "unplaced"; readonly reason: string; readonly unusable: UnusableAddresses };
@@ -29,7 +29,7 @@ export type Spot =
 /** Requested addresses that are not available, by `requestKey`, with the reason. */
 type UnusableAddresses = ReadonlyMap<string, string>;
 
-export type PortSpot =
+export type PortPlan =
   | {
       readonly kind: "bound";
       readonly port: number;
@@ -39,10 +39,10 @@ export type PortSpot =
   | { readonly kind: "unavailable"; readonly reason: string };
 
 export type PlanInput = {
-  readonly wants: readonly Want[];
+  readonly wants: readonly GatewaySocketNeeds[];
   /** The current plan. Gateways keep their sockets. */
-  readonly previous: ReadonlyMap<string, Spot>;
-  readonly host: Host;
+  readonly previous: ReadonlyMap<string, AddressPlan>;
+  readonly host: HostNetwork;
   /** The address of Gateways that request none. */
   readonly bindAddress: string;
   /** Sockets (`socketKey`) that cannot be bound, with the reason. */
@@ -58,18 +58,24 @@ const lowPortShift = 10_000;
  * Assigns an address to each Gateway. The first one gets the default address. If another needs the same port, it gets
  * the next loopback address, or the next port if the host has only one such address. Existing Gateways are never moved.
  */
-export function planPlacements({ wants, previous, host, bindAddress, busy }: PlanInput): ReadonlyMap<string, Spot> {
+export function planPlacements({
+  wants,
+  previous,
+  host,
+  bindAddress,
+  busy,
+}: PlanInput): ReadonlyMap<string, AddressPlan> {
   const owners = new Map<string, string>();
   const addresses = new Map<string, string>();
-  const bound = new Map<string, Map<number, PortSpot>>();
-  const plan = new Map<string, Spot>();
+  const bound = new Map<string, Map<number, PortPlan>>();
+  const plan = new Map<string, AddressPlan>();
   const sorted = wants.toSorted((left, right) => compareText(left.key, right.key));
 
   const preferredPort = (port: number): number => (port < host.firstFreePort ? port + lowPortShift : port);
   const ownerOf = (address: string, port: number): string | undefined =>
     owners.get(socketKey(address, port)) ?? [...owners].find(([key]) => overlaps(key, address, port))?.[1];
 
-  const claim = (want: Want, address: string, stated: number, spot: PortSpot): void => {
+  const claim = (want: GatewaySocketNeeds, address: string, stated: number, spot: PortPlan): void => {
     bound.get(want.key)?.set(stated, spot);
     if (spot.kind === "bound") owners.set(socketKey(address, spot.port), want.key);
   };
@@ -99,26 +105,26 @@ export function planPlacements({ wants, previous, host, bindAddress, busy }: Pla
     const fixed = requested.kind === "address" ? requested.address : undefined;
     const address = addresses.get(want.key) ?? fixed ?? chooseAddress(want);
     addresses.set(want.key, address);
-    const spots = bound.get(want.key) ?? new Map<number, PortSpot>();
-    bound.set(want.key, spots);
+    const portPlans = bound.get(want.key) ?? new Map<number, PortPlan>();
+    bound.set(want.key, portPlans);
     // Ports that need no shift come first, so that a shifted port never takes one that a listener names.
     const byPreference = want.ports.toSorted(
       (left, right) => preferredPort(left) - left - (preferredPort(right) - right) || left - right,
     );
     for (const port of byPreference)
-      if (!spots.has(port)) claim(want, address, port, choosePort(address, port, fixed !== undefined));
-    plan.set(want.key, { kind: "placed", address, ports: spots, unusable: whyUnusable(want, host) });
+      if (!portPlans.has(port)) claim(want, address, port, choosePort(address, port, fixed !== undefined));
+    plan.set(want.key, { kind: "placed", address, ports: portPlans, unusable: whyUnusable(want, host) });
   }
   return plan;
 
-  function chooseAddress(want: Want): string {
+  function chooseAddress(want: GatewaySocketNeeds): string {
     const isFree = (address: string) => want.ports.every((port) => ownerOf(address, preferredPort(port)) === undefined);
     if (!host.wholeLoopback || bindAddress !== "127.0.0.1" || isFree(bindAddress)) return bindAddress;
     for (let last = 2; last < 255; last++) if (isFree(`127.0.0.${last}`)) return `127.0.0.${last}`;
     return bindAddress;
   }
 
-  function choosePort(address: string, stated: number, isFixed: boolean): PortSpot {
+  function choosePort(address: string, stated: number, isFixed: boolean): PortPlan {
     const preferred = preferredPort(stated);
     const shift = preferred === stated ? undefined : `port ${stated} needs privileges`;
     const problem = busy.get(socketKey(address, preferred));
@@ -144,15 +150,15 @@ function overlaps(key: string, address: string, port: number): boolean {
 }
 
 function requestedAddress(
-  { requested }: Want,
-  host: Host,
+  { requested }: GatewaySocketNeeds,
+  host: HostNetwork,
 ):
   | { readonly kind: "none" }
   | { readonly kind: "address"; readonly address: string }
   | { readonly kind: "unusable"; readonly reason: string } {
   if (requested.length === 0) return { kind: "none" };
-  const possible = requested.filter((entry) => problemOf(entry) === undefined);
-  if (possible.length === 0) return { kind: "unusable", reason: requested.flatMap(formatProblem).join("; ") };
+  const possible = requested.filter((entry) => whyAddressUnsupported(entry) === undefined);
+  if (possible.length === 0) return { kind: "unusable", reason: requested.flatMap(formatAddressProblem).join("; ") };
   // An entry without a value requests any address of its type.
   const values = possible.filter(({ value = "" }) => value !== "");
   if (values.length === 0) return { kind: "none" };
@@ -162,14 +168,14 @@ function requestedAddress(
 }
 
 /** Why an address cannot exist outside of a cluster. */
-function problemOf(entry: GatewaySpecAddress): string | undefined {
+function whyAddressUnsupported(entry: GatewaySpecAddress): string | undefined {
   const request = addressRequest(entry);
   if (request.kind === "unsupported") return request.why;
   return request.routability === "Cluster" ? "there is no cluster" : undefined;
 }
 
-function formatProblem(entry: GatewaySpecAddress): readonly string[] {
-  const why = problemOf(entry);
+function formatAddressProblem(entry: GatewaySpecAddress): readonly string[] {
+  const why = whyAddressUnsupported(entry);
   return why === undefined ? [] : [`an address of routability ${entry.routability} cannot be assigned: ${why}`];
 }
 
@@ -177,7 +183,7 @@ function formatProblem(entry: GatewaySpecAddress): readonly string[] {
  * For each requested address, the reason to report if the Gateway does not get it. The assigned address has an entry
  * too, which translation ignores.
  */
-const whyUnusable = ({ requested }: Want, host: Host): UnusableAddresses =>
+const whyUnusable = ({ requested }: GatewaySocketNeeds, host: HostNetwork): UnusableAddresses =>
   new Map(
     requested.map((entry) => {
       const { type = "IPAddress", value = "" } = entry;
@@ -185,12 +191,12 @@ const whyUnusable = ({ requested }: Want, host: Host): UnusableAddresses =>
       const other = isForeign
         ? "it is not an address of this host"
         : "a Gateway can have only one address in standalone mode";
-      return [requestKey(entry), problemOf(entry) ?? other];
+      return [requestKey(entry), whyAddressUnsupported(entry) ?? other];
     }),
   );
 
 /** Converts the plan for a Gateway to a placement. Without an address, the status of the Gateway says why. */
-export function placementOf(spot: Spot, host: Host): Placement {
+export function toPlacement(spot: AddressPlan, host: HostNetwork): Placement {
   const { unusable: unusableAddresses } = spot;
   if (spot.kind === "unplaced")
     return { addresses: [], unusableAddresses, bind: (port) => ({ address: "127.0.0.1", port }) };

@@ -2,15 +2,17 @@ import { statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { isIP } from "node:net";
 import { isAbsolute, relative, resolve, sep } from "node:path";
-import { type Settings, withInvalidObjects } from "../../gatewayapi/index.ts";
+import { createFileSource, type FileSource, memoryProblem } from "../../cluster/source/index.ts";
 import {
   createLogger,
   type LogFormat,
   type Logger,
   type LogLevel,
+  messageOf,
   printable,
   printableLines,
 } from "../../core/lib/index.ts";
+import { type Settings, withInvalidObjects } from "../../gatewayapi/index.ts";
 import {
   assumedDefaults,
   createDanglingReferences,
@@ -22,15 +24,13 @@ import {
   withDefaultClass,
   withOpenRoutes,
 } from "../../inspect/overview/index.ts";
-import { createFileSource, type FileSource, memoryProblem } from "../../cluster/source/index.ts";
-import type { Board } from "./board.ts";
+import { byLine, createWatchdog, type OnLines, outputPaths, resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
+import type { StatusBoard } from "./board.ts";
 import type { LocalDashboard } from "./dashboard.ts";
 import { createLogDisplay, type Display } from "./display.ts";
-import { byLine, createWatchdog, outputPaths, resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
 import { probePort } from "./host.ts";
-import { cannotWrite, openLogFile } from "./log-file.ts";
 import { createRunFolder, removeRunFolder } from "./run-folder.ts";
-import { type Session, type SessionOptions, startSession } from "./session.ts";
+import { type Session, type StandaloneSessionOptions, startSession } from "./session.ts";
 import { keepStatusFiles } from "./status-files.ts";
 import { createTerminalDisplay, type Terminal } from "./terminal-display.ts";
 
@@ -70,8 +70,8 @@ export async function runStandalone(options: StandaloneOptions): Promise<Standal
   const write = (line: string) => (screen.display?.log ?? options.err)(line);
   const logger = createLogger({ level: log.level ?? (terminal ? "warn" : "info"), format: log.format, write });
 
-  const obstacle = await findObstacle(options);
-  if (obstacle !== undefined) return { kind: "failed", message: obstacle };
+  const startupProblem = await findStartupProblem(options);
+  if (startupProblem !== undefined) return { kind: "failed", message: startupProblem };
   const envoy = await resolveSupportedEnvoy({
     path: options.envoyPath,
     env,
@@ -81,7 +81,7 @@ export async function runStandalone(options: StandaloneOptions): Promise<Standal
   if (envoy.warning !== undefined) logger.warn({}, envoy.warning);
 
   const title = `gatewright standalone · ${options.paths.join(" ")} · Envoy ${envoy.version}`;
-  const display = (board: Board): Display =>
+  const display = (board: StatusBoard): Display =>
     (screen.display = terminal
       ? createTerminalDisplay({ terminal, board: () => board, title: () => title, color: wantsColor(env) })
       : createLogDisplay(logger));
@@ -128,11 +128,11 @@ async function serve(
   options: StandaloneOptions,
   logger: Logger,
   request: EndRequest,
-  sessionOptions: Omit<SessionOptions, "place">,
+  sessionOptions: Omit<StandaloneSessionOptions, "place">,
 ): Promise<StandaloneEnd> {
   const { paths, gatewayClass, settings, statusFolder } = options;
   const fallback = withDefaultClass(gatewayClass, settings.controllerName);
-  let tooMuch: string | undefined;
+  let limitExceeded: string | undefined;
   let isServing = false;
   let hasForeignPolicy = false;
   let assumesDefaults = settings.defaults === undefined;
@@ -142,8 +142,8 @@ async function serve(
     logger,
     watch: true,
     onChanges: (changes) => {
-      if (!isServing) tooMuch ??= memoryProblem(changes);
-      if (tooMuch !== undefined) return;
+      if (!isServing) limitExceeded ??= memoryProblem(changes);
+      if (limitExceeded !== undefined) return;
       assumesDefaults &&= lacksClass(changes, settings.controllerName);
       const all = fallback.apply(changes);
       session.reconciler.apply(all);
@@ -203,7 +203,7 @@ async function serve(
       options.out(`Dashboard: ${dashboard.link}\n`);
     }
     if (await Promise.race([source.start().then(() => false), isAskedToEnd])) return { kind: "ended" };
-    if (tooMuch !== undefined) return { kind: "failed", message: tooMuch };
+    if (limitExceeded !== undefined) return { kind: "failed", message: limitExceeded };
     const unread = unreadGuard(source);
     if (unread !== undefined) {
       logger.error({}, unread);
@@ -253,7 +253,7 @@ function listenForEnd(onEndRequest: StandaloneOptions["onEndRequest"]): EndReque
   return { first: first.promise, second: second.promise, stop };
 }
 
-async function findObstacle(options: StandaloneOptions): Promise<string | undefined> {
+async function findStartupProblem(options: StandaloneOptions): Promise<string | undefined> {
   const { paths, bindAddress, statusFolder, settings } = options;
   const missing = paths.filter((path) => !isFileOrFolder(path));
   if (missing.length > 0) return `no such file or folder: ${missing.join(", ")}`;
@@ -264,19 +264,19 @@ async function findObstacle(options: StandaloneOptions): Promise<string | undefi
   if ((await probePort(bindAddress, 0)) !== "free") return `--bind ${bindAddress}: it is not an address of this host`;
   if (options.dashboard && (await probePort("127.0.0.1", options.dashboard.port)) !== "free")
     return `--dashboard-port ${options.dashboard.port}: the port is in use, or needs privileges`;
-  return await logObstacle(logFileOf(settings));
+  return await logFileProblem(logFileOf(settings));
 }
 
 const logFileOf = ({ accessLogPath: path }: Settings): string | undefined =>
   path === "stdout" || path === "/dev/stdout" ? undefined : path;
 
-async function logObstacle(path: string | undefined): Promise<string | undefined> {
+async function logFileProblem(path: string | undefined): Promise<string | undefined> {
   if (path === undefined) return undefined;
   try {
     await (await open(path, "a")).close();
     return undefined;
   } catch (error) {
-    return cannotWrite(path, error);
+    return logFileError(path, error);
   }
 }
 
@@ -289,9 +289,34 @@ function isFileOrFolder(path: string): boolean {
 }
 
 function isInside(path: string, folder: string): boolean {
-  const way = relative(resolve(folder), resolve(path));
-  return way === "" || (!isAbsolute(way) && way.split(sep)[0] !== "..");
+  const relativePath = relative(resolve(folder), resolve(path));
+  return relativePath === "" || (!isAbsolute(relativePath) && relativePath.split(sep)[0] !== "..");
 }
 
 /** Whether the terminal gets colours: https://no-color.org */
 const wantsColor = (env: NodeJS.ProcessEnv): boolean => !env["NO_COLOR"] && env["TERM"] !== "dumb";
+
+type LogFile = { readonly append: OnLines; readonly close: () => Promise<void> };
+
+/** Opens the file of `--access-log`. A failure to write is logged once, until a write succeeds again. */
+export async function openLogFile(path: string, logger: Logger): Promise<LogFile> {
+  const file = await open(path, "a");
+  let written = Promise.resolve();
+  let isFailing = false;
+  async function write(lines: Buffer): Promise<void> {
+    try {
+      await file.appendFile(lines);
+      isFailing = false;
+    } catch (error) {
+      if (!isFailing) logger.error({}, logFileError(path, error));
+      isFailing = true;
+    }
+  }
+  return {
+    append: (lines) => void (written = written.then(() => write(lines))),
+    close: () => written.then(() => file.close()),
+  };
+}
+
+const logFileError = (path: string, error: unknown): string =>
+  `--access-log ${path}: it cannot be written: ${messageOf(error)}`;

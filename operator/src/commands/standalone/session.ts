@@ -1,32 +1,31 @@
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
-import { createDelivery } from "../../serve/delivery/index.ts";
+import { configurationOf, gatewayOf, heapLimitOf, type ProxyDeployment } from "../../core/ir/index.ts";
+import { createFileMemory, findOutbound, type Logger, Sensitive, userCacheFolder } from "../../core/lib/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
 import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
-import { configurationOf, gatewayOf, heapLimitOf } from "../../core/ir/index.ts";
-import { createFileMemory, findOutbound, type Logger, userCacheFolder } from "../../core/lib/index.ts";
+import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
 import { hostArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
-import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
+import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
+import { createDelivery } from "../../serve/delivery/index.ts";
+import { askAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../xds/index.ts";
 import { type AdminPorts, createAdminPorts } from "./admin-ports.ts";
-import { type Board, createBoard } from "./board.ts";
-import { createBoardFeed } from "./board-feed.ts";
+import { createBoardFeed } from "./board.ts";
+import { createStatusBoard, type StatusBoard } from "./board.ts";
 import type { Display } from "./display.ts";
-import { createFleet, type Fleet } from "./fleet.ts";
-import { askAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
-import { inspectHost } from "./host.ts";
-import { createIgnoredSettings } from "./ignored-settings.ts";
+import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
+import { inspectHostNetwork } from "./host.ts";
 import { keepModuleRecords } from "./module-records.ts";
-import type { Want } from "./placement.ts";
+import type { GatewaySocketNeeds } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
-import { findSessionKey } from "./session-key.ts";
 
 const caFile = "authorities.pem";
 
-export type SessionOptions = {
+export type StandaloneSessionOptions = {
   readonly settings: Settings;
   /** Path of Envoy's binary. */
   readonly envoy: string;
@@ -47,7 +46,7 @@ export type SessionOptions = {
   readonly bindAddress: string;
   readonly adminPort?: number;
   readonly logger: Logger;
-  readonly display: (board: Board) => Display;
+  readonly display: (board: StatusBoard) => Display;
   /** Returns `file:line` of an object. */
   readonly place: RowContext["place"];
 };
@@ -55,10 +54,10 @@ export type SessionOptions = {
 /** Serves objects with Envoys on this host. Pass objects to `reconciler.apply` to change what is served. */
 export type Session = {
   readonly reconciler: Reconciler;
-  readonly board: Board;
+  readonly board: StatusBoard;
   readonly display: Display;
   /** The Gateways with their Envoys. */
-  readonly members: Fleet["members"];
+  readonly members: EnvoyFleet["members"];
   readonly clients: AdsServer["clients"];
   /** We do not call this, but it is part of the released API. */
   readonly keepFile: FolderKeeper["keep"];
@@ -72,7 +71,7 @@ export type Session = {
   readonly kill: () => void;
 };
 
-export async function startSession(options: SessionOptions): Promise<Session> {
+export async function startSession(options: StandaloneSessionOptions): Promise<Session> {
   const { logger, folder, settings } = options;
   const modules = createDelivery({
     ...userStoreOptions(options.env ?? process.env),
@@ -86,7 +85,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   });
   const methods = { ...modules.serving.methods, ...keyMethods((id) => providers.fetchKeys(id)) };
   const ads = createAdsServer({
-    logger: quietly(logger),
+    logger: demoteInfoToDebug(logger),
     ...modules.serving,
     methods,
     collections: scopeCollections,
@@ -105,9 +104,9 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   });
   const cache = userCacheFolder(options.env ?? process.env);
   const renewRecords = options.identity && keepModuleRecords(modules, cache, options.identity, logger);
-  const sessionKey = findSessionKey(cache, logger);
+  const sessionKey = readOrCreateSessionKey(cache, logger);
   const memory = createFileMemory(join(cache, "keys"), logger, "keys cannot be saved");
-  const providers = createProviderStore({ logger: quietly(logger), memory, allowsLoopback: true });
+  const providers = createProviderStore({ logger: demoteInfoToDebug(logger), memory, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,
     settings: {
@@ -133,18 +132,18 @@ export async function startSession(options: SessionOptions): Promise<Session> {
     renewRecords?.();
   });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
-  const board = createBoard(rowContext(reconciler, () => fleet, options.place));
+  const board = createStatusBoard(rowContext(reconciler, () => fleet, options.place));
   const display = options.display(board);
   const feed = createBoardFeed({ board, statusOf: reconciler.statuses.get, show: display.show });
   const adminPorts = options.adminPort === undefined ? undefined : createAdminPorts(options.adminPort, logger);
   const waiting = new Set<() => void>();
 
-  const fleet: Fleet = createFleet({
-    wants: () => wantsOf(reconciler),
+  const fleet: EnvoyFleet = createEnvoyFleet({
+    wants: () => addressRequestsOf(reconciler),
     place: reconciler.place,
     published: reconciler.settled,
     report: reconciler.report,
-    host: await inspectHost(),
+    host: await inspectHostNetwork(),
     bindAddress: options.bindAddress,
     envoy: {
       binary: options.envoy,
@@ -179,7 +178,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   // The table shows each listener's filters, which can change without a change of status. So listeners are watched too.
   const changedListeners = reconciler.translation.listenerGroups.watch();
   const changedProxies = reconciler.ir.proxies.watch();
-  const warnOfIgnored = createIgnoredSettings(logger);
+  const warnOfIgnored = createIgnoredSettingsWarner(logger);
   const stopRounds = reconciler.onRound(({ statuses }) => {
     fleet.refresh();
     for (const key of changedProxies.take()) {
@@ -232,7 +231,7 @@ export async function startSession(options: SessionOptions): Promise<Session> {
   };
 }
 
-function wantsOf({ ir, store }: Reconciler): readonly Want[] {
+function addressRequestsOf({ ir, store }: Reconciler): readonly GatewaySocketNeeds[] {
   return [...ir.proxies.keys()].map((key) => ({
     key,
     ports: [...new Set(ir.proxies.get(key)?.ports.map(({ port }) => port))],
@@ -240,7 +239,11 @@ function wantsOf({ ir, store }: Reconciler): readonly Want[] {
   }));
 }
 
-function rowContext({ store, translation }: Reconciler, fleet: () => Fleet, place: RowContext["place"]): RowContext {
+function rowContext(
+  { store, translation }: Reconciler,
+  fleet: () => EnvoyFleet,
+  place: RowContext["place"],
+): RowContext {
   return {
     member: (gateway) => fleet().members().get(gateway),
     listeners: createListenerLookup(store),
@@ -263,7 +266,7 @@ function describeFilters(listener: ListenerView | undefined): readonly string[] 
   );
 }
 
-function updateAdminPorts(ports: AdminPorts | undefined, fleet: Fleet): void {
+function updateAdminPorts(ports: AdminPorts | undefined, fleet: EnvoyFleet): void {
   const paths = [...fleet.members()].flatMap(([key, { adminSocketPath }]): [string, string][] =>
     adminSocketPath === undefined ? [] : [[key, adminSocketPath]],
   );
@@ -273,10 +276,49 @@ function updateAdminPorts(ports: AdminPorts | undefined, fleet: Fleet): void {
 /**
  * Turns a logger's info into debug messages. It is for the connections of Envoys, whose state the table already shows.
  */
-const quietly = (logger: Logger): Logger => ({
+const demoteInfoToDebug = (logger: Logger): Logger => ({
   debug: (fields, message) => logger.debug(fields, message),
   info: (fields, message) => logger.debug(fields, message),
   warn: (fields, message) => logger.warn(fields, message),
   error: (fields, message) => logger.error(fields, message),
-  child: (fields) => quietly(logger.child(fields)),
+  child: (fields) => demoteInfoToDebug(logger.child(fields)),
 });
+
+/**
+ * Warns of the settings of `proxy` that would replace Envoy's pods in a cluster, and that a user can expect to work
+ * here too. Call the result with each new version of a Gateway's settings, or with undefined when the Gateway is gone.
+ */
+function createIgnoredSettingsWarner(logger: Logger) {
+  const known = new Map<string, ProxyDeployment>();
+  return (gateway: string, deployment: ProxyDeployment | undefined): void => {
+    const before = known.get(gateway);
+    if (deployment === undefined) return void known.delete(gateway);
+    known.set(gateway, deployment);
+    if (deployment.logLevel !== undefined && deployment.logLevel !== before?.logLevel)
+      logger.warn({ gateway }, "standalone mode ignores proxy.logLevel; --log-level debug shows more of Envoy's log");
+    if (before !== undefined && heapLimitOf(before) !== heapLimitOf(deployment))
+      logger.warn({ gateway }, "a running Envoy keeps the limit of its heap; restart to apply proxy.resources");
+  };
+}
+
+/**
+ * Reads or creates the key from which OIDC filters derive their session keys. If it cannot be saved in its file,
+ * sessions end with the process.
+ */
+function readOrCreateSessionKey(folder: string, logger: Logger): Sensitive {
+  const file = join(folder, "session-key");
+  const made = randomBytes(32).toString("base64");
+  try {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(file, made, { flag: "wx", mode: 0o600 });
+  } catch {
+    // Either the file already exists, or the read below reports the failure.
+  }
+  try {
+    const stored = readFileSync(file, "utf8").trim();
+    if (stored.length >= made.length) return new Sensitive(stored);
+  } catch (error) {
+    logger.debug({ file, err: error }, "the session key cannot be saved");
+  }
+  return new Sensitive(made);
+}

@@ -13,7 +13,7 @@ export type StatusFileKeeper = Pick<StatusFiles, "close"> & {
 };
 
 /** How long to wait for Envoys before writing anyway. */
-const patienceMs = 10_000;
+const maxWaitMs = 10_000;
 
 /** Sets the status files of the last run aside, and writes changed statuses to files once it is opened. */
 export function keepStatusFiles(
@@ -49,7 +49,7 @@ export function keepStatusFiles(
     if (isOpen) write(changed);
     else for (const key of changed) waiting.add(key);
   });
-  const cancel = clock.after(patienceMs, open);
+  const cancel = clock.after(maxWaitMs, open);
   return {
     open,
     // If the keeper was never opened, closing it writes no files, because not all objects may be known.

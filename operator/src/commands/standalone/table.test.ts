@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stripVTControlCharacters } from "node:util";
-import { createBoard } from "./board.ts";
+import { createStatusBoard } from "./board.ts";
 import { renderTable } from "./table.ts";
-import { context, gatewayStatus, listenerSetStatus, ready, routeStatus, strangerStatus } from "./testing/rows.ts";
+import { context, disallowedSetStatus, gatewayStatus, listenerSetStatus, ready, routeStatus } from "./testing/rows.ts";
 
 function render(board = filled(), { columns = 120, rows = 40, color = false } = {}): string {
   const lines = renderTable({
@@ -17,7 +17,7 @@ function render(board = filled(), { columns = 120, rows = 40, color = false } = 
 }
 
 function filled(member = ready) {
-  const board = createBoard(context(member));
+  const board = createStatusBoard(context(member));
   board.update([
     ["Gateway demo/web", gatewayStatus],
     ["HTTPRoute demo/app", routeStatus("app")],
@@ -48,15 +48,18 @@ PROBLEMS (2)
   });
 
   it("shows the filters of listeners", () => {
-    const board = createBoard({ ...context(ready), filters: (_, __, name) => (name === "http" ? ["sso (oidc)"] : []) });
+    const board = createStatusBoard({
+      ...context(ready),
+      filters: (_, __, name) => (name === "http" ? ["sso (oidc)"] : []),
+    });
     board.update([["Gateway demo/web", gatewayStatus]]);
     assert.match(render(board), /ROUTES {2}FILTERS {5}STATE\n.* 2 +sso \(oidc\) {2}serving.*\n.* 0 +- +not serving/);
   });
 
   it("shows ListenerSets below their Gateway", () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     board.update([
-      ["ListenerSet apps/stranger", strangerStatus],
+      ["ListenerSet apps/stranger", disallowedSetStatus],
       ["ListenerSet apps/more", listenerSetStatus],
       ["Gateway demo/web", gatewayStatus],
     ]);
@@ -87,7 +90,7 @@ PROBLEMS (3)
   });
 
   it("says if there are no objects", () => {
-    const board = createBoard(context());
+    const board = createStatusBoard(context());
     assert.equal(render(board), "gatewright standalone\n\nno Gateways yet\n\nno routes yet\n");
   });
 
@@ -109,7 +112,7 @@ PROBLEMS (3)
   });
 });
 
-describe("createBoard()", () => {
+describe("createStatusBoard()", () => {
   it("returns only rows that look different", () => {
     const board = filled();
     assert.deepEqual(board.update([["HTTPRoute demo/app", { ...routeStatus("app"), generation: 2 }]]), []);

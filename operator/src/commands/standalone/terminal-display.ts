@@ -1,5 +1,5 @@
 import type { Problem } from "../../inspect/overview/index.ts";
-import type { Board } from "./board.ts";
+import type { StatusBoard } from "./board.ts";
 import type { Display } from "./display.ts";
 import { renderTable } from "./table.ts";
 
@@ -19,7 +19,7 @@ export type TerminalDisplay = Display & {
 
 export type TerminalDisplayOptions = {
   readonly terminal: Terminal;
-  readonly board: () => Board;
+  readonly board: () => StatusBoard;
   readonly title: () => string;
   readonly color: boolean;
   /** The minimum time between two redraws. */

@@ -4,13 +4,13 @@ import { productOf } from "@gatewright/constructs/internal";
 import { findKindInGroup, groupOf } from "@gatewright/crd-types";
 import { App, Chart } from "cdk8s";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
-import { Call, type Code, namesIn, print, Variable } from "./code.ts";
+import { CallExpression, type Code, identifiersIn, printCode, Variable } from "./code.ts";
 import { writeConstruct } from "./construct.ts";
-import type { Target, Wanted } from "./link.ts";
-import type { Manifest } from "./manifest.ts";
-import { createNames } from "./names.ts";
+import type { LinkedTarget, ReferenceTarget } from "./link.ts";
+import type { PreparedManifest } from "./manifest.ts";
+import { createNameAllocator } from "./names.ts";
 
-export type Source = { readonly manifest: Manifest; readonly file: string };
+export type ManifestSource = { readonly manifest: PreparedManifest; readonly file: string };
 
 export type WrittenApp<S> = {
   readonly text: string;
@@ -19,29 +19,29 @@ export type WrittenApp<S> = {
 };
 
 /** A statement `const NAME = CODE;`. It has no variable if nothing uses the name. */
-type Statement = { readonly name?: string; readonly code: Code; readonly comment?: string };
+type AppStatement = { readonly name?: string; readonly code: Code; readonly comment?: string };
 
 /** A longer chain of references is cut, so that the stack is bounded. The reference at the cut stays text. */
 const maxDepth = 16;
 
-export function writeApp<S extends Source>(
+export function writeApp<S extends ManifestSource>(
   sources: readonly S[],
   { hasErrors }: { readonly hasErrors: boolean },
 ): WrittenApp<S> {
   const root = new App();
   const app = new Variable("app", root);
-  const names = createNames();
-  const statements: Statement[] = [];
+  const names = createNameAllocator();
+  const statements: AppStatement[] = [];
   const charts = new Map<string | undefined, Variable>();
   /** The entry is undefined while the object is being written, so a cycle of references ends there. */
-  const targets = new Map<S, Target | undefined>();
+  const targets = new Map<S, LinkedTarget | undefined>();
   const failed: S[] = [];
   const byName = Map.groupBy(
     [
       ...sources.map((source) => ({ source, ...identityOf(source) })),
-      ...sources.flatMap((source) => productsOf(source)),
+      ...sources.flatMap((source) => generatedObjectsOf(source)),
     ],
-    keyOf,
+    targetKey,
   );
   const hasDefinitions = sources.some((source) => identityOf(source).kind === "CustomResourceDefinition");
 
@@ -53,18 +53,22 @@ export function writeApp<S extends Source>(
     const props = namespace === undefined ? [] : [{ namespace }];
     const chart = new Variable(names.variable(namespace ?? "main", "Chart"), new Chart(root, id, ...props));
     charts.set(namespace, chart);
-    statements.push({ name: chart.name, code: new Call("new Chart", [app, id, ...props], () => chart.value) });
+    statements.push({
+      name: chart.name,
+      code: new CallExpression("new Chart", [app, id, ...props], () => chart.value),
+    });
     // cdk8s then numbers the files, so that kubectl applies the CRDs before their objects.
-    if (main !== undefined) statements.push({ code: new Call(`${chart.name}.addDependency`, [main], () => undefined) });
+    if (main !== undefined)
+      statements.push({ code: new CallExpression(`${chart.name}.addDependency`, [main], () => undefined) });
     return chart;
   }
 
-  function write(source: S, depth: number): Target | undefined {
+  function write(source: S, depth: number): LinkedTarget | undefined {
     if (targets.has(source) || depth > maxDepth) return targets.get(source);
     targets.set(source, undefined);
     const { kind, name, namespace } = identityOf(source);
-    const find = (wanted: Wanted) => {
-      const named = (byName.get(keyOf(wanted)) ?? []).filter(({ group }) => isInGroup(group, wanted));
+    const find = (wanted: ReferenceTarget) => {
+      const named = (byName.get(targetKey(wanted)) ?? []).filter(({ group }) => isInGroup(group, wanted));
       const target = named.find((each) => each.source.file === source.file) ?? named[0];
       return target && write(target.source, depth + 1);
     };
@@ -77,8 +81,8 @@ export function writeApp<S extends Source>(
     const variable = new Variable(names.variable(name, kind, namespace), written.construct);
     statements.push({ name: variable.name, code: written.code });
     for (const patch of written.patches)
-      statements.push({ code: new Call(`${variable.name}.addJsonPatch`, [patch], () => undefined) });
-    targets.set(source, { variable, isReferable: written.isTyped || productsOf(source).length > 0 });
+      statements.push({ code: new CallExpression(`${variable.name}.addJsonPatch`, [patch], () => undefined) });
+    targets.set(source, { variable, isReferable: written.isTyped || generatedObjectsOf(source).length > 0 });
     return targets.get(source);
   }
 
@@ -90,7 +94,7 @@ export function writeApp<S extends Source>(
 }
 
 /** Lets an app with errors synthesize. The checks stay on for all other objects and rules. */
-function acknowledgementsIn(root: App, variables: readonly Variable[]): readonly Statement[] {
+function acknowledgementsIn(root: App, variables: readonly Variable[]): readonly AppStatement[] {
   const errors = Findings.of(root).filter(({ severity }) => severity === "error");
   const byConstruct = Map.groupBy(errors, ({ construct }): unknown => construct);
   const comment = "The manifests had errors, which would stop the synthesis. Mend each, and remove its line.";
@@ -99,20 +103,20 @@ function acknowledgementsIn(root: App, variables: readonly Variable[]): readonly
     .map((variable, index) => {
       const rules = new Set(byConstruct.get(variable.value)?.map(({ rule }) => rule));
       return {
-        code: new Call("gw.acknowledge", [variable, ...rules], () => undefined),
+        code: new CallExpression("gw.acknowledge", [variable, ...rules], () => undefined),
         ...(index === 0 && { comment }),
       };
     });
 }
 
-function identityOf({ manifest: { whole } }: Source): Wanted & { readonly group: string } {
+function identityOf({ manifest: { whole } }: ManifestSource): ReferenceTarget & { readonly group: string } {
   const { name, namespace } = fieldsOf(whole["metadata"]);
   const [group, kind] = [groupOf(textOf(whole["apiVersion"])), textOf(whole["kind"])];
   return { group, kind, name: textOf(name), namespace: textOf(namespace) || undefined };
 }
 
 /** The object that a controller creates for this one, such as the Secret of a cert-manager Certificate. */
-function productsOf<S extends Source>(source: S) {
+function generatedObjectsOf<S extends ManifestSource>(source: S) {
   const { apiVersion, spec } = source.manifest.whole;
   const { kind, name, namespace } = identityOf(source);
   const metadata = { name, ...(namespace !== undefined && { namespace }) };
@@ -122,21 +126,21 @@ function productsOf<S extends Source>(source: S) {
 
 const isClusterWide = (kind: string): boolean => /^(?:Cluster.+|Namespace|.+Class)$/.test(kind);
 
-const keyOf = ({ kind, name, namespace = "default" }: Wanted): string =>
+const targetKey = ({ kind, name, namespace = "default" }: ReferenceTarget): string =>
   JSON.stringify([kind, isClusterWide(kind) ? "" : namespace, name]);
 
 /** A reference without a group means the core kind, never a kind of the same name such as Knative's Service. */
-function isInGroup(found: string, { group, kind }: Wanted): boolean {
+function isInGroup(found: string, { group, kind }: ReferenceTarget): boolean {
   const stated = group ?? (findKindInGroup("", kind) === undefined ? undefined : "");
   return stated === undefined || stated === found;
 }
 
-function printApp(statements: readonly Statement[]): string {
-  const used = new Set(statements.flatMap(({ code }) => [...namesIn(code)]));
+function printApp(statements: readonly AppStatement[]): string {
+  const used = new Set(statements.flatMap(({ code }) => [...identifiersIn(code)]));
   const body = statements.map(({ name, code, comment }) => {
     const head = name !== undefined && used.has(name) ? `const ${name} = ` : "";
     const above = comment === undefined ? "" : `\n// ${comment}\n`;
-    return `${above}${name === undefined ? "" : "\n"}${head}${print(code, head.length)};`;
+    return `${above}${name === undefined ? "" : "\n"}${head}${printCode(code, head.length)};`;
   });
   const ofCdk8s = ["ApiObject", "App", "Chart", "JsonPatch"].filter((name) => name === "App" || used.has(name));
   return [

@@ -20,47 +20,47 @@ export class Variable {
 }
 
 /** A call of a function. `callee` is our own text, never a user's. */
-export class Call {
+export class CallExpression {
   readonly callee: string;
   readonly args: readonly Code[];
   readonly run: (...args: readonly unknown[]) => unknown;
 
-  constructor(callee: string, args: readonly Code[], run: Call["run"]) {
+  constructor(callee: string, args: readonly Code[], run: CallExpression["run"]) {
     this.callee = callee;
     this.args = args;
     this.run = run;
   }
 }
 
-/** A JSON value, in which any part may be a `Variable` or a `Call`. */
+/** A JSON value, in which any part may be a `Variable` or a `CallExpression`. */
 export type Code = unknown;
 
 /** Whether code is an object literal. */
-export const isLiteral = (code: Code): code is Fields =>
-  isFields(code) && !(code instanceof Variable) && !(code instanceof Call);
+export const isObjectLiteral = (code: Code): code is Fields =>
+  isFields(code) && !(code instanceof Variable) && !(code instanceof CallExpression);
 
 export const mapFields = (fields: Fields, map: (value: unknown, key: string) => unknown): Fields =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, map(value, key)]));
 
-export function evaluate(code: Code): unknown {
+export function evaluateCode(code: Code): unknown {
   if (code instanceof Variable) return code.value;
-  if (code instanceof Call) return code.run(...code.args.map(evaluate));
-  if (Array.isArray(code)) return code.map(evaluate);
-  return isFields(code) ? mapFields(code, evaluate) : code;
+  if (code instanceof CallExpression) return code.run(...code.args.map(evaluateCode));
+  if (Array.isArray(code)) return code.map(evaluateCode);
+  return isFields(code) ? mapFields(code, evaluateCode) : code;
 }
 
 /** The names of the variables and of the imports that code uses. */
-export function* namesIn(code: Code): Generator<string> {
+export function* identifiersIn(code: Code): Generator<string> {
   if (code instanceof Variable) return yield code.name;
-  if (code instanceof Call) yield /^(?:new )?(\w+)/.exec(code.callee)?.[1] ?? "";
+  if (code instanceof CallExpression) yield /^(?:new )?(\w+)/.exec(code.callee)?.[1] ?? "";
   if (typeof code === "object" && code !== null)
-    for (const part of code instanceof Call ? code.args : Object.values(code)) yield* namesIn(part);
+    for (const part of code instanceof CallExpression ? code.args : Object.values(code)) yield* identifiersIn(part);
 }
 
 const maxWidth = 120;
 
 /** Prints code that begins `used` characters into a line with this indentation. It breaks only what does not fit. */
-export function print(code: Code, used = 0, indent = ""): string {
+export function printCode(code: Code, used = 0, indent = ""): string {
   const line = inOneLine(code, maxWidth - used - 1);
   if (line !== undefined) return line;
   const inner = `${indent}  `;
@@ -68,31 +68,31 @@ export function print(code: Code, used = 0, indent = ""): string {
     items.length === 0
       ? open + close
       : `${open}\n${items.map((item) => `${inner}${item},\n`).join("")}${indent}${close}`;
-  if (code instanceof Call) {
+  if (code instanceof CallExpression) {
     const head = `${code.callee}(${code.args
       .slice(0, -1)
-      .map((argument) => `${print(argument)}, `)
+      .map((argument) => `${printCode(argument)}, `)
       .join("")}`;
     const last = code.args.at(-1);
     return typeof last === "object" && used + head.length < maxWidth
-      ? `${head}${print(last, used + head.length + 1, indent)})`
+      ? `${head}${printCode(last, used + head.length + 1, indent)})`
       : lines(
           `${code.callee}(`,
-          code.args.map((argument) => print(argument, inner.length, inner)),
+          code.args.map((argument) => printCode(argument, inner.length, inner)),
           ")",
         );
   }
   if (Array.isArray(code))
     return lines(
       "[",
-      code.map((item) => print(item, inner.length, inner)),
+      code.map((item) => printCode(item, inner.length, inner)),
       "]",
     );
   if (hasLines(code)) return `${lines("[", code.split("\n").map(quoted), "]")}.join("\\n")`;
-  if (!isLiteral(code)) return printScalar(code);
+  if (!isObjectLiteral(code)) return printScalar(code);
   const members = Object.entries(code).map(([key, value]) => {
     const head = `${printKey(key)}: `;
-    return head + print(value, inner.length + head.length, inner);
+    return head + printCode(value, inner.length + head.length, inner);
   });
   return lines("{", members, "}");
 }
@@ -110,7 +110,7 @@ function inOneLine(code: Code, room: number): string | undefined {
     return text + close;
   };
   if (room <= 0) return undefined;
-  if (code instanceof Call)
+  if (code instanceof CallExpression)
     return joined(
       `${code.callee}(`,
       code.args.map((part) => ["", part]),
@@ -122,7 +122,7 @@ function inOneLine(code: Code, room: number): string | undefined {
       code.map((part) => ["", part]),
       "]",
     );
-  if (isLiteral(code)) {
+  if (isObjectLiteral(code)) {
     const members = Object.entries(code).map(([key, part]) => [`${printKey(key)}: `, part] as const);
     return members.length === 0 ? "{}" : joined("{ ", members, " }");
   }

@@ -4,24 +4,24 @@ import { shapes } from "@gatewright/constructs/internal";
 import { findKind } from "@gatewright/crd-types";
 import { ApiObject, Chart, JsonPatch } from "cdk8s";
 import { deepEqual, type Fields, fieldsOf, textOf } from "../../core/lib/index.ts";
-import { Call, evaluate, isLiteral, type Variable } from "./code.ts";
-import { optionsOf, withFactories } from "./idioms.ts";
-import { linkByConvention, linkByShape, type Linking } from "./link.ts";
-import type { Manifest } from "./manifest.ts";
+import { CallExpression, evaluateCode, isObjectLiteral, type Variable } from "./code.ts";
+import { constructOptionsFor, withFactories } from "./idioms.ts";
+import { linkByConvention, linkByShape, type LinkContext } from "./link.ts";
+import type { PreparedManifest } from "./manifest.ts";
 
-export type Written = {
+export type WrittenConstruct = {
   /** The call of the constructor. */
-  readonly code: Call;
+  readonly code: CallExpression;
   /** The arguments of `addJsonPatch`, if it is needed. */
-  readonly patches: readonly Call[];
+  readonly patches: readonly CallExpression[];
   readonly construct: ApiObject;
   readonly isTyped: boolean;
 };
 
-type Class = { readonly name: string; readonly type: unknown };
+type ConstructClass = { readonly name: string; readonly type: unknown };
 
 /** Our constructs by kind. The package exports the one with options if there is one, and in `api` the generated one. */
-const classes: ReadonlyMap<string, Class> = new Map(
+const classes: ReadonlyMap<string, ConstructClass> = new Map(
   Object.entries(gw.api).flatMap(([name, generated]) => {
     const exported: unknown = Reflect.get(gw, name);
     const own =
@@ -32,22 +32,25 @@ const classes: ReadonlyMap<string, Class> = new Map(
   }),
 );
 
-const anyKind: Class = { name: "ApiObject", type: ApiObject };
+const anyKind: ConstructClass = { name: "ApiObject", type: ApiObject };
 
-const classOf = ({ whole, misfit }: Manifest): Class | undefined =>
+const classOf = ({ whole, misfit }: PreparedManifest): ConstructClass | undefined =>
   misfit === undefined
     ? classes.get(findKind(textOf(whole["apiVersion"]), textOf(whole["kind"]))?.kind ?? "")
     : undefined;
 
-export type Place = {
+export type ConstructScope = {
   /** The chart of a namespace, or that of the objects without one. */
   readonly chartOf: (namespace: string | undefined) => Variable;
   readonly idIn: (chart: Variable) => string;
-  readonly find: Linking["find"];
+  readonly find: LinkContext["find"];
 };
 
 /** Returns undefined if cdk8s cannot synthesize the object in any form. */
-export function writeConstruct(manifest: Manifest, { chartOf, idIn, find }: Place): Written | undefined {
+export function writeConstruct(
+  manifest: PreparedManifest,
+  { chartOf, idIn, find }: ConstructScope,
+): WrittenConstruct | undefined {
   const { apiVersion, kind, metadata: stated, ...content } = manifest.props;
   const known = findKind(textOf(apiVersion), textOf(kind));
   const own = classOf(manifest);
@@ -66,13 +69,17 @@ export function writeConstruct(manifest: Manifest, { chartOf, idIn, find }: Plac
   );
   const patches = manifest.patches.map(({ pointer, value }) => patch("add", pointer, value));
 
-  function attempt({ name, type }: Class, props: Fields, allPatches: readonly Call[]): Written | undefined {
+  function attempt(
+    { name, type }: ConstructClass,
+    props: Fields,
+    allPatches: readonly CallExpression[],
+  ): WrittenConstruct | undefined {
     if (typeof type !== "function" || !(chart.value instanceof Chart)) throw new TypeError(`${name} cannot be created`);
-    const code = new Call(`new ${name}`, [chart, id, props], (...args) => Reflect.construct(type, args));
+    const code = new CallExpression(`new ${name}`, [chart, id, props], (...args) => Reflect.construct(type, args));
     try {
-      const construct = evaluate(code);
+      const construct = evaluateCode(code);
       if (construct instanceof ApiObject) {
-        construct.addJsonPatch(...allPatches.map(evaluate).filter((each) => each instanceof JsonPatch));
+        construct.addJsonPatch(...allPatches.map(evaluateCode).filter((each) => each instanceof JsonPatch));
         if (deepEqual(construct.toJson(), manifest.whole))
           return { code, patches: allPatches, construct, isTyped: type !== ApiObject };
       }
@@ -95,16 +102,16 @@ export function writeConstruct(manifest: Manifest, { chartOf, idIn, find }: Plac
 }
 
 /** The props of one of our constructs, apart from the metadata, from the most readable form to the plainest. */
-function formsOf(kind: string, content: Fields, linking: Linking): readonly Fields[] {
+function formsOf(kind: string, content: Fields, linking: LinkContext): readonly Fields[] {
   const shape = shapes[kind];
   const linked = fieldsOf(
     shape === undefined ? linkByConvention(content, "", linking) : linkByShape(content, shape, linking),
   );
-  if (!isLiteral(linked["spec"])) return [linked];
+  if (!isObjectLiteral(linked["spec"])) return [linked];
   const spec = withFactories(kind, linked["spec"]);
-  const options = optionsOf(kind, spec);
+  const options = constructOptionsFor(kind, spec);
   return [...(options === undefined ? [] : [options]), { ...linked, spec }, linked];
 }
 
-const patch = (operation: "add" | "replace", pointer: string, value: unknown): Call =>
-  new Call(`JsonPatch.${operation}`, [pointer, value], () => JsonPatch[operation](pointer, value));
+const patch = (operation: "add" | "replace", pointer: string, value: unknown): CallExpression =>
+  new CallExpression(`JsonPatch.${operation}`, [pointer, value], () => JsonPatch[operation](pointer, value));

@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { type App, Yaml } from "cdk8s";
 import fc from "fast-check";
 import { parseAllDocuments } from "yaml";
-import { convert } from "./index.ts";
+import { convertToTypescript } from "./index.ts";
 
 function converted(...files: readonly (string | object)[]) {
   const inputs = files.map((file, index) => ({
     name: `${index}.yaml`,
     bytes: Buffer.from(typeof file === "string" ? file : JSON.stringify(file)),
   }));
-  const { text, result, notes } = convert(inputs, 0);
+  const { text, result, notes } = convertToTypescript(inputs, 0);
   const findings = result.findings.map(
     ({ file, line, severity, field, message }) => `${file}:${line} ${severity} ${field}: ${message}`,
   );
@@ -263,7 +263,7 @@ describe("convert()", () => {
 
   it("names the files of a folder that it skips, and skips no broken manifest", () => {
     const inFolder = (text: string) =>
-      convert(
+      convertToTypescript(
         [gateway, text].map((each, index) => ({ name: `${index}.yaml`, bytes: Buffer.from(each), isFound: true })),
         0,
       );

@@ -9,9 +9,9 @@ import { decodeLeniently } from "@gatewright/crd-types/text";
 import { fieldsOf } from "../../core/lib/index.ts";
 import { check, type CheckResult, type Finding, type Input, sortAndDeduplicate } from "../../inspect/check/index.ts";
 import { writeApp } from "./app.ts";
-import { hugeIntegerIn, manifestOf } from "./manifest.ts";
+import { hugeIntegerIn, prepareManifest } from "./manifest.ts";
 
-export type Conversion = {
+export type TypescriptConversion = {
   /** The app. Undefined if it would lack a part of the input. */
   readonly text: string | undefined;
   /** What `check` has read, with the findings that concern the conversion. */
@@ -20,15 +20,15 @@ export type Conversion = {
   readonly notes: readonly string[];
 };
 
-type Read = CheckResult["objects"][number];
+type CheckedObject = CheckResult["objects"][number];
 
 /** The rules about the files themselves. After an error from one of these rules, an object may be missing. */
-const ofFiles: ReadonlySet<string> = new Set(["file", "yaml", "not-an-object", "not-rendered"]);
+const fileLevelRules: ReadonlySet<string> = new Set(["file", "yaml", "not-an-object", "not-rendered"]);
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
 
 /** Converts manifests to a cdk8s app that synthesizes the same objects. */
-export function convert(inputs: readonly Input[], nowMs: number): Conversion {
+export function convertToTypescript(inputs: readonly Input[], nowMs: number): TypescriptConversion {
   // These are the settings with which the constructs check an app.
   const settings = {
     channel: "experimental",
@@ -43,7 +43,7 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
   const skipped = inputs.filter(({ name, isFound }) => isFound && !read.has(name));
   // In a folder, `check` skips a broken file unless it has a kind that Gatewright serves. The app needs all kinds.
   const ofSkipped = check(skipped.flatMap(asManifest), settings).findings.filter(({ rule }) => rule === "yaml");
-  const stop = (findings: readonly Finding[]): Conversion => ({
+  const stop = (findings: readonly Finding[]): TypescriptConversion => ({
     text: undefined,
     result: { ...checked, findings: sortAndDeduplicate(findings) },
     notes: [],
@@ -52,7 +52,7 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
     group === "kustomize.config.k8s.io" ? "kustomizations" : "objects",
   );
   const ofReading = [
-    ...checked.findings.filter(({ rule }) => ofFiles.has(rule)),
+    ...checked.findings.filter(({ rule }) => fileLevelRules.has(rule)),
     ...ofSkipped,
     ...kustomizations.map((object) =>
       findingAt(
@@ -77,7 +77,11 @@ export function convert(inputs: readonly Input[], nowMs: number): Conversion {
   ];
   if (objects.length === 0 || ofReading.some(isError)) return stop(ofReading);
 
-  const sources = objects.map((object) => ({ object, file: object.document.file, manifest: manifestOf(object.value) }));
+  const sources = objects.map((object) => ({
+    object,
+    file: object.document.file,
+    manifest: prepareManifest(object.value),
+  }));
   const errors = [
     ...checked.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
     ...duplicatesIn(objects),
@@ -151,7 +155,7 @@ function asManifest(input: Input): readonly Input[] {
 }
 
 /** `check` tolerates duplicates in folders that are applied separately. Within one app, every duplicate is an error. */
-const duplicatesIn = (objects: readonly Read[]): readonly Finding[] =>
+const duplicatesIn = (objects: readonly CheckedObject[]): readonly Finding[] =>
   [
     ...Map.groupBy(objects, ({ group, kind, namespace, name }) =>
       JSON.stringify([group, kind, namespace, name]),
@@ -164,7 +168,7 @@ const duplicatesIn = (objects: readonly Read[]): readonly Finding[] =>
   );
 
 function findingAt(
-  object: Read,
+  object: CheckedObject,
   field: Path,
   severity: Finding["severity"],
   rule: Finding["rule"],

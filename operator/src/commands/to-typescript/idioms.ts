@@ -2,7 +2,7 @@
 // proposal, which is used if the constructs synthesize the same object from it.
 import * as gw from "@gatewright/constructs";
 import { deepEqual, type Fields, listOf, textOf } from "../../core/lib/index.ts";
-import { Call, type Code, evaluate, isLiteral, mapFields } from "./code.ts";
+import { CallExpression, type Code, evaluateCode, isObjectLiteral, mapFields } from "./code.ts";
 
 const factories = {
   Filter: gw.Filter,
@@ -12,25 +12,25 @@ const factories = {
   Match: gw.Match,
 };
 
-const literalOf = (code: Code): Fields => (isLiteral(code) ? code : {});
+const literalOf = (code: Code): Fields => (isObjectLiteral(code) ? code : {});
 const hasOnly = (code: Code, ...keys: readonly string[]) =>
-  isLiteral(code) && Object.keys(code).every((key) => keys.includes(key));
+  isObjectLiteral(code) && Object.keys(code).every((key) => keys.includes(key));
 const defined = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 
 /** Calls a factory. Options at the end are left out if they are empty. */
-function call(owner: keyof typeof factories, name: string, ...args: readonly Code[]): Call {
-  const given = isLiteral(args.at(-1)) && hasOnly(args.at(-1)) ? args.slice(0, -1) : args;
-  return new Call(`gw.${owner}.${name}`, given, (...values) =>
+function call(owner: keyof typeof factories, name: string, ...args: readonly Code[]): CallExpression {
+  const given = isObjectLiteral(args.at(-1)) && hasOnly(args.at(-1)) ? args.slice(0, -1) : args;
+  return new CallExpression(`gw.${owner}.${name}`, given, (...values) =>
     Reflect.apply(Reflect.get(factories[owner], name), undefined, values),
   );
 }
 
 /** The first proposal that has the same value as `code`, or else `code`. */
-const shortest = (code: Code, ...proposals: readonly Call[]): Code =>
+const shortest = (code: Code, ...proposals: readonly CallExpression[]): Code =>
   proposals.find((proposal) => {
     try {
-      return deepEqual(evaluate(proposal), evaluate(code));
+      return deepEqual(evaluateCode(proposal), evaluateCode(code));
     } catch {
       return false;
     }
@@ -102,7 +102,7 @@ export function withFactories(kind: string, spec: Fields): Fields {
     ["matches", kind === "HTTPRoute" ? httpMatch : grpcMatch],
   ]);
   function within(code: Code): Code {
-    if (!isLiteral(code)) return code;
+    if (!isObjectLiteral(code)) return code;
     return mapFields(code, (value, key) => {
       const shorten = lists.get(key);
       return shorten === undefined ? value : listOf(value).map(shorten);
@@ -159,7 +159,7 @@ function httpFilter(spec: Fields): Fields | undefined {
   const { [form]: settings, ...others } = spec;
   const args = form === "headerToMetadata" ? listOf(literalOf(settings)["rules"]) : [settings];
   const { callee, run } = call("FilterConfig", form);
-  return { filter: new Call(callee, args, run), ...withTargets(others) };
+  return { filter: new CallExpression(callee, args, run), ...withTargets(others) };
 }
 
 function backendTlsPolicy({ targetRefs: targets, validation, ...others }: Fields): Fields {
@@ -209,7 +209,7 @@ const optionsByKind: ReadonlyMap<string, (spec: Fields) => Fields | undefined> =
 );
 
 /** The options that stand for a spec, if the kind's construct has options. */
-export function optionsOf(kind: string, spec: Fields): Fields | undefined {
+export function constructOptionsFor(kind: string, spec: Fields): Fields | undefined {
   const options = optionsByKind.get(kind)?.(spec);
   return options && defined(options);
 }

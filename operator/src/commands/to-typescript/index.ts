@@ -1,1 +1,1 @@
-export { convert } from "./convert.ts";
+export { convertToTypescript } from "./convert.ts";

@@ -2,9 +2,9 @@
 import { type ReferenceShape, resolve, type Shape } from "@gatewright/constructs/internal";
 import { Lazy } from "cdk8s";
 import { deepEqual, type Fields, isFields, textOf } from "../../core/lib/index.ts";
-import { type Code, evaluate, isLiteral, mapFields, Variable } from "./code.ts";
+import { type Code, evaluateCode, isObjectLiteral, mapFields, Variable } from "./code.ts";
 
-export type Wanted = {
+export type ReferenceTarget = {
   /** Undefined if the reference states none. */
   readonly group: string | undefined;
   readonly kind: string;
@@ -12,27 +12,27 @@ export type Wanted = {
   readonly namespace: string | undefined;
 };
 
-export type Target = {
+export type LinkedTarget = {
   readonly variable: Variable;
   /** Whether references take the construct itself: one of ours, or one whose controller creates the target. */
   readonly isReferable: boolean;
 };
 
-export type Linking = {
+export type LinkContext = {
   /** The namespace of the object that has the references. */
   readonly namespace: string | undefined;
-  readonly find: (wanted: Wanted) => Target | undefined;
+  readonly find: (wanted: ReferenceTarget) => LinkedTarget | undefined;
 };
 
 /** Links the fields that `shape` describes. The constructs generate it from the Go types. */
-export function linkByShape(value: unknown, shape: Shape, linking: Linking): Code {
+export function linkByShape(value: unknown, shape: Shape, linking: LinkContext): Code {
   if (Array.isArray(value)) return value.map((item) => linkByShape(item, shape, linking));
   if (shape.form === "name" && typeof value === "string") {
     const target = find({ name: value }, shape.kinds[0], linking);
     if (target === undefined) return value;
-    return target.isReferable && gives(target.variable, value, shape, linking)
+    return target.isReferable && resolvesTo(target.variable, value, shape, linking)
       ? target.variable
-      : nameOf(target, value);
+      : nameExpression(target, value);
   }
   if (!isFields(value)) return value;
   if (shape.form === "reference") return linkReference(value, shape, linking);
@@ -44,24 +44,25 @@ export function linkByShape(value: unknown, shape: Shape, linking: Linking): Cod
   });
   // A construct can stand for a whole union, such as `{ type: "ExtensionRef", extensionRef: filter }`.
   const member = linked[shape.members?.find(({ type }) => type === value["type"])?.field ?? ""];
-  return member instanceof Variable && gives(member, value, shape, linking) ? member : linked;
+  return member instanceof Variable && resolvesTo(member, value, shape, linking) ? member : linked;
 }
 
 /**
  * Links a reference to the construct, with the fewest extra fields that reproduce the reference exactly. If none do, it
  * uses the construct's name.
  */
-function linkReference(value: Fields, shape: ReferenceShape, linking: Linking): Code {
+function linkReference(value: Fields, shape: ReferenceShape, linking: LinkContext): Code {
   const own = shape.struct === undefined ? value : linkByShape(value, shape.struct, linking);
   const target = find(value, shape.defaultKind, linking);
-  if (target === undefined || !isLiteral(own)) return own;
+  if (target === undefined || !isObjectLiteral(own)) return own;
   const { name: _, ...others } = own;
   let code: Fields = { name: target.variable, ...others };
-  if (!target.isReferable || !gives(code, value, shape, linking))
-    return { ...own, name: nameOf(target, value["name"]) };
+  if (!target.isReferable || !resolvesTo(code, value, shape, linking))
+    return { ...own, name: nameExpression(target, value["name"]) };
   for (const implied of [["group", "kind"], ["namespace"], ["port"]]) {
     const shorter = Object.fromEntries(Object.entries(code).filter(([key]) => !implied.includes(key)));
-    if (Object.keys(shorter).length < Object.keys(code).length && gives(shorter, value, shape, linking)) code = shorter;
+    if (Object.keys(shorter).length < Object.keys(code).length && resolvesTo(shorter, value, shape, linking))
+      code = shorter;
   }
   return Object.keys(code).length === 1 ? target.variable : code;
 }
@@ -69,14 +70,14 @@ function linkReference(value: Fields, shape: ReferenceShape, linking: Linking): 
 /**
  * The target's member `name`, unless the reference needs a different name: a Certificate's Secret can have any name.
  */
-function nameOf(target: Target | undefined, name: unknown): Code {
+function nameExpression(target: LinkedTarget | undefined, name: unknown): Code {
   const member = target?.variable.at("name");
   return member !== undefined && member.value === name ? member : name;
 }
 
 /** Whether the constructs turn `code` into exactly `value`, without a warning. */
-function gives(code: Code, value: unknown, shape: Shape, { namespace }: Linking): boolean {
-  const resolved = resolve(shape, evaluate(code), "", { namespace, takesAnyKind: false });
+function resolvesTo(code: Code, value: unknown, shape: Shape, { namespace }: LinkContext): boolean {
+  const resolved = resolve(shape, evaluateCode(code), "", { namespace, takesAnyKind: false });
   return resolved.problems.length === 0 && deepEqual(produced(resolved.value), value);
 }
 
@@ -86,7 +87,7 @@ function produced(value: unknown): unknown {
   return isFields(value) ? mapFields(value, produced) : value;
 }
 
-function find(reference: Fields, defaultKind: string | undefined, linking: Linking): Target | undefined {
+function find(reference: Fields, defaultKind: string | undefined, linking: LinkContext): LinkedTarget | undefined {
   const { group, kind = defaultKind, name, namespace } = reference;
   if (typeof kind !== "string" || typeof name !== "string") return undefined;
   const wanted = { kind, name, group: typeof group === "string" ? group : undefined };
@@ -109,11 +110,11 @@ const conventions: readonly (readonly [field: RegExp, kind: string, form: "objec
 ];
 
 /** Links an object that has no shape. Its fields take no constructs, so they get the names of the constructs. */
-export function linkByConvention(value: unknown, field: string, linking: Linking): Code {
+export function linkByConvention(value: unknown, field: string, linking: LinkContext): Code {
   if (Array.isArray(value)) return value.map((item) => linkByConvention(item, field, linking));
   const kind = conventions.find(([pattern, , form]) => form === typeof value && pattern.test(field))?.[1];
-  if (!isFields(value)) return nameOf(find({ name: value }, kind, linking), value);
+  if (!isFields(value)) return nameExpression(find({ name: value }, kind, linking), value);
   const linked = mapFields(value, (item, key) => linkByConvention(item, key, linking));
   const target = find(value, kind, linking);
-  return target === undefined ? linked : { ...linked, name: nameOf(target, value["name"]) };
+  return target === undefined ? linked : { ...linked, name: nameExpression(target, value["name"]) };
 }

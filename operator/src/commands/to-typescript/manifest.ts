@@ -12,15 +12,15 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import { mapFields } from "./code.ts";
 
-export type Patch = { readonly pointer: string; readonly value: unknown };
+export type JsonPatchValue = { readonly pointer: string; readonly value: unknown };
 
-export type Manifest = {
+export type PreparedManifest = {
   /** The object that the app must synthesize. */
   readonly whole: Fields;
   /** That object without the parts in `patches`. */
   readonly props: Fields;
   /** The parts that cdk8s would drop, or fail on, if they were in the props. */
-  readonly patches: readonly Patch[];
+  readonly patches: readonly JsonPatchValue[];
   /** Whether the input had values that the cluster sets, which `whole` lacks. */
   readonly wasStored: boolean;
   /** The first value that the types of the kind's construct do not allow. */
@@ -47,7 +47,7 @@ const isEmpty = (value: unknown): boolean =>
 const without = (fields: Fields, isLeftOut: (value: unknown, key: string) => boolean): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([key, value]) => !isLeftOut(value, key)));
 
-export function manifestOf({ status, ...object }: Fields): Manifest {
+export function prepareManifest({ status, ...object }: Fields): PreparedManifest {
   const [apiVersion, kind] = [textOf(object["apiVersion"]), textOf(object["kind"])];
   const known = findKind(apiVersion, kind);
   const schema = schemasById.get(known?.id ?? "");
@@ -60,11 +60,11 @@ export function manifestOf({ status, ...object }: Fields): Manifest {
   );
   const content = withoutNulls(object, schema ?? (isBuiltIn ? {} : undefined));
   const whole = { ...fieldsOf(known?.source === "kubernetes" ? withQuantities(content, []) : content), metadata };
-  const patches: Patch[] = [];
+  const patches: JsonPatchValue[] = [];
   const props = fieldsOf(splitOff(whole, [], patches));
   const wasStored =
     !isEmpty(status) || applied !== undefined || Object.keys(stated).some((key) => setByCluster.has(key));
-  return { whole, props, patches, wasStored, misfit: schema && misfitOf(schema, props) };
+  return { whole, props, patches, wasStored, misfit: schema && firstTypeError(schema, props) };
 }
 
 /**
@@ -108,7 +108,7 @@ function needsPatch(value: unknown, path: Path): boolean {
   );
 }
 
-function splitOff(value: unknown, path: Path, patches: Patch[]): unknown {
+function splitOff(value: unknown, path: Path, patches: JsonPatchValue[]): unknown {
   if (Array.isArray(value)) return value.map((item, index) => splitOff(item, [...path, index], patches));
   if (!isFields(value)) return value;
   const kept = without(value, (item, key) => {
@@ -139,7 +139,7 @@ function typesOf(schema: Schema): Schema {
   };
 }
 
-function misfitOf(schema: Schema, object: Fields): SchemaProblem | undefined {
+function firstTypeError(schema: Schema, object: Fields): SchemaProblem | undefined {
   const types = typeSchemas.get(schema) ?? typesOf(schema);
   typeSchemas.set(schema, types);
   return [...unknownFields(types, object), ...validate(types, applyDefaults(types, object))].find(({ kind }) =>

@@ -2,14 +2,16 @@
 const wordsOf = (text: string): readonly string[] =>
   (text.slice(0, 100).match(/[A-Z]+(?![a-z])|[A-Z]?[a-z\d]+/g) ?? []).map((word) => word.toLowerCase());
 
-export type Names = {
-  /** A variable for an object or chart, such as `webGateway`. `place` tells it from others of the same name. */
-  readonly variable: (name: string, kind: string, place?: string) => string;
+export type NameAllocator = {
+  /**
+   * A variable for an object or chart, such as `webGateway`. `qualifier` distinguishes it from others of the same name.
+   */
+  readonly variable: (name: string, kind: string, qualifier?: string) => string;
   /** The id of a construct in a scope, such as `web-gateway`. */
   readonly id: (scope: string, name: string, kind?: string) => string;
 };
 
-export function createNames(): Names {
+export function createNameAllocator(): NameAllocator {
   const taken = new Set<string>();
   const counts = new Map<string, number>();
 
@@ -26,10 +28,10 @@ export function createNames(): Names {
   }
 
   return {
-    variable: (name, kind, place = "") =>
+    variable: (name, kind, qualifier = "") =>
       take(
         "",
-        [name, `-${name}-`.includes(`-${place}-`) ? name : `${place} ${name}`].map((text) =>
+        [name, `-${name}-`.includes(`-${qualifier}-`) ? name : `${qualifier} ${name}`].map((text) =>
           identifier(withKind(text, kind)),
         ),
         "",

@@ -1,10 +1,10 @@
 import type { AccessLog } from "@gatewright/crd-types/config/v1";
 import { isFields } from "../../../core/lib/index.ts";
-import { textsOf } from "../input/objects.ts";
-import { isOn } from "../nginx/controller.ts";
-import { expand } from "../nginx/values.ts";
-import { commandOf } from "./headers.ts";
-import type { Conversion } from "./scope.ts";
+import { stringMapOf } from "../input/objects.ts";
+import { isConfigEnabled } from "../nginx/controller.ts";
+import { expandVariables } from "../nginx/values.ts";
+import { commandOperatorFor } from "./headers.ts";
+import type { NginxConversion } from "./scope.ts";
 
 const logCommands: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -26,9 +26,10 @@ const logCommands: ReadonlyMap<string, string> = new Map(
 
 const maxExceptedRoutes = 64;
 
-export function accessLogOf(conversion: Conversion): AccessLog | undefined {
+export function convertAccessLog(conversion: NginxConversion): AccessLog | undefined {
   const { controller, notes, unlogged } = conversion;
-  if (isOn(controller, "disable-access-log") || isOn(controller, "disable-http-access-log")) return undefined;
+  if (isConfigEnabled(controller, "disable-access-log") || isConfigEnabled(controller, "disable-http-access-log"))
+    return undefined;
   if (unlogged.length > maxExceptedRoutes)
     notes.add(
       { topic: "enable-access-log" },
@@ -36,19 +37,19 @@ export function accessLogOf(conversion: Conversion): AccessLog | undefined {
       `only ${maxExceptedRoutes} of ${unlogged.length} routes are left out of the log`,
     );
   return {
-    ...layoutOf(conversion),
+    ...convertLogFormat(conversion),
     ...(unlogged.length > 0 && { exceptRoutes: unlogged.slice(0, maxExceptedRoutes) }),
   };
 }
 
-function layoutOf({ controller, notes }: Conversion): AccessLog {
+function convertLogFormat({ controller, notes }: NginxConversion): AccessLog {
   const topic = "log-format-upstream";
   const stated = controller.config.get(topic)?.trim();
   if (!stated) return {};
   const missing = new Set<string>();
   const convert = (text: string) =>
-    expand(text.replaceAll("%", "%%"), (name) => {
-      const command = logCommands.get(name) ?? commandOf(name);
+    expandVariables(text.replaceAll("%", "%%"), (name) => {
+      const command = logCommands.get(name) ?? commandOperatorFor(name);
       if (command === undefined) missing.add(`$${name}`);
       return command ?? "-";
     });
@@ -67,7 +68,7 @@ function layoutOf({ controller, notes }: Conversion): AccessLog {
 function jsonFields(format: string): ReadonlyMap<string, string> | undefined {
   try {
     const value: unknown = JSON.parse(format.replaceAll(/(":\s*)(\$\w+)/g, '$1"$2"'));
-    return isFields(value) ? textsOf(value) : undefined;
+    return isFields(value) ? stringMapOf(value) : undefined;
   } catch {
     return undefined;
   }

@@ -1,12 +1,12 @@
 // Converts nginx's address lists, and snippets that deny requests. A rule can have only one rbac filter, so they are
 // merged into one.
-import { addressRulesAt, holds, type Scheme } from "../nginx/locations.ts";
+import { addressRulesAt, conditionHolds, type HttpScheme } from "../nginx/locations.ts";
 import { wholeMatch } from "../nginx/patterns.ts";
-import { type AddressRule, type Condition, ofKind, type Statement } from "../nginx/snippet.ts";
-import { headerOf } from "../nginx/values.ts";
-import { about, chunks, type Filter, type Scope } from "./scope.ts";
+import { type AddressRule, type NginxCondition, type NginxStatement, statementsOfKind } from "../nginx/snippet.ts";
+import { headerOfVariable } from "../nginx/values.ts";
+import { chunked, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
-export const denyAll: Filter = {
+export const denyAll: ConvertedFilter = {
   purpose: "blocked",
   spec: { rbac: { action: "DENY", policies: [{ name: "everybody" }] } },
 };
@@ -18,16 +18,18 @@ const maxEntries = 32;
  * redirects, `hasAddresses` is false and the address lists are left out.
  */
 export function accessFilters(
-  scope: Scope,
-  statements: readonly Statement[],
-  scheme: Scheme,
+  scope: LocationScope,
+  statements: readonly NginxStatement[],
+  scheme: HttpScheme,
   hasAddresses: boolean,
-): readonly Filter[] {
+): readonly ConvertedFilter[] {
   const rules = hasAddresses ? addressRulesAt(scope.server, scope.location) : [];
-  const denials = ofKind(statements, "denial").filter(({ when }) => when?.variable !== "scheme" || holds(when, scheme));
+  const denials = statementsOfKind(statements, "denial").filter(
+    ({ when }) => when?.variable !== "scheme" || conditionHolds(when, scheme),
+  );
   for (const { topic, status } of denials)
     if (status !== 403)
-      scope.notes.add(about(scope, topic, "denial-status"), "differs", `denied requests get 403, not ${status}`);
+      scope.notes.add(noteSubject(scope, topic, "denial-status"), "differs", `denied requests get 403, not ${status}`);
   if (denials.length === 0 && rules.every(({ allows }) => allows)) return [];
   const plain = denials.length === 0 ? plainList(rules) : undefined;
   if (plain !== undefined) return [plain];
@@ -50,7 +52,7 @@ export function accessFilters(
 /**
  * The HTTPFilter with the simple `rbac` field, for a list that only allows or only denies. Undefined for other lists.
  */
-function plainList(rules: readonly AddressRule[]): Filter | undefined {
+function plainList(rules: readonly AddressRule[]): ConvertedFilter | undefined {
   const isAllowlist = rules.at(-1)?.range === "all" && rules.at(-1)?.allows === false;
   const listed = isAllowlist ? rules.slice(0, -1) : rules;
   if (
@@ -59,7 +61,7 @@ function plainList(rules: readonly AddressRule[]): Filter | undefined {
     listed.some(({ allows, range }) => allows !== isAllowlist || range === "all")
   )
     return undefined;
-  const policies = chunks(listed, maxEntries).map((some, index) => ({
+  const policies = chunked(listed, maxEntries).map((some, index) => ({
     name: `addresses-${index + 1}`,
     principals: some.map(({ range }) => ({ cidr: range })),
   }));
@@ -68,7 +70,7 @@ function plainList(rules: readonly AddressRule[]): Filter | undefined {
 
 const any = { any: true };
 
-function client({ range }: AddressRule): object {
+function clientPrincipal({ range }: AddressRule): object {
   const [addressPrefix, bits] = range.split("/");
   return range === "all" ? any : { remoteIp: { addressPrefix, prefixLen: Number(bits) } };
 }
@@ -83,11 +85,13 @@ const deniedClients = (rules: readonly AddressRule[]): readonly object[] =>
     const ids = rules
       .slice(0, index)
       .filter(({ allows }) => allows)
-      .map(client);
-    return ids.length === 0 ? client(rule) : { andIds: { ids: [client(rule), { notId: { orIds: { ids } } }] } };
+      .map(clientPrincipal);
+    return ids.length === 0
+      ? clientPrincipal(rule)
+      : { andIds: { ids: [clientPrincipal(rule), { notId: { orIds: { ids } } }] } };
   });
 
-function permission(when: Condition | undefined): object {
+function permission(when: NginxCondition | undefined): object {
   if (when === undefined || when.variable === "scheme") return any;
   const { variable, pattern, isNegated } = when;
   // nginx's $host is in lower case and has no port, so the pattern for `:authority` must accept any case and a port.
@@ -96,7 +100,8 @@ function permission(when: Condition | undefined): object {
       ? `(?i)${wholeMatch(pattern.replaceAll("$", String.raw`\.?(?::\d*)?$$`))}`
       : wholeMatch(pattern);
   const stringMatch = { safeRegex: { regex } };
-  const name = headerOf(variable) ?? { request_uri: ":path", request_method: ":method", host: ":authority" }[variable];
+  const name =
+    headerOfVariable(variable) ?? { request_uri: ":path", request_method: ":method", host: ":authority" }[variable];
   const rule =
     name === undefined
       ? { urlPath: { path: stringMatch } }

@@ -1,20 +1,20 @@
-// Converts nginx's cache directives to our `cache` filter:
+// Converts nginx's cache directives to our `convertCache` filter:
 // https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_cache
 import { statementsAt } from "../nginx/locations.ts";
-import { ofKind, type Statement } from "../nginx/snippet.ts";
-import { about, type Filter, formatSeconds, type Scope } from "./scope.ts";
+import { type NginxStatement, statementsOfKind } from "../nginx/snippet.ts";
+import { type ConvertedFilter, formatSeconds, type LocationScope, noteSubject } from "./scope.ts";
 
-/** The variables of nginx whose values the key of our `cache` filter already includes. */
+/** The variables of nginx whose values the key of our `convertCache` filter already includes. */
 const keyedVariables =
   /\$\{?(?:scheme|host|http_host|proxy_host|server_name|request_method|request_uri|uri|is_args|args|query_string)\b/g;
 
 /**
- * Whether a statement limits what nginx caches, or who shares a cached response. Our `cache` filter would ignore that
- * limit.
+ * Whether a statement limits what nginx caches, or who shares a cached response. Our `convertCache` filter would ignore
+ * that limit.
  */
-function restricts(statement: Statement): boolean {
+function restricts(statement: NginxStatement): boolean {
   if (statement.kind === "unknown") return /proxy_(?:no_)?cache/.test(statement.text);
-  // nginx decides what to store before it changes response headers, but our `cache` decides afterwards.
+  // nginx decides what to store before it changes response headers, but our `convertCache` decides afterwards.
   if (statement.kind === "header")
     return statement.of === "response" && /^(?:cache-control|expires|vary|set-cookie)$/.test(statement.name);
   if (statement.kind !== "cache") return false;
@@ -44,14 +44,15 @@ const secondsOf = (text = ""): number | undefined =>
       )
     : undefined;
 
-export function cache(scope: Scope): Filter | undefined {
+export function convertCache(scope: LocationScope): ConvertedFilter | undefined {
   const { server, location, notes } = scope;
   const { get, statements: own } = location.settings;
   const statements = statementsAt(server, location);
-  const named = (name: string, among = statements) => ofKind(among, "cache").filter((each) => each.name === name);
+  const named = (name: string, among = statements) =>
+    statementsOfKind(among, "cache").filter((each) => each.name === name);
   const zone = named("proxy_cache").at(-1);
   if (zone === undefined || zone.args[0] === "off") return undefined;
-  const subject = about(scope, zone.topic);
+  const subject = noteSubject(scope, zone.topic);
   if (get("proxy-buffering") !== "on") {
     notes.add(subject, "differs", "proxy_cache is left out: without proxy-buffering, nginx stores nothing either");
     return undefined;

@@ -1,26 +1,30 @@
 import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, isToken } from "../../../core/lib/index.ts";
-import { keyOf } from "../input/objects.ts";
-import type { Backend } from "../nginx/ingress.ts";
+import { namespacedName } from "../input/objects.ts";
+import type { IngressBackend } from "../nginx/ingress.ts";
 import { escapeRegex, re2Groups, wholeMatch } from "../nginx/patterns.ts";
-import type { Location } from "../nginx/servers.ts";
+import type { NginxLocation } from "../nginx/servers.ts";
 import { canaryShare } from "../nginx/settings.ts";
-import { addBackendPolicies, addPolicy, backendRef } from "./backends.ts";
-import type { Scope } from "./scope.ts";
+import { addBackendPolicies, addServicePolicy, toBackendRef } from "./backends.ts";
+import type { LocationScope } from "./scope.ts";
 
-export type Branch = { readonly header?: HTTPHeaderMatch; readonly backendRefs: HTTPBackendRef[] };
+export type CanaryBranch = { readonly header?: HTTPHeaderMatch; readonly backendRefs: HTTPBackendRef[] };
 
 /**
  * nginx skips a canary without ready pods. `failover` does the same, but for all routes to the canary's Service. Other
  * routes would then reach the main Service without the guards of its own routes.
  */
-function addFailover(scope: Scope, canary: NonNullable<Location["canary"]>, main: Backend & { port: number }): void {
-  const key = keyOf(canary.backend);
-  if (key === keyOf(main)) return;
-  const isUsedOtherwise = ({ backend, canary: other }: Location) =>
+function addFailover(
+  scope: LocationScope,
+  canary: NonNullable<NginxLocation["canary"]>,
+  main: IngressBackend & { port: number },
+): void {
+  const key = namespacedName(canary.backend);
+  if (key === namespacedName(main)) return;
+  const isUsedOtherwise = ({ backend, canary: other }: NginxLocation) =>
     backend !== undefined &&
-    (keyOf(backend) === key ||
-      (other !== undefined && keyOf(other.backend) === key && !deepEqual(backend, scope.location.backend)));
+    (namespacedName(backend) === key ||
+      (other !== undefined && namespacedName(other.backend) === key && !deepEqual(backend, scope.location.backend)));
   const { get, isOn } = scope.location.settings;
   const obstacle = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
     ? `other paths use Service ${key} too`
@@ -29,11 +33,13 @@ function addFailover(scope: Scope, canary: NonNullable<Location["canary"]>, main
       : undefined;
   if (obstacle === undefined) {
     const from = { kind: "ServicePolicy", namespace: canary.backend.namespace };
-    addPolicy(scope, canary.backend, { failover: [{ ...scope.output.refer(from, "Service", main), port: main.port }] });
+    addServicePolicy(scope, canary.backend, {
+      failover: [{ ...scope.output.refer(from, "Service", main), port: main.port }],
+    });
   } else
     scope.notes.confirm(
       { source: canary.settings.ingress, topic: "canary", hosts: [scope.server.host] },
-      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${keyOf(main)}, which failover cannot do because ${obstacle}`,
+      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${namespacedName(main)}, which failover cannot do because ${obstacle}`,
     );
 }
 
@@ -41,24 +47,24 @@ function addFailover(scope: Scope, canary: NonNullable<Location["canary"]>, main
  * Splits a location between its main backend and its canary, in the order in which ingress-nginx decides: by header, by
  * cookie, by weight.
  */
-export function branchesOf(scope: Scope, backend: Backend): readonly Branch[] {
+export function canaryBranches(scope: LocationScope, backend: IngressBackend): readonly CanaryBranch[] {
   const { canary } = scope.location;
-  const main = backendRef(scope, backend);
+  const main = toBackendRef(scope, backend);
   addBackendPolicies(scope, backend);
   if (canary === undefined) return [{ backendRefs: [main] }];
-  const other = backendRef(scope, canary.backend);
+  const other = toBackendRef(scope, canary.backend);
   addBackendPolicies(scope, canary.backend);
   addFailover(scope, canary, { ...backend, port: main.port });
   const { get, ingress } = canary.settings;
   const [name, value, pattern, cookie] = ["header", "header-value", "header-pattern", "cookie"].map((by) =>
     get(`canary-by-${by}`),
   );
-  const byWish = (match: (wish: string) => HTTPHeaderMatch) => [
+  const byAlwaysNever = (match: (wish: string) => HTTPHeaderMatch) => [
     { header: match("always"), backendRefs: [other] },
     { header: match("never"), backendRefs: [main] },
   ];
 
-  function byHeader(): readonly Branch[] {
+  function byHeader(): readonly CanaryBranch[] {
     if (name === undefined) return [];
     if (!isToken(name) || re2Groups(pattern ?? "") === undefined) {
       scope.notes.confirm(
@@ -68,7 +74,7 @@ export function branchesOf(scope: Scope, backend: Backend): readonly Branch[] {
       return [];
     }
     if (value !== undefined) return [{ header: { name, value }, backendRefs: [other] }];
-    if (pattern === undefined) return byWish((wish) => ({ name, value: wish }));
+    if (pattern === undefined) return byAlwaysNever((wish) => ({ name, value: wish }));
     return [{ header: { type: "RegularExpression", name, value: wholeMatch(pattern) }, backendRefs: [other] }];
   }
 
@@ -77,7 +83,7 @@ export function branchesOf(scope: Scope, backend: Backend): readonly Branch[] {
     ...byHeader(),
     ...(cookie === undefined
       ? []
-      : byWish((wish) => ({
+      : byAlwaysNever((wish) => ({
           type: "RegularExpression",
           name: "cookie",
           value: `(?:.*; *)?${escapeRegex(cookie)}=${wish}(?:;.*)?`,

@@ -1,22 +1,23 @@
 // Converts the global settings of ingress-nginx. They go into a new GatewayClass, so that other Gateways do not change.
-import type { ClientPolicy, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import type { ClientPolicy, MeshConfigSpec, ProxyService } from "@gatewright/crd-types/config/v1";
+import { listOf, textOf } from "../../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
-import { type Controller, isOn, trustedRanges } from "../nginx/controller.ts";
-import { usualIdleSeconds } from "../nginx/settings.ts";
+import { dig, stringMapOf } from "../input/objects.ts";
+import { isConfigEnabled, type NginxController, trustedRanges } from "../nginx/controller.ts";
+import { defaultIdleSeconds } from "../nginx/settings.ts";
 import { parseCount, parseFlag } from "../nginx/values.ts";
-import { accessLogOf } from "./access-log.ts";
-import { databasesOf } from "./geoip.ts";
-import { loadBalancerOf } from "./load-balancer.ts";
-import { configGroup, gatewayFile, manifest, nameOf } from "./output.ts";
-import { type Conversion, formatSeconds } from "./scope.ts";
+import { convertAccessLog } from "./access-log.ts";
+import { geoIPDatabases } from "./geoip.ts";
+import { configGroup, createManifest, gatewayFile, joinObjectName } from "./output.ts";
+import { formatSeconds, type NginxConversion } from "./scope.ts";
 
 const envoyFilter = (name: string): string => `envoy.filters.http.${name}`;
 const maxTrustedRanges = 64;
 
 /** Adds the GatewayClass and its MeshConfig. Returns the name of the class. */
-export function addGatewayClass(conversion: Conversion): string {
+export function addNginxGatewayClass(conversion: NginxConversion): string {
   const { controller, options, output, notes, needs } = conversion;
-  const service = loadBalancerOf(conversion);
+  const service = convertLoadBalancer(conversion);
   const slashes = notes.ask(
     { topic: "escaped-slashes", difference: "escaped-slashes" },
     "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright redirects to the path with %2F decoded to /",
@@ -27,10 +28,10 @@ export function addGatewayClass(conversion: Conversion): string {
     },
   );
   noteDifferences(conversion, slashes === "keep-all");
-  const accessLog = accessLogOf(conversion);
-  const geoIP = databasesOf(conversion);
+  const accessLog = convertAccessLog(conversion);
+  const geoIP = geoIPDatabases(conversion);
   const spec: MeshConfigSpec = {
-    clients: { ...clientsOf(controller), ...sessionCookiesOf(conversion) },
+    clients: { ...convertClientPolicy(controller), ...sessionCookiesOf(conversion) },
     extensionFilters: {
       // The order in which nginx runs the equivalent directives.
       order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilter),
@@ -43,12 +44,12 @@ export function addGatewayClass(conversion: Conversion): string {
     ...(geoIP && { geoIP }),
     ...(accessLog && { telemetry: { accessLog } }),
   };
-  const metadata = { name: nameOf(`gatewright-${controller.className}`), namespace: options.rootNamespace };
+  const metadata = { name: joinObjectName(`gatewright-${controller.className}`), namespace: options.rootNamespace };
   const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
-  output.add(gatewayFile, manifest("MeshConfig", metadata, spec));
+  output.add(gatewayFile, createManifest("MeshConfig", metadata, spec));
   output.add(
     gatewayFile,
-    manifest("GatewayClass", { name: metadata.name }, { controllerName: options.controllerName, parametersRef }),
+    createManifest("GatewayClass", { name: metadata.name }, { controllerName: options.controllerName, parametersRef }),
   );
   return metadata.name;
 }
@@ -59,7 +60,7 @@ const knownCiphers = (["ECDSA", "RSA"] as const).flatMap((key) =>
   ),
 );
 
-export const ciphersOf = (list = "") =>
+export const convertCiphers = (list = "") =>
   [...new Set(list.split(":"))].flatMap((name) => knownCiphers.filter((known) => known === name.trim()));
 
 /**
@@ -71,7 +72,7 @@ const knownUpgrades = ["DERP", "tailscale-control-protocol", "tcp"];
  * The attributes of session cookies. A Gateway has one setting for all cookies, so it gets what all Ingresses with
  * sessions agree on.
  */
-function sessionCookiesOf({ servers }: Conversion): ClientPolicy {
+function sessionCookiesOf({ servers }: NginxConversion): ClientPolicy {
   const sticky = [...servers.values()]
     .flatMap(({ locations }) => locations)
     .filter(({ settings }) => settings.get("affinity") === "cookie");
@@ -83,19 +84,19 @@ function sessionCookiesOf({ servers }: Conversion): ClientPolicy {
 }
 
 /** The settings for TLS session resumption. By default, ingress-nginx has a session cache, and no session tickets. */
-const resumptionOf = (controller: Controller): ClientPolicy["tls"] =>
-  parseFlag(controller.config.get("ssl-session-cache")) === false && !isOn(controller, "ssl-session-tickets")
+const resumptionOf = (controller: NginxController): ClientPolicy["tls"] =>
+  parseFlag(controller.config.get("ssl-session-cache")) === false && !isConfigEnabled(controller, "ssl-session-tickets")
     ? { sessionResumption: "Disabled" }
     : {};
 
-function clientsOf(controller: Controller): ClientPolicy {
+function convertClientPolicy(controller: NginxController): ClientPolicy {
   const { config } = controller;
   const addresses = trustedRanges(controller).slice(0, maxTrustedRanges);
   const versions = (["1.2", "1.3"] as const).filter((version) =>
     config.get("ssl-protocols")?.includes(`TLSv${version}`),
   );
   const [minVersion, maxVersion] = [versions[0], versions.at(-1)];
-  const ciphers = minVersion === "1.3" ? [] : ciphersOf(config.get("ssl-ciphers"));
+  const ciphers = minVersion === "1.3" ? [] : convertCiphers(config.get("ssl-ciphers"));
   const tls = {
     ...(minVersion && maxVersion && { minVersion, maxVersion }),
     ...(ciphers.length > 0 && { ciphers }),
@@ -103,7 +104,7 @@ function clientsOf(controller: Controller): ClientPolicy {
   };
   const keepAlive = parseCount(config.get("keep-alive"));
   return {
-    streamIdleTimeout: formatSeconds(usualIdleSeconds(controller)),
+    streamIdleTimeout: formatSeconds(defaultIdleSeconds(controller)),
     requestID: "Preserve",
     upgrades: knownUpgrades,
     customMethods: "Allow",
@@ -112,15 +113,15 @@ function clientsOf(controller: Controller): ClientPolicy {
     defaultHost: "default.invalid",
     headerCase: "Preserve",
     ...(keepAlive && { idleTimeout: formatSeconds(keepAlive) }),
-    ...(!isOn(controller, "enable-underscores-in-headers") && { headersWithUnderscores: "Drop" }),
+    ...(!isConfigEnabled(controller, "enable-underscores-in-headers") && { headersWithUnderscores: "Drop" }),
     ...(addresses.length > 0 && { trustedProxies: { addresses } }),
-    ...(isOn(controller, "use-proxy-protocol") && { proxyProtocol: "Required" }),
+    ...(isConfigEnabled(controller, "use-proxy-protocol") && { proxyProtocol: "Required" }),
     ...(Object.keys(tls).length > 0 && { tls }),
   };
 }
 
 /** The differences from nginx that concern all hosts, and that `--prove` does not test. */
-const unproved = {
+const untestedDifferences = {
   "chunked-uploads":
     "an upload without Content-Length reaches the Service chunked, which some PHP and WSGI servers read as empty; nginx adds the length",
   upgrades:
@@ -133,7 +134,7 @@ const unproved = {
     "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx; clients.errorPage gives browsers a page",
 };
 
-function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolean): void {
+function noteDifferences({ notes, controller }: NginxConversion, keepsSlashes: boolean): void {
   const { configMap: source, config } = controller;
   const always = [
     [
@@ -144,7 +145,7 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
     ["large-headers", "a request header above 8 KB is passed on; nginx returns 400"],
   ] as const;
   for (const [topic, message] of always) notes.add({ topic, difference: topic }, "differs", message);
-  for (const [topic, message] of Object.entries(unproved)) notes.add({ topic }, "differs", message);
+  for (const [topic, message] of Object.entries(untestedDifferences)) notes.add({ topic }, "differs", message);
   if (source === undefined)
     notes.add(
       { topic: "configmap" },
@@ -152,7 +153,7 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
       "the controller's ConfigMap is not in the input, so its defaults are assumed; the real ConfigMap may have guards for all hosts",
     );
   const ranges = trustedRanges(controller);
-  if (isOn(controller, "use-forwarded-headers"))
+  if (isConfigEnabled(controller, "use-forwarded-headers"))
     notes.add(
       { source, topic: "use-forwarded-headers", difference: "forwarded-host" },
       "differs",
@@ -168,4 +169,39 @@ function noteDifferences({ notes, controller }: Conversion, keepsSlashes: boolea
     notes.confirm({ source, topic: "proxy-real-ip-cidr" }, `only the first ${maxTrustedRanges} ranges are trusted`);
   if (/TLSv1(?!\.[23])/.test(config.get("ssl-protocols") ?? ""))
     notes.confirm({ source, topic: "ssl-protocols" }, "versions below TLS 1.2 are left out");
+}
+
+// The Gateway gets a new load balancer, which must not expose hosts that were private. So its Service copies the
+// settings that keep the controller's Service private. Other annotations are not copied, since they may name an address
+// or a DNS record that is still in use.
+
+/** The cloud providers' annotations that make a load balancer internal, or restrict its clients. */
+const restrictingAnnotations =
+  /[-/](internal(-subnet|-load-balancer)?|(load-?balancer|lb)-(scheme|type|address-type|private|source-ranges)|ip-type|disable-public-network|allowed-(ip-ranges|service-tags))$/;
+
+/** The settings of the Gateway's Service. The user must confirm the loss of those that are left out. */
+function convertLoadBalancer({ notes, controller: { service } }: NginxConversion): ProxyService | undefined {
+  if (service === undefined) return undefined;
+  const { spec, metadata } = service.value;
+  const { kept, lost } = Object.groupBy(stringMapOf(dig(metadata, "annotations")), ([name]) => {
+    if (/helm\.sh|kubectl\.|argoproj|prometheus/.test(name)) return "unrelated";
+    return restrictingAnnotations.test(name) ? "kept" : "lost";
+  });
+  const ranges = listOf(dig(spec, "loadBalancerSourceRanges")).map((range) => textOf(range).trim());
+  const loadBalancerClass = textOf(dig(spec, "loadBalancerClass"));
+  const type = (["ClusterIP", "NodePort"] as const).find((each) => each === (dig(spec, "type") ?? "ClusterIP"));
+  const topic = { source: service, topic: "load-balancer" };
+  const doubts = [
+    type && `the Gateway gets a new Service of type ${type}, so point your DNS records or clients to it`,
+    lost &&
+      `these annotations of the controller's Service are not imported, so the Gateway may be public: ${lost.map(([name]) => name).join(", ")}`,
+  ].filter((doubt) => doubt !== undefined);
+  if (doubts.length > 0) notes.confirm(topic, doubts.join("; "));
+  const settings = {
+    ...(type && { type }),
+    ...(kept && { annotations: Object.fromEntries(kept) }),
+    ...(!type && loadBalancerClass !== "" && { loadBalancerClass }),
+    ...(!type && ranges.length > 0 && { loadBalancerSourceRanges: [...new Set(ranges)] }),
+  };
+  return Object.keys(settings).length === 0 ? undefined : settings;
 }

@@ -1,24 +1,28 @@
 import type { Listener, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual } from "../../../core/lib/index.ts";
-import { keyOf } from "../input/objects.ts";
-import { isOn } from "../nginx/controller.ts";
+import { namespacedName } from "../input/objects.ts";
+import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
-import { firstWith, isPassthrough, type Server, wildcardOf } from "../nginx/servers.ts";
-import { isReference, parseCount, qualified, type Reference } from "../nginx/values.ts";
-import { addGatewayClass, ciphersOf } from "./gateway-class.ts";
-import { clientAuthority, mayRead } from "./guards.ts";
-import { gatewayFile, gatewayGroup, manifest, nameOf, sourceAnnotation } from "./output.ts";
+import { isPassthrough, type NginxServer, oldestWithAnnotation, wildcardOf } from "../nginx/servers.ts";
+import { isReference, type NamespacedName, parseCount, parseNamespacedRef } from "../nginx/values.ts";
+import { addNginxGatewayClass, convertCiphers } from "./gateway-class.ts";
+import { clientAuthority, mayUseSecret } from "./guards.ts";
+import { createManifest, gatewayFile, gatewayGroup, joinObjectName, sourceAnnotation } from "./output.ts";
 import { addRoutes } from "./routes.ts";
-import type { Conversion } from "./scope.ts";
+import type { NginxConversion } from "./scope.ts";
 import { addStreams } from "./streams.ts";
 
 const maxListeners = 64;
 
 /** The Gateway or ListenerSet that gets a listener. */
-type Owner = { readonly kind: string; readonly namespace: string };
+type ListenerParent = { readonly kind: string; readonly namespace: string };
 
 /** Adds the Gateway of a class with everything for the given hosts. */
-export function addGateway(conversion: Conversion, servers: readonly Server[], hasStreams: boolean): void {
+export function addIngressGateway(
+  conversion: NginxConversion,
+  servers: readonly NginxServer[],
+  hasStreams: boolean,
+): void {
   const { controller, options, output, notes } = conversion;
   const gateway = { name: controller.className, namespace: options.gatewayNamespace };
   const listeners: Listener[] = [];
@@ -28,7 +32,7 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
    * Adds a listener, and returns the parent that its routes name. Beyond the Gateway's limit of listeners, each
    * listener gets a ListenerSet of its own, so that no name depends on the other listeners.
    */
-  function addListener(name: string, build: (owner: Owner) => Omit<Listener, "name">): ParentReference {
+  function addListener(name: string, build: (owner: ListenerParent) => Omit<Listener, "name">): ParentReference {
     const known = parents.get(name);
     if (known !== undefined) return known;
     const kind = listeners.length < maxListeners ? "Gateway" : "ListenerSet";
@@ -37,9 +41,10 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
       ...build({ kind, namespace: gateway.namespace }),
       allowedRoutes: { namespaces: { from: "All" } },
     };
-    const set = { name: nameOf(gateway.name, name), namespace: gateway.namespace };
+    const set = { name: joinObjectName(gateway.name, name), namespace: gateway.namespace };
     if (kind === "Gateway") listeners.push(listener);
-    else output.add(gatewayFile, manifest(kind, set, { parentRef: { name: gateway.name }, listeners: [listener] }));
+    else
+      output.add(gatewayFile, createManifest(kind, set, { parentRef: { name: gateway.name }, listeners: [listener] }));
     const parent = kind === "Gateway" ? { ...gateway, sectionName: name } : { group: gatewayGroup, kind, ...set };
     parents.set(name, parent);
     return parent;
@@ -50,9 +55,9 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
   if (hasStreams) addStreams(conversion, (name, listener) => addListener(name, () => listener));
   const chosen = new Map(servers.map((server) => [server.host, server]));
 
-  function secureParent(server: Server): ParentReference | undefined {
+  function secureParent(server: NginxServer): ParentReference | undefined {
     if (isPassthrough(server))
-      return addListener(nameOf("tls", server.host), () => ({
+      return addListener(joinObjectName("tls", server.host), () => ({
         hostname: server.host,
         port: 443,
         protocol: "TLS",
@@ -62,7 +67,7 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
     if (tls === undefined) return undefined;
     const wider = chosen.get(wildcardOf(server.host));
     const { host } = wider && !isPassthrough(wider) && deepEqual(tlsOf(conversion, wider), tls) ? wider : server;
-    return addListener(nameOf("https", host), (owner) => {
+    return addListener(joinObjectName("https", host), (owner) => {
       if (tls.authority) output.refer(owner, "Secret", tls.authority);
       const certificateRefs = [output.refer(owner, "Secret", tls.secret)];
       return {
@@ -87,13 +92,14 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
   }
   const annotations = { [sourceAnnotation]: `IngressClass ${gateway.name}`, ...movedAnnotations(conversion, servers) };
   const allowedListeners = parents.size > maxListeners ? { allowedListeners: { namespaces: { from: "Same" } } } : {};
-  if (gateway.namespace === ownNamespace) output.add(gatewayFile, manifest("Namespace", { name: ownNamespace }));
+  if (gateway.namespace === defaultGatewayNamespace)
+    output.add(gatewayFile, createManifest("Namespace", { name: defaultGatewayNamespace }));
   output.add(
     gatewayFile,
-    manifest(
+    createManifest(
       "Gateway",
       { ...gateway, annotations },
-      { gatewayClassName: addGatewayClass(conversion), ...allowedListeners, listeners },
+      { gatewayClassName: addNginxGatewayClass(conversion), ...allowedListeners, listeners },
     ),
   );
 }
@@ -102,28 +108,32 @@ export function addGateway(conversion: Conversion, servers: readonly Server[], h
  * The default namespace of the Gateway. The import writes a Namespace object only for this one, because deleting the
  * imported objects must not delete a namespace of the user's.
  */
-export const ownNamespace = "gatewright-ingress";
+export const defaultGatewayNamespace = "gatewright-ingress";
 
-function tlsOf(conversion: Conversion, server: Server) {
+function tlsOf(conversion: NginxConversion, server: NginxServer) {
   const secret = server.tls?.secret ?? defaultCertificate(conversion, server);
   if (secret === undefined) return undefined;
   const client = clientAuthority(server);
   // If the Secret may not be read, there is no CA, and the rules of the host refuse all requests.
   const authority =
-    client && mayRead(conversion, firstWith(server, "auth-tls-secret")?.ingress.namespace ?? "", client.secret)
+    client &&
+    mayUseSecret(conversion, oldestWithAnnotation(server, "auth-tls-secret")?.ingress.namespace ?? "", client.secret)
       ? client.secret
       : undefined;
-  const ciphers = ciphersOf(firstWith(server, "ssl-ciphers")?.get("ssl-ciphers"));
+  const ciphers = convertCiphers(oldestWithAnnotation(server, "ssl-ciphers")?.get("ssl-ciphers"));
   const options = {
-    ...(authority && { "gatewright.dev/client-ca": `Secret/${keyOf(authority)}` }),
+    ...(authority && { "gatewright.dev/client-ca": `Secret/${namespacedName(authority)}` }),
     ...(authority && client?.mode.startsWith("optional") && { "gatewright.dev/client-certificate": "Optional" }),
     ...(ciphers.length > 0 && { "gatewright.dev/ciphers": ciphers.join(",") }),
   };
   return { secret, authority, options };
 }
 
-function defaultCertificate({ controller, notes }: Conversion, { tls, host, members }: Server): Reference | undefined {
-  const stated = qualified(controller.flags.get("default-ssl-certificate") ?? "", "");
+function defaultCertificate(
+  { controller, notes }: NginxConversion,
+  { tls, host, members }: NginxServer,
+): NamespacedName | undefined {
+  const stated = parseNamespacedRef(controller.flags.get("default-ssl-certificate") ?? "", "");
   if (isReference(stated)) return stated;
   const topic = "default-certificate";
   const answer = notes.ask(
@@ -134,11 +144,11 @@ function defaultCertificate({ controller, notes }: Conversion, { tls, host, memb
       none: "serve them by HTTP only",
     },
   );
-  if (answer !== undefined && answer !== "none") return qualified(answer, "");
+  if (answer !== undefined && answer !== "none") return parseNamespacedRef(answer, "");
   notes.add({ topic, difference: topic }, "differs", "hosts without a certificate are not served by HTTPS");
   if (
     tls !== undefined ||
-    (members.some((each) => each.isOn("force-ssl-redirect")) && !isOn(controller, "use-forwarded-headers"))
+    (members.some((each) => each.isOn("force-ssl-redirect")) && !isConfigEnabled(controller, "use-forwarded-headers"))
   )
     notes.confirm(
       { source: (tls?.settings ?? members[0]).ingress, topic: "tls", hosts: [host] },
@@ -147,7 +157,7 @@ function defaultCertificate({ controller, notes }: Conversion, { tls, host, memb
   return undefined;
 }
 
-function compression({ controller, options, output, notes }: Conversion): Pick<Listener, "filters"> {
+function compression({ controller, options, output, notes }: NginxConversion): Pick<Listener, "filters"> {
   const { config, configMap, className } = controller;
   const requests = (
     [
@@ -155,7 +165,7 @@ function compression({ controller, options, output, notes }: Conversion): Pick<L
       ["use-gzip", "Gzip"],
     ] as const
   ).flatMap(([topic, algorithm]) => {
-    if (!isOn(controller, topic)) return [];
+    if (!isConfigEnabled(controller, topic)) return [];
     if (options.channel === "standard") {
       notes.add(
         { source: configMap, topic },
@@ -173,7 +183,7 @@ function compression({ controller, options, output, notes }: Conversion): Pick<L
     };
     return output.addFilter(
       gatewayFile,
-      { name: nameOf(className, name), namespace: options.gatewayNamespace },
+      { name: joinObjectName(className, name), namespace: options.gatewayNamespace },
       { compression: spec },
     );
   });
@@ -189,7 +199,10 @@ const dnsWarning =
  * Returns the annotations of external-dns that belong on a Gateway, and adds notes on those of external-dns and
  * cert-manager to the report.
  */
-function movedAnnotations({ notes }: Conversion, servers: readonly Server[]): Readonly<Record<string, string>> {
+function movedAnnotations(
+  { notes }: NginxConversion,
+  servers: readonly NginxServer[],
+): Readonly<Record<string, string>> {
   const moved = new Map<string, string>();
   for (const { host, members } of servers)
     for (const { ingress } of members)
@@ -201,11 +214,11 @@ function movedAnnotations({ notes }: Conversion, servers: readonly Server[]): Re
         const isOfRoutes = !topic.endsWith("/target");
         if (!isOfRoutes && !moved.has(topic)) moved.set(topic, value);
         const first = moved.get(topic) ?? value;
-        const fate =
+        const outcome =
           first === value
             ? `moved to the ${isOfRoutes ? "routes" : "Gateway"}`
             : `the Gateway has the value ${first} of an older Ingress`;
-        notes.add(subject, "differs", `${fate}; ${dnsWarning}`);
+        notes.add(subject, "differs", `${outcome}; ${dnsWarning}`);
       }
   return Object.fromEntries(moved);
 }

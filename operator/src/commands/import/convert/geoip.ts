@@ -2,10 +2,10 @@
 import type { GeoIP, GeoIPPolicy } from "@gatewright/crd-types/config/v1";
 import { type DatabaseKind, databaseKinds } from "../../../core/lib/index.ts";
 import { typedForms } from "../../../filters/index.ts";
-import { isOn } from "../nginx/controller.ts";
+import { isConfigEnabled } from "../nginx/controller.ts";
 import { statementsAt } from "../nginx/locations.ts";
-import { ofKind } from "../nginx/snippet.ts";
-import { about, type Conversion, type Scope } from "./scope.ts";
+import { statementsOfKind } from "../nginx/snippet.ts";
+import { type LocationScope, type NginxConversion, noteSubject } from "./scope.ts";
 
 const variables: Readonly<Record<DatabaseKind, RegExp>> = {
   country: /^\$\{?geoip2_(?:city_)?country_code\}?$/,
@@ -20,10 +20,10 @@ export const describeMaxMind = (kind: DatabaseKind, rootNamespace: string): stri
   `${editions[kind]}, once Secret ${rootNamespace}/${credentialsSecret} has your account ID at MaxMind as username and a license key as password`;
 
 /** The `geoIP` filter for the headers that a location fills from GeoIP2 variables. Empty if it sets no such header. */
-export function geoIPOf(scope: Scope): GeoIP {
+export function convertGeoIPHeaders(scope: LocationScope): GeoIP {
   const { server, location, controller, options, needs, notes } = scope;
-  if (!isOn(controller, "use-geoip2")) return {};
-  const edits = ofKind(statementsAt(server, location), "header").filter(({ of }) => of === "request");
+  if (!isConfigEnabled(controller, "use-geoip2")) return {};
+  const edits = statementsOfKind(statementsAt(server, location), "header").filter(({ of }) => of === "request");
   const last = [...new Map(edits.map((edit) => [edit.name, edit])).values()];
   const entries = databaseKinds.flatMap((kind) => {
     const field = `${kind}Header`;
@@ -32,7 +32,7 @@ export function geoIPOf(scope: Scope): GeoIP {
     if (edit === undefined) return [];
     needs.add(kind);
     notes.confirm(
-      about(scope, edit.topic),
+      noteSubject(scope, edit.topic),
       `the header ${edit.name} comes from ${describeMaxMind(kind, options.rootNamespace)}`,
     );
     return [[field, edit.name]];
@@ -47,7 +47,7 @@ export const maxMindDatabase = (kind: DatabaseKind) => ({
 });
 
 /** The GeoIP databases for the MeshConfig. Undefined if no location needs one. */
-export function databasesOf({ needs }: Conversion): GeoIPPolicy | undefined {
+export function geoIPDatabases({ needs }: NginxConversion): GeoIPPolicy | undefined {
   const entries = databaseKinds
     .filter((kind) => needs.has(kind))
     .map((kind) => [`${kind}Database`, maxMindDatabase(kind)]);

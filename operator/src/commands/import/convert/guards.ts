@@ -1,85 +1,108 @@
 // Converts authentication settings, and finds guards that cannot be imported. A location with such a guard fails
 // closed: it returns 403.
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
-import { dataOf, keyOf } from "../input/objects.ts";
-import { isOn, trustedRanges } from "../nginx/controller.ts";
+import { dataOf, namespacedName } from "../input/objects.ts";
+import { isConfigEnabled, trustedRanges } from "../nginx/controller.ts";
 import { addressRulesAt, skipsLogin, statementsAt } from "../nginx/locations.ts";
-import { firstWith, type Server } from "../nginx/servers.ts";
+import { type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
 import { identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
-import { ofKind, parseSnippet } from "../nginx/snippet.ts";
-import { expand, hostVariables, isReference, qualified, type Reference, schemeVariables } from "../nginx/values.ts";
-import { backendRef, traceUrl } from "./backends.ts";
-import { manifest, nameOf } from "./output.ts";
-import { about, block, type Filter, type Scope } from "./scope.ts";
+import { parseSnippet, statementsOfKind } from "../nginx/snippet.ts";
+import {
+  expandVariables,
+  hostVariables,
+  isReference,
+  type NamespacedName,
+  parseNamespacedRef,
+  schemeVariables,
+} from "../nginx/values.ts";
+import { resolveUrlBackend, toBackendRef } from "./backends.ts";
+import { createManifest, joinObjectName } from "./output.ts";
+import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
 /** The CA for client certificates of a host, if it asks for any. */
-export function clientAuthority(server: Server): { readonly secret: Reference; readonly mode: string } | undefined {
-  const settings = firstWith(server, "auth-tls-secret");
+export function clientAuthority(
+  server: NginxServer,
+): { readonly secret: NamespacedName; readonly mode: string } | undefined {
+  const settings = oldestWithAnnotation(server, "auth-tls-secret");
   const mode = settings === undefined ? "off" : verifyClient(settings);
   return settings === undefined || mode === "off"
     ? undefined
-    : { secret: qualified(settings.get("auth-tls-secret") ?? "", settings.ingress.namespace), mode };
+    : { secret: parseNamespacedRef(settings.get("auth-tls-secret") ?? "", settings.ingress.namespace), mode };
 }
 
 /**
  * Whether an Ingress may use a Secret. Since 1.12, the controller rejects references to Secrets of other namespaces by
  * default.
  */
-export const mayRead = ({ controller }: Pick<Scope, "controller">, from: string, secret: Reference): boolean =>
+export const mayUseSecret = (
+  { controller }: Pick<LocationScope, "controller">,
+  from: string,
+  secret: NamespacedName,
+): boolean =>
   isReference(secret) &&
-  (secret.namespace === from || isOn(controller, "allow-cross-namespace-resources", controller.minor < 12));
+  (secret.namespace === from || isConfigEnabled(controller, "allow-cross-namespace-resources", controller.minor < 12));
 
-export function checkGuards(scope: Scope): void {
+export function checkGuards(scope: LocationScope): void {
   const { server, location, notes, controller } = scope;
   const { settings } = location;
-  for (const { topic, text, mayGuard, advice } of ofKind(statementsAt(server, location), "unknown")) {
+  for (const { topic, text, mayGuard, advice } of statementsOfKind(statementsAt(server, location), "unknown")) {
     const message = `cannot import "${text}": ${advice}`;
-    if (mayGuard) block(scope, topic, message);
-    else notes.confirm(about(scope, topic), message);
+    if (mayGuard) blockLocation(scope, topic, message);
+    else notes.confirm(noteSubject(scope, topic), message);
   }
-  for (const { topic, name } of ofKind(server.statements, "annotation"))
+  for (const { topic, name } of statementsOfKind(server.statements, "annotation"))
     if (!name.startsWith("proxy-"))
-      notes.confirm(about(scope, topic), "CORS and Host settings for a whole server are not imported: use annotations");
-  for (const { topic } of ofKind(server.statements, "limit"))
-    notes.confirm(about(scope, topic), "limit_req for a whole server is not imported: use limit-rps");
+      notes.confirm(
+        noteSubject(scope, topic),
+        "CORS and Host settings for a whole server are not imported: use annotations",
+      );
+  for (const { topic } of statementsOfKind(server.statements, "limit"))
+    notes.confirm(noteSubject(scope, topic), "limit_req for a whole server is not imported: use limit-rps");
   if (settings.isOn("enable-modsecurity"))
-    block(scope, "enable-modsecurity", "Gatewright has no WAF: put one in front of the Gateway");
+    blockLocation(scope, "enable-modsecurity", "Gatewright has no WAF: put one in front of the Gateway");
   const header = controller.config.get("forwarded-for-header") ?? "x-forwarded-for";
   if (
     header.toLowerCase() !== "x-forwarded-for" &&
     trustedRanges(controller).length > 0 &&
     addressRulesAt(server, location).length > 0
   )
-    block(scope, "forwarded-for-header", `address lists cannot use ${header}`, { accept: "use X-Forwarded-For" });
+    blockLocation(scope, "forwarded-for-header", `address lists cannot use ${header}`, {
+      accept: "use X-Forwarded-For",
+    });
   checkClientCertificates(scope);
 }
 
-function checkClientCertificates(scope: Scope): void {
+function checkClientCertificates(scope: LocationScope): void {
   const { server, notes } = scope;
-  const owner = firstWith(server, "auth-tls-secret");
+  const owner = oldestWithAnnotation(server, "auth-tls-secret");
   if (owner?.get("auth-tls-match-cn"))
-    block(
+    blockLocation(
       scope,
       "auth-tls-match-cn",
       "subjects of client certificates cannot be matched: use a CA that signs only these clients",
     );
   const authority = clientAuthority(server);
   if (authority === undefined || owner === undefined) return;
-  if (!mayRead(scope, owner.ingress.namespace, authority.secret))
-    block(scope, "auth-tls-secret", `the controller may not read Secret ${keyOf(authority.secret)}`, {});
+  if (!mayUseSecret(scope, owner.ingress.namespace, authority.secret))
+    blockLocation(
+      scope,
+      "auth-tls-secret",
+      `the controller may not read Secret ${namespacedName(authority.secret)}`,
+      {},
+    );
   notes.add(
-    about(scope, "auth-tls-secret", "client-certificate"),
+    noteSubject(scope, "auth-tls-secret", "client-certificate"),
     "differs",
     "a missing or bad certificate fails the handshake, where nginx returns 400",
   );
   if (authority.mode !== "on")
     notes.confirm(
-      about(scope, "auth-tls-verify-client"),
+      noteSubject(scope, "auth-tls-verify-client"),
       "client certificates are optional, but one from another CA fails the handshake; ssl-client-verify is always NONE, so check ssl-client-subject-dn",
     );
 }
 
-export function loginFilters(scope: Scope): readonly Filter[] {
+export function loginFilters(scope: LocationScope): readonly ConvertedFilter[] {
   const { server, location, controller, notes } = scope;
   const { get } = location.settings;
   if (skipsLogin(location, controller)) return [];
@@ -87,20 +110,22 @@ export function loginFilters(scope: Scope): readonly Filter[] {
   if (
     get("satisfy") === "any" &&
     filters.length + Number(addressRulesAt(server, location).length > 0) > 1 &&
-    block(scope, "satisfy", "a request must pass all guards of a rule, not any one", { all: "require all of them" })
+    blockLocation(scope, "satisfy", "a request must pass all guards of a rule, not any one", {
+      all: "require all of them",
+    })
   )
-    notes.add(about(scope, "satisfy", "all-guards"), "differs", "requests that pass only one guard are rejected");
+    notes.add(noteSubject(scope, "satisfy", "all-guards"), "differs", "requests that pass only one guard are rejected");
   return filters;
 }
 
-function basicAuth(scope: Scope): readonly Filter[] {
+function basicAuth(scope: LocationScope): readonly ConvertedFilter[] {
   const { get, ingress } = scope.location.settings;
   const [type, realm] = [get("auth-type"), get("auth-realm")];
   if (type === undefined) return [];
-  const secret = qualified(get("auth-secret") ?? "", ingress.namespace);
-  if (type !== "basic") block(scope, "auth-type", `Envoy supports basic authentication, not ${type}`);
-  else if (!mayRead(scope, ingress.namespace, secret))
-    block(scope, "auth-secret", "the annotation must name a Secret that the controller may read");
+  const secret = parseNamespacedRef(get("auth-secret") ?? "", ingress.namespace);
+  if (type !== "basic") blockLocation(scope, "auth-type", `Envoy supports basic authentication, not ${type}`);
+  else if (!mayUseSecret(scope, ingress.namespace, secret))
+    blockLocation(scope, "auth-secret", "the annotation must name a Secret that the controller may read");
   else {
     const users = usableUsers(scope, secret);
     const from = users && scope.output.refer({ kind: "HTTPFilter", namespace: ingress.namespace }, "Secret", users);
@@ -116,13 +141,15 @@ function basicAuth(scope: Scope): readonly Filter[] {
  * The Secret with the users whose passwords Envoy can check. Envoy rejects a whole list if one hash is not SHA-1, so in
  * that case the usable users are copied into a new Secret.
  */
-function usableUsers(scope: Scope, reference: Reference): Reference | undefined {
+function usableUsers(scope: LocationScope, reference: NamespacedName): NamespacedName | undefined {
   const { controller, location, notes, output } = scope;
   const topic = "auth-secret";
-  const secret = controller.lookup("Secret", keyOf(reference));
+  const secret = controller.lookup("Secret", namespacedName(reference));
   if (secret === undefined) {
-    const why = `Secret ${keyOf(reference)} is not in the input, and Envoy can check only {SHA} passwords`;
-    return block(scope, topic, why, { accept: "its key auth has only hashes of htpasswd -s" }) ? reference : undefined;
+    const why = `Secret ${namespacedName(reference)} is not in the input, and Envoy can check only {SHA} passwords`;
+    return blockLocation(scope, topic, why, { accept: "its key auth has only hashes of htpasswd -s" })
+      ? reference
+      : undefined;
   }
   const data = dataOf(secret);
   const isMap = location.settings.get("auth-secret-type") === "auth-map";
@@ -137,31 +164,31 @@ function usableUsers(scope: Scope, reference: Reference): Reference | undefined 
   const names = others.map((line) => line.split(":", 1)[0]).join(", ");
   const why = `${others.length} of ${users.length} passwords are ${[...kinds].join(" or ")}, which Envoy cannot check: set new ones with htpasswd -s for ${names}, or let a server check them through forwardAuth`;
   if (usable.length === 0) {
-    block(scope, topic, users.length === 0 ? `Secret ${keyOf(reference)} has no users` : why);
+    blockLocation(scope, topic, users.length === 0 ? `Secret ${namespacedName(reference)} has no users` : why);
     return undefined;
   }
-  if (others.length > 0) notes.ask(about(scope, topic), why, { accept: "these users get 401" }, "blocked");
+  if (others.length > 0) notes.ask(noteSubject(scope, topic), why, { accept: "these users get 401" }, "blocked");
   else if (!isMap) return reference;
-  const copy = { name: nameOf(reference.name, "sha"), namespace: reference.namespace };
+  const copy = { name: joinObjectName(reference.name, "sha"), namespace: reference.namespace };
   const file = `${copy.namespace}/_secrets.yaml`;
-  output.add(file, { ...manifest("Secret", copy), stringData: { auth: `${usable.join("\n")}\n` } });
+  output.add(file, { ...createManifest("Secret", copy), stringData: { auth: `${usable.join("\n")}\n` } });
   notes.add(
-    about(scope, topic),
+    noteSubject(scope, topic),
     "differs",
-    `the password hashes are copied to Secret ${keyOf(copy)}: keep ${file} out of version control`,
+    `the password hashes are copied to Secret ${namespacedName(copy)}: keep ${file} out of version control`,
   );
   return copy;
 }
 
 /** Replaces variables by the placeholders of forwardAuth. */
 const withPlaceholders = (text: string): string =>
-  expand(text, (name) => {
+  expandVariables(text, (name) => {
     if (name === "request_method") return "{method}";
     if (name === "request_uri" || name === "escaped_request_uri") return "{path}";
     return hostVariables.includes(name) ? "{host}" : schemeVariables.includes(name) ? "{scheme}" : undefined;
   });
 
-function forwardAuth(scope: Scope): readonly Filter[] {
+function forwardAuth(scope: LocationScope): readonly ConvertedFilter[] {
   const {
     location: { settings },
     notes,
@@ -169,23 +196,23 @@ function forwardAuth(scope: Scope): readonly Filter[] {
   const { get } = settings;
   const url = get("auth-url");
   if (url === undefined) return [];
-  const target = traceUrl(scope, url);
+  const target = resolveUrlBackend(scope, url);
   if (typeof target === "string") {
-    block(scope, "auth-url", target);
+    blockLocation(scope, "auth-url", target);
     return [];
   }
   const signInURL = withPlaceholders(signInUrl(settings) ?? "");
   const hasSignIn = signInURL !== "" && !signInURL.includes("$");
   if (hasSignIn)
     notes.add(
-      about(scope, "auth-signin", "sign-in-encoding"),
+      noteSubject(scope, "auth-signin", "sign-in-encoding"),
       "differs",
       "the return URL in the query is always percent-encoded",
     );
   else if (signInURL !== "")
-    block(scope, "auth-signin", "only the method, scheme, host and URI of the request can be variables in it");
+    blockLocation(scope, "auth-signin", "only the method, scheme, host and URI of the request can be variables in it");
   notes.add(
-    about(scope, "auth-url", "guard-order"),
+    noteSubject(scope, "auth-url", "guard-order"),
     "differs",
     "clients get the auth server's own 3xx, 401 and 403 with their bodies. If the server fails, they get 503, not 500. The server is called before IP address lists are checked",
   );
@@ -193,12 +220,12 @@ function forwardAuth(scope: Scope): readonly Filter[] {
     (each) => each === get("auth-method"),
   );
   if (method !== get("auth-method"))
-    block(scope, "auth-method", `the auth server cannot be called with the method ${get("auth-method")}`, {
+    blockLocation(scope, "auth-method", `the auth server cannot be called with the method ${get("auth-method")}`, {
       accept: "ask it with GET",
     });
   const responseHeaders = identityHeaders(settings);
   const spec = {
-    backendRef: backendRef(scope, target.backend, "HTTPFilter"),
+    backendRef: toBackendRef(scope, target.backend, "HTTPFilter"),
     path: target.path,
     ...(target.host && { host: target.host }),
     ...(method && { method }),
@@ -212,7 +239,7 @@ function forwardAuth(scope: Scope): readonly Filter[] {
 /** The headers that forwardAuth sets itself. */
 const usualServerHeader = /^x-(?:original-(?:url|method)|forwarded-(?:host|uri|method|for|proto))$/;
 
-function serverHeaders(scope: Scope): { name: string; value: string }[] {
+function serverHeaders(scope: LocationScope): { name: string; value: string }[] {
   const { get, ingress } = scope.location.settings;
   const headers = new Map([
     ["x-sent-from", "nginx-ingress-controller"],
@@ -221,18 +248,23 @@ function serverHeaders(scope: Scope): { name: string; value: string }[] {
   function set(topic: string, name: string, value: string): void {
     if (usualServerHeader.test(name) && value.includes("$")) return;
     if (withPlaceholders(value).includes("$"))
-      block(scope, topic, `the header ${name} for the auth server cannot have the value ${value}`);
+      blockLocation(scope, topic, `the header ${name} for the auth server cannot have the value ${value}`);
     else headers.set(name, withPlaceholders(value));
   }
   set("auth-request-redirect", "x-auth-request-redirect", get("auth-request-redirect") ?? "$request_uri");
   const stated = get("auth-proxy-set-headers");
-  const map = scope.controller.lookup("ConfigMap", keyOf(qualified(stated ?? "", ingress.namespace)));
+  const map = scope.controller.lookup("ConfigMap", namespacedName(parseNamespacedRef(stated ?? "", ingress.namespace)));
   if (stated !== undefined && map === undefined)
-    block(scope, "auth-proxy-set-headers", `ConfigMap ${stated} is not in the input`);
+    blockLocation(scope, "auth-proxy-set-headers", `ConfigMap ${stated} is not in the input`);
   for (const [name, value] of dataOf(map)) set("auth-proxy-set-headers", name.toLowerCase(), value);
   for (const statement of parseSnippet("auth-snippet", get("auth-snippet")))
     if (statement.kind === "header" && statement.of === "request")
       set(statement.topic, statement.name, statement.value);
-    else block(scope, statement.topic, `cannot import "${get("auth-snippet")}": only proxy_set_header is supported`);
+    else
+      blockLocation(
+        scope,
+        statement.topic,
+        `cannot import "${get("auth-snippet")}": only proxy_set_header is supported`,
+      );
   return [...headers].map(([name, value]) => ({ name, value }));
 }

@@ -1,19 +1,19 @@
 // Header changes. Literal values use the filters of the Gateway API, and values with variables share one HTTPFilter.
 import { verifyClient } from "../nginx/settings.ts";
 import { isFraming } from "../../../core/lib/index.ts";
-import { hstsOf, isOn } from "../nginx/controller.ts";
-import { type Scheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
-import { firstWith } from "../nginx/servers.ts";
-import { type HeaderEdit, ofKind } from "../nginx/snippet.ts";
-import { expand, headerOf, hostVariables, schemeVariables } from "../nginx/values.ts";
-import { geoIPOf } from "./geoip.ts";
-import { about, type Filter, type Scope } from "./scope.ts";
+import { hstsOf, isConfigEnabled } from "../nginx/controller.ts";
+import { type HttpScheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
+import { oldestWithAnnotation } from "../nginx/servers.ts";
+import { type NginxHeaderEdit, statementsOfKind } from "../nginx/snippet.ts";
+import { expandVariables, headerOfVariable, hostVariables, schemeVariables } from "../nginx/values.ts";
+import { convertGeoIPHeaders } from "./geoip.ts";
+import { type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
 /**
  * How a request arrives: `scheme` is what the client used, and `listener` what reaches the Gateway. They differ behind
  * a load balancer that terminates TLS.
  */
-export type Arrival = { readonly scheme: Scheme; readonly listener: Scheme };
+export type ClientScheme = { readonly scheme: HttpScheme; readonly listener: HttpScheme };
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/advanced/substitution_formatter */
 const commands: ReadonlyMap<string, string> = new Map([
@@ -33,12 +33,12 @@ const commands: ReadonlyMap<string, string> = new Map([
   ["ssl_client_escaped_cert", "%DOWNSTREAM_PEER_CERT%"],
 ]);
 
-export const commandOf = (name: string): string | undefined =>
-  commands.get(name) ?? (headerOf(name) && `%REQ(${headerOf(name)})%`);
+export const commandOperatorFor = (name: string): string | undefined =>
+  commands.get(name) ?? (headerOfVariable(name) && `%REQ(${headerOfVariable(name)})%`);
 const hasVariables = (text: string): boolean => /\$[\w{]/.test(text);
 
 /** Replaces the variables that are the same for all requests of a location. */
-export function withConstants({ location: { settings, backend } }: Scope, text: string): string {
+export function withConstants({ location: { settings, backend } }: LocationScope, text: string): string {
   if (!text.includes("$")) return text;
   const { namespace, name } = settings.ingress;
   const constants = new Map([
@@ -47,33 +47,38 @@ export function withConstants({ location: { settings, backend } }: Scope, text: 
     ["service_name", backend?.name],
     ["service_port", backend?.port.toString()],
   ]);
-  return expand(text, (variable) => constants.get(variable));
+  return expandVariables(text, (variable) => constants.get(variable));
 }
 
-type Usual = Readonly<Record<string, string>>;
+type DefaultHeaders = Readonly<Record<string, string>>;
 
-function usualRequest({ controller, server, location }: Scope, { scheme, listener }: Arrival): Usual {
+function defaultRequestHeaders(
+  { controller, server, location }: LocationScope,
+  { scheme, listener }: ClientScheme,
+): DefaultHeaders {
   const { get } = location.settings;
-  const isForwarded = isOn(controller, "use-forwarded-headers");
+  const isForwarded = isConfigEnabled(controller, "use-forwarded-headers");
   const prefix = (get("rewrite-target") ?? location.path) === location.path ? undefined : get("x-forwarded-prefix");
   return {
     "x-real-ip": "$remote_addr",
-    ...(!(isForwarded && isOn(controller, "compute-full-forwarded-for")) && { "x-forwarded-for": "$remote_addr" }),
+    ...(!(isForwarded && isConfigEnabled(controller, "compute-full-forwarded-for")) && {
+      "x-forwarded-for": "$remote_addr",
+    }),
     "x-forwarded-host": isForwarded ? "$forwarded_host" : "$host",
     "x-forwarded-port": scheme === "https" ? "443" : "80",
-    ...(!isForwarded && isOn(controller, "enable-real-ip") && { "x-forwarded-proto": scheme }),
+    ...(!isForwarded && isConfigEnabled(controller, "enable-real-ip") && { "x-forwarded-proto": scheme }),
     "x-forwarded-scheme": "$scheme",
     "x-scheme": "$scheme",
     proxy: "",
     ...(prefix && { "x-forwarded-prefix": prefix }),
-    ...(isOn(controller, "proxy-add-original-uri-header") && { "x-original-uri": "$request_uri" }),
+    ...(isConfigEnabled(controller, "proxy-add-original-uri-header") && { "x-original-uri": "$request_uri" }),
     ...(get("auth-type") && !skipsLogin(location, controller) && { authorization: "" }),
     ...certificateHeaders(server, listener),
   };
 }
 
-function certificateHeaders(server: Scope["server"], listener: Scheme): Usual {
-  const settings = firstWith(server, "auth-tls-secret");
+function certificateHeaders(server: LocationScope["server"], listener: HttpScheme): DefaultHeaders {
+  const settings = oldestWithAnnotation(server, "auth-tls-secret");
   if (settings === undefined) return {};
   const isVerified = listener === "https" && verifyClient(settings) === "on";
   return {
@@ -84,15 +89,19 @@ function certificateHeaders(server: Scope["server"], listener: Scheme): Usual {
   };
 }
 
-type Changes = { set?: { name: string; value: string }[]; add?: { name: string; value: string }[]; remove?: string[] };
+type HeaderChanges = {
+  set?: { name: string; value: string }[];
+  add?: { name: string; value: string }[];
+  remove?: string[];
+};
 
 const maxChanges = 16;
 
-function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usual) {
+function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders) {
   const { server, location, notes } = scope;
   const edits = new Map(Object.entries(usual).map(([name, value]) => [name, { value, isAdded: false }]));
-  const lookedUp = of === "request" ? Object.values(geoIPOf(scope)) : [];
-  for (const edit of ofKind(statementsAt(server, location), "header")) {
+  const lookedUp = of === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
+  for (const edit of statementsOfKind(statementsAt(server, location), "header")) {
     const { name, topic, isAdded = false } = edit;
     if (
       edit.of !== of ||
@@ -102,9 +111,12 @@ function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usu
     )
       continue;
     const value = withConstants(scope, edit.value);
-    const isKnown = !hasVariables(expand(value, (variable) => commandOf(variable) && ""));
+    const isKnown = !hasVariables(expandVariables(value, (variable) => commandOperatorFor(variable) && ""));
     if (!isKnown)
-      notes.confirm(about(scope, topic), `the header ${name} is removed, because Envoy has no value for ${value}`);
+      notes.confirm(
+        noteSubject(scope, topic),
+        `the header ${name} is removed, because Envoy has no value for ${value}`,
+      );
     const earlier = edits.get(name);
     const values = isAdded && earlier?.value ? `${earlier.value}, ${value}` : value;
     edits.set(name, { value: isKnown ? values : "", isAdded: isAdded && (earlier?.isAdded ?? true) });
@@ -113,41 +125,41 @@ function mergeEdits(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usu
   return edits;
 }
 
-function changesOf(scope: Scope, of: HeaderEdit["of"], usual: Usual, final: Usual = {}) {
-  const [literal, computed]: [Changes, Changes] = [{}, {}];
+function changesOf(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders = {}) {
+  const [literal, computed]: [HeaderChanges, HeaderChanges] = [{}, {}];
   for (const [name, { value, isAdded }] of mergeEdits(scope, of, usual, final)) {
     const list = value === "" ? "remove" : isAdded ? "add" : "set";
     const changes = hasVariables(value) || literal[list]?.length === maxChanges ? computed : literal;
-    const text = changes === literal ? value : expand(value.replaceAll("%", "%%"), commandOf);
+    const text = changes === literal ? value : expandVariables(value.replaceAll("%", "%%"), commandOperatorFor);
     if (list === "remove") (changes.remove ??= []).push(name);
     else (changes[list] ??= []).push({ name, value: text });
   }
   return [literal, computed].map((changes) => (Object.keys(changes).length > 0 ? changes : undefined));
 }
 
-type Extra = {
+type HeaderFilterOptions = {
   readonly isForwarding: boolean;
   readonly host?: string | undefined;
   readonly location?: string | undefined;
 };
 
 export function headerFilters(
-  scope: Scope,
-  arrival: Arrival,
-  { isForwarding, host, location }: Extra,
-): readonly Filter[] {
+  scope: LocationScope,
+  schemes: ClientScheme,
+  { isForwarding, host, location }: HeaderFilterOptions,
+): readonly ConvertedFilter[] {
   const { controller } = scope;
-  const hsts = arrival.listener === "https" ? hstsOf(controller) : undefined;
-  const hidden = isForwarding && !isOn(controller, "allow-backend-server-header") ? { server: "" } : {};
+  const hsts = schemes.listener === "https" ? hstsOf(controller) : undefined;
+  const hidden = isForwarding && !isConfigEnabled(controller, "allow-backend-server-header") ? { server: "" } : {};
   const [requestHeaderModifier, request] = isForwarding
-    ? changesOf(scope, "request", usualRequest(scope, arrival), host ? { host } : {})
+    ? changesOf(scope, "request", defaultRequestHeaders(scope, schemes), host ? { host } : {})
     : [];
   const [responseHeaderModifier, response] = changesOf(scope, "response", hidden, {
     ...(hsts && { "strict-transport-security": hsts }),
     ...(location && { location }),
   });
-  const geoIP = isForwarding ? geoIPOf(scope) : {};
-  const filters: Filter[] = Object.keys(geoIP).length > 0 ? [{ purpose: "geoip", spec: { geoIP } }] : [];
+  const geoIP = isForwarding ? convertGeoIPHeaders(scope) : {};
+  const filters: ConvertedFilter[] = Object.keys(geoIP).length > 0 ? [{ purpose: "geoip", spec: { geoIP } }] : [];
   if (requestHeaderModifier) filters.push({ type: "RequestHeaderModifier", requestHeaderModifier });
   if (responseHeaderModifier) filters.push({ type: "ResponseHeaderModifier", responseHeaderModifier });
   if (request ?? response)

@@ -1,17 +1,17 @@
 // Converts locations to path matches. nginx and the Gateway API try matches in different orders, so the matches are
 // shaped to make both select the same rule.
-import { isGuarded, regexOf } from "../nginx/locations.ts";
+import { isLocationGuarded, locationRegex } from "../nginx/locations.ts";
 import { escapeRegex, literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
-import { about, block, type Scope } from "./scope.ts";
+import { blockLocation, type LocationScope, noteSubject } from "./scope.ts";
 
-export type Match = {
+export type LocationMatch = {
   readonly type: "Exact" | "PathPrefix" | "RegularExpression";
   readonly value: string;
   /** Every matching path begins with this, in lower case. */
   readonly start: string;
 };
 
-const regex = (value: string, start: string): Match => ({
+const regex = (value: string, start: string): LocationMatch => ({
   type: "RegularExpression",
   value,
   start: start.toLowerCase(),
@@ -28,12 +28,12 @@ const literal = (path: string): string =>
     return /[!-~]/.test(char) ? `(?:${escapeRegex(char)}|${encoded})` : encoded;
   });
 
-export const exact = (path: string): Match =>
+export const exactMatch = (path: string): LocationMatch =>
   isPlain(path) ? { type: "Exact", value: path, start: path.toLowerCase() } : regex(literal(path), path);
 
-const prefixRegex = (path: string): Match => regex(`${literal(path.replace(/\/$/, ""))}(?:/.*)?`, path);
+const prefixRegex = (path: string): LocationMatch => regex(`${literal(path.replace(/\/$/, ""))}(?:/.*)?`, path);
 
-function prefix(path: string): Match {
+function prefix(path: string): LocationMatch {
   const value = path.replace(/\/$/, "") || "/";
   return isPlain(value) ? { type: "PathPrefix", value, start: value.toLowerCase() } : prefixRegex(value);
 }
@@ -41,11 +41,11 @@ function prefix(path: string): Match {
 export const matchesEveryPath = (pattern: string): boolean =>
   /^(?:\(\?i\))?\^?(?:\/\??)?(?:(?:\(\/?\.\*\)|\.\*)\$?|\*)?$/.test(pattern);
 
-export function patternMatch(pattern: string): Match {
+export function patternMatch(pattern: string): LocationMatch {
   const start = literalStart(pattern);
   if (matchesEveryPath(pattern)) return prefix("/");
   return pattern.replaceAll(/[()]/g, "") === `^${escapeRegex(start)}$`
-    ? exact(start)
+    ? exactMatch(start)
     : regex(wholeMatch(pattern), start);
 }
 
@@ -55,13 +55,13 @@ export function asPrefix(path: string): { readonly start: string; readonly rest:
   return start === undefined ? undefined : { start, rest: slash?.startsWith("(") ? "$2" : "$1" };
 }
 
-export function locationMatch(scope: Scope): Match {
+export function locationMatch(scope: LocationScope): LocationMatch {
   const { server, location } = scope;
   const { path, type } = location;
   const tidied = tidyMatch(scope);
   if (tidied !== undefined) return tidied;
   if (server.isRegex) return regexMatch(scope);
-  if (type === "Exact") return exact(path);
+  if (type === "Exact") return exactMatch(path);
   const hasTwin = path.endsWith("/") && server.locations.some((other) => `${other.path}/` === path);
   return type === "Prefix" && !hasTwin ? prefix(path) : regex(`${literal(path)}.*`, path);
 }
@@ -70,19 +70,19 @@ export function locationMatch(scope: Scope): Match {
  * Adds a note to the report if the location's pattern can match a character that clients may percent-encode: nginx
  * matches `%40` as `@`, and Envoy does not.
  */
-function noteEncoding(scope: Scope): void {
+function noteEncoding(scope: LocationScope): void {
   const {
     location: { path },
     notes,
   } = scope;
   if (!/[^\w/()|$*+?{}[\]-]/.test(path.replaceAll(/(?:\.|\[\^\/\])[*+]|\\[./dw-]|\(\?[:!]/g, ""))) return;
-  const subject = about(scope, "rules", "encoded-match");
+  const subject = noteSubject(scope, "rules", "encoded-match");
   const message = `${path} is matched against the encoded path, so a request with %40 for @ can reach another rule`;
-  if (isGuarded(scope)) notes.confirm(subject, `${message}, past its guards`);
+  if (isLocationGuarded(scope)) notes.confirm(subject, `${message}, past its guards`);
   else notes.add(subject, "differs", message);
 }
 
-function tidyMatch(scope: Scope): Match | undefined {
+function tidyMatch(scope: LocationScope): LocationMatch | undefined {
   const { server, location, options, notes } = scope;
   const { path, type } = location;
   const start = /^[\w/.-]+$/.test(path) ? path : asPrefix(path)?.start;
@@ -90,13 +90,13 @@ function tidyMatch(scope: Scope): Match | undefined {
     return undefined;
   // `--tidy` leaves a guarded location alone: with a narrower match, /ADMIN would reach another rule, past the guards
   // of /admin.
-  if (isGuarded(scope)) return undefined;
+  if (isLocationGuarded(scope)) return undefined;
   notes.add(
-    about(scope, "rules", "tidy"),
+    noteSubject(scope, "rules", "tidy"),
     "differs",
     `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s${server.isRegex ? "; paths.case: Insensitive in the MeshConfig makes matching case-insensitive" : ""}`,
   );
-  return type === "Exact" ? exact(start) : prefix(start);
+  return type === "Exact" ? exactMatch(start) : prefix(start);
 }
 
 const exclusion = /^(\(\?i\)\^[\w/-]*)\(?\(\?!(?:\((?:\?:)?)?((?:[\w/|-]|\\[./-])+)\)?\)(?:(?:\.\*\)?|\(\.\*\))\$?)?$/;
@@ -110,15 +110,15 @@ export const withoutExclusion = (pattern: string): string =>
     ? pattern.replace(/\(\?!(?:\([^()]*\)|[^()]*)\)/, (ahead) => (/^\(\?!\((?!\?)/.test(ahead) ? "()" : ""))
     : pattern;
 
-function regexMatch(scope: Scope): Match {
-  const pattern = regexOf(scope.server, scope.location);
+function regexMatch(scope: LocationScope): LocationMatch {
+  const pattern = locationRegex(scope.server, scope.location);
   const start = literalStart(pattern);
   noteEncoding(scope);
   const [, head, words] = exclusion.exec(pattern) ?? [];
   if (head !== undefined && words !== undefined)
     return regex(head.replace("^", "") + noneOf(words.toLowerCase().replaceAll("\\", "").split("|")), start);
   if (re2Groups(pattern) !== undefined) return patternMatch(pattern);
-  block(
+  blockLocation(
     scope,
     "rules",
     `Envoy's RE2 does not support the path ${scope.location.path}: write it without look-arounds and back-references`,
@@ -141,16 +141,16 @@ function noneOf(words: readonly string[]): string {
  * before prefixes, the longest first. So a match that must win over a regular expression is turned into a longer
  * regular expression.
  */
-export function keepOrder<T extends { readonly match: Match }>(entries: readonly T[]): readonly T[] {
-  const later: Match[] = [];
+export function preserveNginxOrder<T extends { readonly match: LocationMatch }>(entries: readonly T[]): readonly T[] {
+  const later: LocationMatch[] = [];
   return entries
     .toReversed()
     .map((entry) => {
       const { type, value, start } = entry.match;
-      const rivals = later.filter((other) => other.start.startsWith(start) || start.startsWith(other.start));
-      if (type === "Exact" || (type === "PathPrefix" && rivals.length === 0)) return entry;
+      const overlapping = later.filter((other) => other.start.startsWith(start) || start.startsWith(other.start));
+      if (type === "Exact" || (type === "PathPrefix" && overlapping.length === 0)) return entry;
       const own = type === "PathPrefix" ? prefixRegex(value).value : value;
-      const missing = rivals.reduce((most, other) => Math.max(most, other.value.length + 1 - own.length), 0);
+      const missing = overlapping.reduce((most, other) => Math.max(most, other.value.length + 1 - own.length), 0);
       const match = regex(own + "()".repeat(Math.ceil(missing / 2)), start);
       later.push(match);
       return { ...entry, match };

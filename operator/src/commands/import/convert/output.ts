@@ -2,20 +2,24 @@ import { hash } from "node:crypto";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { dump } from "js-yaml";
 import { compareText, deepEqual, type Fields } from "../../../core/lib/index.ts";
-import { keyOf } from "../input/objects.ts";
-import type { Reference } from "../nginx/values.ts";
+import { namespacedName } from "../input/objects.ts";
+import type { NamespacedName } from "../nginx/values.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
 export const configGroup = "config.aether.io";
 export const gatewayFile = "gateway.yaml";
 export const sourceAnnotation = "gatewright.dev/imported-from";
 
-type Metadata = {
+type OutputMetadata = {
   readonly name: string;
   readonly namespace?: string;
   readonly annotations?: Readonly<Record<string, string>>;
 };
-export type Manifest = Fields & { readonly apiVersion: string; readonly kind: string; readonly metadata: Metadata };
+export type OutputManifest = Fields & {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: OutputMetadata;
+};
 
 function groupOf(kind: string): string {
   if (["ConfigMap", "Namespace", "Secret", "Service"].includes(kind)) return "";
@@ -25,7 +29,7 @@ function groupOf(kind: string): string {
   return ["HTTPFilter", "MeshConfig", "ServicePolicy"].includes(kind) ? configGroup : gatewayGroup;
 }
 
-export const manifest = (kind: string, metadata: Metadata, spec?: object): Manifest => ({
+export const createManifest = (kind: string, metadata: OutputMetadata, spec?: object): OutputManifest => ({
   apiVersion:
     groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/${/^(X|TrafficExtension)/.test(kind) ? "v1alpha1" : "v1"}`,
   kind,
@@ -39,7 +43,7 @@ export const shortHash = (value: unknown): string => hash("sha256", JSON.stringi
  * Joins parts into an object's name. Different parts give different names: a name that is too long or ambiguous ends
  * with a hash.
  */
-export function nameOf(...parts: readonly string[]): string {
+export function joinObjectName(...parts: readonly string[]): string {
   const name = parts.join("--");
   if (name.length <= 63 && !parts.some((part) => /--|\*/.test(part))) return name;
   return `${name
@@ -49,18 +53,20 @@ export function nameOf(...parts: readonly string[]): string {
 }
 
 /** The file for the objects of an Ingress. Names of other files in its folder begin with `_`. */
-export const fileOf = ({ namespace, name }: Reference): string => `${namespace}/${nameOf(name)}.yaml`;
+export const ingressFileName = ({ namespace, name }: NamespacedName): string =>
+  `${namespace}/${joinObjectName(name)}.yaml`;
 
-export type Output = ReturnType<typeof createOutput>;
+export type ImportOutput = ReturnType<typeof createImportOutput>;
 
 /** Collects objects by file. */
-export function createOutput() {
-  const objects = new Map<string, { readonly file: string; readonly object: Manifest }>();
-  const specOf = (kind: string, reference: Reference) => objects.get(`${kind} ${keyOf(reference)}`)?.object["spec"];
+export function createImportOutput() {
+  const objects = new Map<string, { readonly file: string; readonly object: OutputManifest }>();
+  const specOf = (kind: string, reference: NamespacedName) =>
+    objects.get(`${kind} ${namespacedName(reference)}`)?.object["spec"];
 
   /** Replaces an object of the same name. */
-  function add(file: string, object: Manifest): void {
-    objects.set(`${object.kind} ${keyOf({ namespace: "", ...object.metadata })}`, { file, object });
+  function add(file: string, object: OutputManifest): void {
+    objects.set(`${object.kind} ${namespacedName({ namespace: "", ...object.metadata })}`, { file, object });
   }
 
   return {
@@ -68,18 +74,25 @@ export function createOutput() {
     specOf,
     hasKind: (kind: string) => objects.values().some(({ object }) => object.kind === kind),
     /** Adds an HTTPFilter, and returns the route's filter that refers to it. */
-    addFilter(file: string, metadata: Metadata & Reference, spec: HTTPFilterSpec) {
+    addFilter(file: string, metadata: OutputMetadata & NamespacedName, spec: HTTPFilterSpec) {
       const isFree = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);
-      const name = isFree ? metadata.name : nameOf(metadata.name, shortHash(spec));
-      add(file, manifest("HTTPFilter", { ...metadata, name }, spec));
+      const name = isFree ? metadata.name : joinObjectName(metadata.name, shortHash(spec));
+      add(file, createManifest("HTTPFilter", { ...metadata, name }, spec));
       return { type: "ExtensionRef", extensionRef: { group: configGroup, kind: "HTTPFilter", name } } as const;
     },
     /** Returns the fields of a reference, and adds a ReferenceGrant if it leads to another namespace. */
-    refer(from: { readonly kind: string; readonly namespace: string }, kind: string, { namespace, name }: Reference) {
+    refer(
+      from: { readonly kind: string; readonly namespace: string },
+      kind: string,
+      { namespace, name }: NamespacedName,
+    ) {
       if (from.namespace === namespace) return { name };
-      const metadata = { name: nameOf(name, `${kind}-for-${from.kind}`.toLowerCase(), from.namespace), namespace };
+      const metadata = {
+        name: joinObjectName(name, `${kind}-for-${from.kind}`.toLowerCase(), from.namespace),
+        namespace,
+      };
       const spec = { from: [{ group: groupOf(from.kind), ...from }], to: [{ group: "", kind, name }] };
-      add(`${namespace}/_grants.yaml`, manifest("ReferenceGrant", metadata, spec));
+      add(`${namespace}/_grants.yaml`, createManifest("ReferenceGrant", metadata, spec));
       return { name, namespace };
     },
     files(): ReadonlyMap<string, string> {

@@ -1,23 +1,23 @@
 // Rewrites and redirects.
 import type { HTTPPathModifier } from "@gatewright/crd-types/gateway/v1";
-import type { Scheme } from "../nginx/locations.ts";
+import type { HttpScheme } from "../nginx/locations.ts";
 import { re2Groups } from "../nginx/patterns.ts";
-import type { Rewrite } from "../nginx/snippet.ts";
-import { expand, hostVariables, schemeVariables } from "../nginx/values.ts";
-import { asPrefix, type Match, matchesEveryPath, withoutExclusion } from "./matches.ts";
-import { about, block, type Filter, type Scope } from "./scope.ts";
+import type { NginxRewrite } from "../nginx/snippet.ts";
+import { expandVariables, hostVariables, schemeVariables } from "../nginx/values.ts";
+import { asPrefix, type LocationMatch, matchesEveryPath, withoutExclusion } from "./matches.ts";
+import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
-export type StatedRewrite = Rewrite & { readonly topic: string };
-export type PathChange = { readonly path?: HTTPPathModifier; readonly filters: readonly Filter[] };
+export type StatedRewrite = NginxRewrite & { readonly topic: string };
+export type ConvertedRewrite = { readonly path?: HTTPPathModifier; readonly filters: readonly ConvertedFilter[] };
 
-export const unchanged: PathChange = { filters: [] };
+export const unchanged: ConvertedRewrite = { filters: [] };
 
 /** Whether the pattern matches all paths of the location. */
 export const isUnconditional = ({ topic, pattern }: StatedRewrite): boolean =>
   topic === "rewrite-target" || matchesEveryPath(pattern);
 
 /** Converts a rewrite to the simplest path modifier or filter that does the same. Undefined if there is none. */
-function pathChange(rewrite: StatedRewrite, match: Match): PathChange | undefined {
+function pathChange(rewrite: StatedRewrite, match: LocationMatch): ConvertedRewrite | undefined {
   const pattern = withoutExclusion(rewrite.pattern);
   const groups = re2Groups(pattern) ?? 0;
   const target =
@@ -41,42 +41,46 @@ function pathChange(rewrite: StatedRewrite, match: Match): PathChange | undefine
   return { filters: [{ purpose: "rewrite", spec: { pathRewrite: { pattern, replacement: target } } }] };
 }
 
-export function convertRewrite(scope: Scope, rewrite: StatedRewrite, match: Match): PathChange {
+export function convertRewrite(scope: LocationScope, rewrite: StatedRewrite, match: LocationMatch): ConvertedRewrite {
   const { notes, location } = scope;
   const { topic, target } = rewrite;
   const change = rewrite.keepsQuery ? pathChange(rewrite, match) : undefined;
   if (change === undefined)
-    block(scope, topic, `${target} is not a path with groups: a rewrite cannot use variables or change the query`);
+    blockLocation(
+      scope,
+      topic,
+      `${target} is not a path with groups: a rewrite cannot use variables or change the query`,
+    );
   else if (change.path?.type !== "ReplaceFullPath") noteEncoding(scope, topic);
   else if (topic === "rewrite-target" && location.type !== "Exact" && !location.path.endsWith("$"))
     notes.confirm(
-      about(scope, topic),
+      noteSubject(scope, topic),
       `every request that matches ${location.path} reaches the Service as ${change.path.replaceFullPath}, as in nginx; this does not strip a prefix`,
     );
   return change ?? unchanged;
 }
 
-const noteEncoding = (scope: Scope, topic: string): void =>
+const noteEncoding = (scope: LocationScope, topic: string): void =>
   scope.notes.add(
-    about(scope, topic, "encoded-rewrite"),
+    noteSubject(scope, topic, "encoded-rewrite"),
     "differs",
     "the new path stays percent-encoded; nginx decodes /a%40b to /a@b",
   );
 
-export type Redirect = { readonly filters: readonly Filter[]; readonly location?: string };
+export type Redirect = { readonly filters: readonly ConvertedFilter[]; readonly location?: string };
 
 const urlParts = /^(?:(https?):\/\/(?:\$host|([a-zA-Z0-9.-]+))(?::(\d+))?)?([/$?#].*)?$/;
 const ownPath = /^([^$?]*)\$(?:request_uri|uri(?:\$is_args\$args)?)$/;
 
 export function convertRedirect(
-  scope: Scope,
+  scope: LocationScope,
   rewrite: StatedRewrite,
-  match: Match,
-  scheme: Scheme,
+  match: LocationMatch,
+  scheme: HttpScheme,
 ): Redirect | undefined {
   const { topic, keepsQuery } = rewrite;
-  if (rewrite.content !== undefined) return convertAnswer(rewrite);
-  const url = expand(rewrite.target, (name) =>
+  if (rewrite.content !== undefined) return convertDirectResponse(rewrite);
+  const url = expandVariables(rewrite.target, (name) =>
     schemeVariables.includes(name) ? scheme : hostVariables.includes(name) ? "$host" : undefined,
   );
   const [whole, stated = scheme, hostname, port, target = "/"] = urlParts.exec(url) ?? [];
@@ -88,12 +92,16 @@ export function convertRedirect(
   const change = isVerbatim ? unchanged : pathChange(ofPath, match);
   const statusCode = ([301, 302, 303, 307, 308] as const).find((status) => status === rewrite.status);
   if (whole === undefined || change === undefined || statusCode === undefined) {
-    block(scope, topic, `a RequestRedirect cannot return ${rewrite.status} with ${rewrite.target}`);
+    blockLocation(scope, topic, `a RequestRedirect cannot return ${rewrite.status} with ${rewrite.target}`);
     return undefined;
   }
   if (/\$(?:\d|uri)/.test(target)) noteEncoding(scope, topic);
   if (!keepsQuery && !isVerbatim && !/\$(?:request_uri|args)/.test(target))
-    scope.notes.add(about(scope, topic, "redirect-query"), "differs", "the redirect keeps the query; nginx drops it");
+    scope.notes.add(
+      noteSubject(scope, topic, "redirect-query"),
+      "differs",
+      "the redirect keeps the query; nginx drops it",
+    );
   return {
     filters: [
       {
@@ -106,7 +114,7 @@ export function convertRedirect(
   };
 }
 
-function convertAnswer({ status = 200, content }: StatedRewrite): Redirect {
+function convertDirectResponse({ status = 200, content }: StatedRewrite): Redirect {
   const directResponse = { status, ...(status !== 204 && content?.body && content) };
   return { filters: [{ purpose: "answer", spec: { directResponse } }] };
 }

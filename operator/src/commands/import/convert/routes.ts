@@ -1,69 +1,68 @@
 // Distributes the rules of a host over routes: one route for each Ingress and listener, and more if a route reaches the
 // API's limits.
 import type { HTTPRouteMatch, HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { keyOf } from "../input/objects.ts";
-import { isOn } from "../nginx/controller.ts";
+import { readObjects } from "../../../cluster/source/index.ts";
+import { namespacedName } from "../input/objects.ts";
+import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost, type Ingress } from "../nginx/ingress.ts";
-import { findLocation, type Scheme } from "../nginx/locations.ts";
+import { findLocation, type HttpScheme } from "../nginx/locations.ts";
 import { escapeRegex } from "../nginx/patterns.ts";
-import { isPassthrough, type Server } from "../nginx/servers.ts";
-import { inRunningOrder } from "./filter-order.ts";
+import { isPassthrough, type NginxServer } from "../nginx/servers.ts";
 import { denyAll } from "./access.ts";
-import { backendRef } from "./backends.ts";
-import { fileOf, manifest, nameOf, sourceAnnotation } from "./output.ts";
-import { type PathRules, rulesOf } from "./rules.ts";
-import { block, type Conversion } from "./scope.ts";
-import { findProblem, isTooLong } from "./validate.ts";
+import { toBackendRef } from "./backends.ts";
+import { createManifest, ingressFileName, joinObjectName, sourceAnnotation } from "./output.ts";
+import { convertServerRules, type PathRules } from "./rules.ts";
+import { blockLocation, type ConvertedFilter, type NginxConversion } from "./scope.ts";
 
-export type Parents = { readonly http: ParentReference; readonly https: ParentReference | undefined };
+export type ListenerParentRefs = { readonly http: ParentReference; readonly https: ParentReference | undefined };
 
 const maxRules = 16;
 /** The most matches in one rule, so that 16 rules stay within the 128 matches of a route. */
 const maxMatches = 8;
 
-type Placed = PathRules & { readonly listener: Scheme; readonly isOffloaded: boolean };
+type ListenerRules = PathRules & { readonly listener: HttpScheme; readonly isOffloaded: boolean };
 
-export function addRoutes(conversion: Conversion, server: Server, parents: Parents): void {
+export function addRoutes(conversion: NginxConversion, server: NginxServer, parents: ListenerParentRefs): void {
   const { controller, output } = conversion;
   const passes = isPassthrough(server);
   if (passes) addPassthrough(conversion, server, parents);
-  const arriving = (scheme: Scheme, listener: Scheme) =>
-    rulesOf(conversion, server, { scheme, listener }).map(
-      (rules): Placed => ({ ...rules, listener, isOffloaded: scheme !== listener }),
+  const arriving = (scheme: HttpScheme, listener: HttpScheme) =>
+    convertServerRules(conversion, server, { scheme, listener }).map(
+      (rules): ListenerRules => ({ ...rules, listener, isOffloaded: scheme !== listener }),
     );
   const all = [
     // The HTTPS rules are converted even if the host has no certificate yet, and therefore no HTTPS listener, so that
     // the report already includes their notes.
     ...(passes ? [] : arriving("https", "https")),
-    ...(isOn(controller, "use-forwarded-headers") && !passes ? arriving("https", "http") : []),
+    ...(isConfigEnabled(controller, "use-forwarded-headers") && !passes ? arriving("https", "http") : []),
     ...arriving("http", "http"),
   ];
   for (const rules of all) {
-    const problem = findProblem(rules);
+    const problem = findRuleRejection(rules);
     if (problem !== undefined)
-      block(rules.scope, "rules", `the rule for ${rules.scope.location.path} would be invalid: ${problem}`, {});
+      blockLocation(rules.scope, "rules", `the rule for ${rules.scope.location.path} would be invalid: ${problem}`, {});
   }
   for (const [ingress, own] of Map.groupBy(all, ({ scope }) => scope.location.settings.ingress))
-    for (const [listener, placed] of Map.groupBy(own, (rules) => rules.listener)) {
+    for (const [listener, listenerRules] of Map.groupBy(own, (rules) => rules.listener)) {
       const parent = parents[listener];
-      for (const [index, rules] of (parent === undefined ? [] : pack(placed)).entries()) {
+      for (const [index, rules] of (parent === undefined ? [] : packRules(listenerRules)).entries()) {
         const metadata = routeMetadata(ingress, server.host, index === 0 ? listener : `${listener}-${index + 1}`);
-        if (placed.every(({ scope }) => !scope.location.settings.isOn("enable-access-log", true)))
+        if (listenerRules.every(({ scope }) => !scope.location.settings.isOn("enable-access-log", true)))
           conversion.unlogged.push({ namespace: ingress.namespace, name: metadata.name });
         output.add(
-          fileOf(ingress),
-          manifest("HTTPRoute", metadata, { parentRefs: [parent], ...hostnamesOf(server), rules }),
+          ingressFileName(ingress),
+          createManifest("HTTPRoute", metadata, { parentRefs: [parent], ...hostnamesOf(server), rules }),
         );
       }
     }
 }
 
-const hostnamesOf = ({ host }: Server) => (host === anyHost ? {} : { hostnames: [host] });
+const hostnamesOf = ({ host }: NginxServer) => (host === anyHost ? {} : { hostnames: [host] });
 
 const metadataOf = (ingress: Ingress, host: string, purpose: string) => ({
-  name: nameOf(ingress.name, host, purpose),
+  name: joinObjectName(ingress.name, host, purpose),
   namespace: ingress.namespace,
-  annotations: { [sourceAnnotation]: `Ingress ${keyOf(ingress)}` },
+  annotations: { [sourceAnnotation]: `Ingress ${namespacedName(ingress)}` },
 });
 
 /**
@@ -78,16 +77,16 @@ function routeMetadata(ingress: Ingress, host: string, purpose: string) {
   return { ...metadata, annotations: { ...metadata.annotations, ...Object.fromEntries(dns) } };
 }
 
-type Rule = Omit<HTTPRouteRule, "matches"> & { readonly matches: HTTPRouteMatch[] };
+type MatchingRule = Omit<HTTPRouteRule, "matches"> & { readonly matches: HTTPRouteMatch[] };
 
 /**
  * Packs rules into routes. Rules for the same path stay in one route, where their order counts. Paths with the same
  * action share a rule.
  */
-function pack(placed: readonly Placed[]): readonly (readonly Rule[])[] {
-  const routes: Rule[][] = [];
-  const byAction = new Map<string, Rule>();
-  for (const group of Map.groupBy(placed, ({ match }) => `${match.type} ${match.value}`).values()) {
+function packRules(listenerRules: readonly ListenerRules[]): readonly (readonly MatchingRule[])[] {
+  const routes: MatchingRule[][] = [];
+  const byAction = new Map<string, MatchingRule>();
+  for (const group of Map.groupBy(listenerRules, ({ match }) => `${match.type} ${match.value}`).values()) {
     const rules = group.flatMap(finish);
     const [first] = rules;
     if (first === undefined) continue;
@@ -106,17 +105,17 @@ function pack(placed: readonly Placed[]): readonly (readonly Rule[])[] {
   return routes;
 }
 
-function finish(placed: Placed): Rule[] {
+function finish(listenerRules: ListenerRules): MatchingRule[] {
   const {
     scope: { closed, location, server, output },
     match: { type, value, start },
     isOffloaded,
-  } = placed;
+  } = listenerRules;
   const { ingress } = location.settings;
-  const path = isTooLong(placed)
+  const path = isTooLong(listenerRules)
     ? ({ type: "RegularExpression", value: `(?i)${escapeRegex(start.slice(0, 256))}.*` } as const)
     : { type, value };
-  const actions: Placed["actions"] = closed.has(location) ? [{ filters: [denyAll] }] : placed.actions;
+  const actions: ListenerRules["actions"] = closed.has(location) ? [{ filters: [denyAll] }] : listenerRules.actions;
   return actions.map(({ header, filters, ...rest }) => {
     const headers = [
       ...(isOffloaded ? [{ name: "x-forwarded-proto", value: "https" }] : []),
@@ -126,7 +125,7 @@ function finish(placed: Placed): Rule[] {
       matches: [{ path, ...(headers.length > 0 && { headers }) }],
       filters: inRunningOrder(filters).map((filter) =>
         "spec" in filter
-          ? output.addFilter(fileOf(ingress), metadataOf(ingress, server.host, filter.purpose), filter.spec)
+          ? output.addFilter(ingressFileName(ingress), metadataOf(ingress, server.host, filter.purpose), filter.spec)
           : filter,
       ),
       ...rest,
@@ -134,18 +133,76 @@ function finish(placed: Placed): Rule[] {
   });
 }
 
-function addPassthrough(conversion: Conversion, server: Server, { https }: Parents): void {
+function addPassthrough(conversion: NginxConversion, server: NginxServer, { https }: ListenerParentRefs): void {
   const location = findLocation(server, "/");
   if (location?.backend === undefined) return;
   const { ingress } = location.settings;
-  const rules = [{ backendRefs: [backendRef({ ...conversion, server, location }, location.backend, "TLSRoute")] }];
+  const rules = [{ backendRefs: [toBackendRef({ ...conversion, server, location }, location.backend, "TLSRoute")] }];
   if (conversion.closed.has(location)) return;
   conversion.output.add(
-    fileOf(ingress),
-    manifest("TLSRoute", routeMetadata(ingress, server.host, "tls"), {
+    ingressFileName(ingress),
+    createManifest("TLSRoute", routeMetadata(ingress, server.host, "tls"), {
       parentRefs: [https],
       ...hostnamesOf(server),
       rules,
     }),
   );
+}
+
+/**
+ * The purposes of HTTPFilters, in the order in which the imported class runs them. The filter for `access` is an
+ * `rbac`.
+ */
+const purposes = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
+
+function rankOf(filter: ConvertedFilter): number {
+  const rank = "spec" in filter ? purposes.indexOf(filter.purpose) : -1;
+  if (rank >= 0) return rank;
+  return "type" in filter && filter.type === "CORS" ? -1 : purposes.length;
+}
+
+/**
+ * Sorts the filters of a rule into the order in which they run, so that they behave the same in a class with `ordering:
+ * AsWritten`.
+ */
+const inRunningOrder = (filters: readonly ConvertedFilter[]): readonly ConvertedFilter[] =>
+  filters.toSorted((left, right) => rankOf(left) - rankOf(right));
+
+// Annotations can have values that the Gateway API does not allow. An API server would then reject the whole route, and
+// its requests would reach other routes of the host, and bypass this route's guards.
+
+const maxPathLength = 1024;
+const maxWeight = 1_000_000;
+
+/** Caches the results of `schemaRejection`, since most rules have the same filters. */
+const rejectionCache = new Map<string, string | undefined>();
+
+function schemaRejection(kind: string, spec: object): string | undefined {
+  const key = JSON.stringify(spec);
+  if (!rejectionCache.has(key))
+    rejectionCache.set(
+      key,
+      readObjects(createManifest(kind, { name: "imported" }, structuredClone(spec))).problems[0]?.message,
+    );
+  return rejectionCache.get(key);
+}
+
+const isTooLong = ({ match }: PathRules): boolean => match.value.length > maxPathLength;
+
+/** Why an API server would reject the rules. */
+function findRuleRejection(rules: PathRules): string | undefined {
+  if (isTooLong(rules)) return `its path needs more than ${maxPathLength} characters`;
+  return rules.actions
+    .flatMap(({ filters, header, backendRefs = [], ...rest }) => [
+      backendRefs.some(({ weight = 0, port = 0 }) => weight > maxWeight || port > 65_535)
+        ? "a weight or a port is too large"
+        : undefined,
+      schemaRejection("HTTPRoute", { rules: [{ ...rest, ...(header && { matches: [{ headers: [header] }] }) }] }),
+      ...filters.map((filter) =>
+        "spec" in filter
+          ? schemaRejection("HTTPFilter", filter.spec)
+          : schemaRejection("HTTPRoute", { rules: [{ filters: [filter] }] }),
+      ),
+    ])
+    .find((problem) => problem !== undefined);
 }

@@ -1,58 +1,80 @@
-// Builds the rules of a host for one `Arrival`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has
+// Builds the rules of a host for one `ClientScheme`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has
 // terminated.
 import type { HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
-import { isOn, redirectStatusOf } from "../nginx/controller.ts";
-import { anyHost, type Backend } from "../nginx/ingress.ts";
-import { findLocation, holds, redirectsToHttps, slashLocation, statementsAt } from "../nginx/locations.ts";
+import { isConfigEnabled, redirectStatusOf } from "../nginx/controller.ts";
+import { anyHost, type IngressBackend } from "../nginx/ingress.ts";
+import { conditionHolds, findLocation, redirectsToHttps, slashLocation, statementsAt } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
-import type { Server } from "../nginx/servers.ts";
-import { ofKind } from "../nginx/snippet.ts";
+import type { NginxServer } from "../nginx/servers.ts";
+import { statementsOfKind } from "../nginx/snippet.ts";
 import { hostVariables, isName } from "../nginx/values.ts";
 import { accessFilters } from "./access.ts";
-import { branchesOf } from "./canary.ts";
+import { canaryBranches } from "./canary.ts";
 import { checkGuards, loginFilters } from "./guards.ts";
-import { type Arrival, headerFilters, withConstants } from "./headers.ts";
-import { exact, keepOrder, locationMatch, type Match, patternMatch } from "./matches.ts";
+import { type ClientScheme, headerFilters, withConstants } from "./headers.ts";
+import { exactMatch, locationMatch, type LocationMatch, patternMatch, preserveNginxOrder } from "./matches.ts";
 import { convertRedirect, convertRewrite, isUnconditional, type StatedRewrite, unchanged } from "./rewrite.ts";
-import { about, block, type Conversion, type RuleBody, type Filter, type Scope } from "./scope.ts";
+import {
+  blockLocation,
+  type ConvertedFilter,
+  type LocationScope,
+  type NginxConversion,
+  noteSubject,
+  type RuleBody,
+} from "./scope.ts";
 import { corsFilters, experimentalFields, trafficFilters } from "./traffic.ts";
 
-type Entry = { readonly scope: Scope; readonly match: Match; readonly redirect?: StatedRewrite };
-type Action = RuleBody & { readonly header?: HTTPHeaderMatch };
+type LocationEntry = {
+  readonly scope: LocationScope;
+  readonly match: LocationMatch;
+  readonly redirect?: StatedRewrite;
+};
+type RuleAction = RuleBody & { readonly header?: HTTPHeaderMatch };
 
 /**
  * What happens to the requests of one path match. Actions that also match a header, as those of a canary do, come
  * first.
  */
-export type PathRules = Entry & { readonly actions: readonly Action[] };
+export type PathRules = LocationEntry & { readonly actions: readonly RuleAction[] };
 
-export function rulesOf(conversion: Conversion, server: Server, arrival: Arrival): readonly PathRules[] {
-  const entries = server.locations.flatMap((location) => entriesOf({ ...conversion, server, location }, arrival));
-  const isOfServer = ({ redirect }: Entry) => Number(redirect !== undefined && server.statements.includes(redirect));
-  const ordered = keepOrder(reachable(entries.toSorted((left, right) => isOfServer(right) - isOfServer(left))));
-  return ordered.map((entry) => ({ ...entry, actions: actionsOf(entry, arrival) }));
+export function convertServerRules(
+  conversion: NginxConversion,
+  server: NginxServer,
+  schemes: ClientScheme,
+): readonly PathRules[] {
+  const entries = server.locations.flatMap((location) => entriesOf({ ...conversion, server, location }, schemes));
+  const isOfServer = ({ redirect }: LocationEntry) =>
+    Number(redirect !== undefined && server.statements.includes(redirect));
+  const ordered = preserveNginxOrder(
+    reachable(entries.toSorted((left, right) => isOfServer(right) - isOfServer(left))),
+  );
+  return ordered.map((entry) => ({ ...entry, actions: actionsOf(entry, schemes) }));
 }
 
 /** The rewrites and redirects that can apply to a location, up to the first unconditional one. */
-function rewritesAt(scope: Scope, { scheme }: Arrival): readonly StatedRewrite[] {
+function rewritesAt(scope: LocationScope, { scheme }: ClientScheme): readonly StatedRewrite[] {
   const { server, location, controller, notes } = scope;
-  const all = ofKind(statementsAt(server, location), "rewrite").filter(({ when, topic }) => {
-    if (when?.variable === "scheme" && server.tls === undefined && !isOn(controller, "use-forwarded-headers"))
+  const all = statementsOfKind(statementsAt(server, location), "rewrite").filter(({ when, topic }) => {
+    if (
+      when?.variable === "scheme" &&
+      server.tls === undefined &&
+      !isConfigEnabled(controller, "use-forwarded-headers")
+    )
       notes.confirm(
-        about(scope, topic),
+        noteSubject(scope, topic),
         "the redirect depends on the scheme: behind a load balancer that terminates TLS, set clients.trustedProxies to avoid a redirect loop",
       );
     if (when?.variable === "host" && server.host.includes("*"))
-      notes.confirm(about(scope, topic, "left-out"), "a redirect for some hosts of a wildcard is not imported");
-    return when === undefined || holds(when, when.variable === "host" ? server.host : scheme);
+      notes.confirm(noteSubject(scope, topic, "left-out"), "a redirect for some hosts of a wildcard is not imported");
+    return when === undefined || conditionHolds(when, when.variable === "host" ? server.host : scheme);
   });
   const last = all.findIndex(isUnconditional);
   return last === -1 ? all : all.slice(0, last + 1);
 }
 
-function entriesOf(scope: Scope, arrival: Arrival): readonly Entry[] {
+function entriesOf(scope: LocationScope, schemes: ClientScheme): readonly LocationEntry[] {
   const { server, location, notes } = scope;
-  const entries: Entry[] = [];
+  const entries: LocationEntry[] = [];
   const match = locationMatch(scope);
   const stem = location.path.slice(0, -1);
   if (location.path.endsWith("/") && slashLocation(server, stem) === location) {
@@ -64,16 +86,16 @@ function entriesOf(scope: Scope, arrival: Arrival): readonly Entry[] {
       status: 301,
       keepsQuery: true,
     } as const;
-    entries.push({ scope, match: exact(stem), redirect });
+    entries.push({ scope, match: exactMatch(stem), redirect });
   }
-  for (const redirect of rewritesAt(scope, arrival)) {
+  for (const redirect of rewritesAt(scope, schemes)) {
     if (redirect.status === undefined || isUnconditional(redirect)) continue;
     const own = patternMatch(redirect.pattern);
     if (findLocation(server, literalStart(redirect.pattern)) === location)
       entries.push({ scope, match: own, redirect });
     else if (own.type !== "Exact" && match.start.startsWith(own.start) && !server.statements.includes(redirect))
       notes.confirm(
-        about(scope, redirect.topic, "left-out"),
+        noteSubject(scope, redirect.topic, "left-out"),
         `the redirect for ${redirect.pattern} is not imported for the path ${location.path}`,
       );
   }
@@ -84,7 +106,7 @@ function entriesOf(scope: Scope, arrival: Arrival): readonly Entry[] {
  * Drops the entries that no request reaches. nginx takes the first regular expression that matches, so one can hide
  * later ones.
  */
-function reachable(entries: readonly Entry[]): readonly Entry[] {
+function reachable(entries: readonly LocationEntry[]): readonly LocationEntry[] {
   const seen = new Set<string>();
   const prefixes: string[] = [];
   return entries.filter(({ scope, match: { type, value, start } }) => {
@@ -94,7 +116,7 @@ function reachable(entries: readonly Entry[]): readonly Entry[] {
     if (server.isRegex && type === "PathPrefix") prefixes.push(start.replace(/\/?$/, "/"));
     if (isHidden && !location.isFallback)
       notes.add(
-        about(scope, "rules"),
+        noteSubject(scope, "rules"),
         "not served",
         `path ${location.path}: another path of the host takes all its requests`,
       );
@@ -102,21 +124,21 @@ function reachable(entries: readonly Entry[]): readonly Entry[] {
   });
 }
 
-function actionsOf(entry: Entry, arrival: Arrival): readonly Action[] {
+function actionsOf(entry: LocationEntry, schemes: ClientScheme): readonly RuleAction[] {
   const { scope, match } = entry;
   const { server, location, controller } = scope;
   checkGuards(scope);
   const statements = statementsAt(server, location);
-  const rewrites = rewritesAt(scope, arrival);
+  const rewrites = rewritesAt(scope, schemes);
   const stated = entry.redirect ?? rewrites.find((each) => each.status !== undefined && isUnconditional(each));
-  const redirect = stated && convertRedirect(scope, stated, match, arrival.scheme);
+  const redirect = stated && convertRedirect(scope, stated, match, schemes.scheme);
   if (stated && redirect) {
     if (entry.redirect === undefined && !server.statements.includes(stated) && !stated.when)
       confirmFallback(scope, stated.content ? "answer" : "redirect");
     const access = accessFilters(
       scope,
       statements.includes(stated) ? statements.slice(0, statements.indexOf(stated)) : statements,
-      arrival.scheme,
+      schemes.scheme,
       false,
     );
     return [
@@ -125,34 +147,34 @@ function actionsOf(entry: Entry, arrival: Arrival): readonly Action[] {
           ...redirect.filters,
           ...access,
           ...corsFilters(scope),
-          ...headerFilters(scope, arrival, { isForwarding: false, location: redirect.location }),
+          ...headerFilters(scope, schemes, { isForwarding: false, location: redirect.location }),
         ],
       },
     ];
   }
-  if (arrival.scheme === "http" && redirectsToHttps(server, location, controller)) return [httpsRedirect(scope)];
+  if (schemes.scheme === "http" && redirectsToHttps(server, location, controller)) return [httpsRedirect(scope)];
   const logins = loginFilters(scope);
   if (logins.length > 0) confirmFallback(scope, "login");
-  const guards = [...accessFilters(scope, statements, arrival.scheme, true), ...logins];
+  const guards = [...accessFilters(scope, statements, schemes.scheme, true), ...logins];
   if (location.backend === undefined) return notFound(scope, guards);
   const actions = forward(
     entry,
-    arrival,
+    schemes,
     location.backend,
     rewrites.filter(({ status }) => status === undefined),
   );
   return actions.map((action) => ({ ...action, filters: [...guards, ...action.filters] }));
 }
 
-function confirmFallback(scope: Scope, what: string): void {
+function confirmFallback(scope: LocationScope, what: string): void {
   if (scope.location.isFallback)
     scope.notes.confirm(
-      about(scope, "other-paths"),
+      noteSubject(scope, "other-paths"),
       `as in nginx, its ${what} applies to all other paths of the host too, because no Ingress has the path /`,
     );
 }
 
-function httpsRedirect({ notes, controller }: Scope): Action {
+function httpsRedirect({ notes, controller }: LocationScope): RuleAction {
   notes.add(
     { topic: "ssl-redirect", difference: "https-redirect" },
     "differs",
@@ -175,7 +197,10 @@ export const widerHosts = (host: string): readonly string[] =>
  * A rule that returns 404. Without it, unmatched requests would fall through to the rules of wildcard hostnames, which
  * does not happen in nginx.
  */
-function notFound({ server, servers, needs }: Scope, guards: readonly Filter[]): readonly Action[] {
+function notFound(
+  { server, servers, needs }: LocationScope,
+  guards: readonly ConvertedFilter[],
+): readonly RuleAction[] {
   if (guards.length === 0 && !widerHosts(server.host).some((host) => servers.has(host))) return [];
   needs.add("fault");
   const typedConfig = {
@@ -188,17 +213,17 @@ function notFound({ server, servers, needs }: Scope, guards: readonly Filter[]):
 }
 
 function forward(
-  { scope, match }: Entry,
-  arrival: Arrival,
-  backend: Backend,
+  { scope, match }: LocationEntry,
+  schemes: ClientScheme,
+  backend: IngressBackend,
   [rewrite, second]: readonly StatedRewrite[],
-): readonly Action[] {
+): readonly RuleAction[] {
   if (rewrite && second)
-    block(scope, rewrite.topic, "a rule can have only one rewrite: give each rewrite its own path", {
+    blockLocation(scope, rewrite.topic, "a rule can have only one rewrite: give each rewrite its own path", {
       open: "use only the first",
     });
   if (rewrite && scope.server.statements.includes(rewrite))
-    block(
+    blockLocation(
       scope,
       rewrite.topic,
       "nginx selects the location after this rewrite, but Envoy selects the route before it",
@@ -208,25 +233,25 @@ function forward(
   const host = upstreamHost(scope);
   // URLRewrite takes no port, so a host with one is set by `headerFilters` instead.
   const hostname = host !== undefined && isName(host) ? host : undefined;
-  const filters: readonly Filter[] = [
+  const filters: readonly ConvertedFilter[] = [
     ...(path || hostname
       ? [{ type: "URLRewrite", urlRewrite: { ...(hostname && { hostname }), ...(path && { path }) } } as const]
       : []),
     ...rewriting,
     ...corsFilters(scope),
     ...trafficFilters(scope),
-    ...headerFilters(scope, arrival, { isForwarding: true, host: hostname ? undefined : host }),
+    ...headerFilters(scope, schemes, { isForwarding: true, host: hostname ? undefined : host }),
   ];
   const fields = experimentalFields(scope);
-  return branchesOf(scope, backend).map((branch) => ({ filters, ...branch, ...fields }));
+  return canaryBranches(scope, backend).map((branch) => ({ filters, ...branch, ...fields }));
 }
 
-function upstreamHost(scope: Scope): string | undefined {
+function upstreamHost(scope: LocationScope): string | undefined {
   const host = withConstants(scope, scope.location.settings.get("upstream-vhost") ?? "$host");
   if (/^[\w.-]+(?::\d{1,5})?$/.test(host)) return host;
   if (!hostVariables.includes(host.slice(1)))
     scope.notes.confirm(
-      about(scope, "upstream-vhost"),
+      noteSubject(scope, "upstream-vhost"),
       `${host} is not a hostname, so the Service gets the Host of the request`,
     );
   return undefined;

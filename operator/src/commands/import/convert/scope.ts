@@ -2,9 +2,9 @@ import type { HTTPFilterSpec, LoggedRoute } from "@gatewright/crd-types/config/v
 import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { DatabaseKind } from "../../../core/lib/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
-import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
-import { blockedChoices, denial, type Difference, type Notes, type Subject } from "../report/notes.ts";
-import type { Output } from "./output.ts";
+import { type NginxConfig, type NginxLocation, type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
+import { blockedChoices, denial, type ImportNotes, type KnownDifference, type NoteSubject } from "../report/notes.ts";
+import type { ImportOutput } from "./output.ts";
 
 export type ConvertOptions = {
   readonly channel: Channel;
@@ -15,34 +15,34 @@ export type ConvertOptions = {
 };
 
 /** The conversion of one IngressClass. */
-export type Conversion = Site & {
+export type NginxConversion = NginxConfig & {
   readonly options: ConvertOptions;
-  readonly notes: Notes;
-  readonly output: Output;
+  readonly notes: ImportNotes;
+  readonly output: ImportOutput;
   /** What the GatewayClass must allow or have. */
   readonly needs: Set<"fault" | "unverified TLS" | DatabaseKind>;
   /** Locations that return 403, because something that they need cannot be imported. */
-  readonly closed: Set<Location>;
+  readonly closed: Set<NginxLocation>;
   /** The routes of the Ingresses that switch the access log off. */
   readonly unlogged: LoggedRoute[];
 };
 
-export type Scope = Conversion & { readonly server: Server; readonly location: Location };
+export type LocationScope = NginxConversion & { readonly server: NginxServer; readonly location: NginxLocation };
 
 /** A filter of the Gateway API, or the spec of an HTTPFilter. `purpose` becomes part of that HTTPFilter's name. */
-export type Filter = HTTPRouteFilter | { readonly purpose: string; readonly spec: HTTPFilterSpec };
+export type ConvertedFilter = HTTPRouteFilter | { readonly purpose: string; readonly spec: HTTPFilterSpec };
 
 /** A rule without its matches. */
-export type RuleBody = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly Filter[] };
+export type RuleBody = Omit<HTTPRouteRule, "filters" | "matches"> & { readonly filters: readonly ConvertedFilter[] };
 
 /** The subject of a note: the Ingress or the ConfigMap that has the setting. */
-export function about(
-  { server, location: { settings }, controller }: Scope,
+export function noteSubject(
+  { server, location: { settings }, controller }: LocationScope,
   topic: string,
-  difference?: Difference,
-): Subject {
+  difference?: KnownDifference,
+): NoteSubject {
   const rest = { hosts: [server.host], ...(difference && { difference }) };
-  const owner = /^(?:server-snippet|app-root|auth-tls-)/.test(topic) ? firstWith(server, topic) : settings;
+  const owner = /^(?:server-snippet|app-root|auth-tls-)/.test(topic) ? oldestWithAnnotation(server, topic) : settings;
   const key = owner?.own.has(topic)
     ? undefined
     : [topic, `global-${topic}`].find((each) => controller.config.has(each));
@@ -55,18 +55,18 @@ export function about(
  * Reports a setting that cannot be imported. If the user has decided on one of `choices`, returns it. Otherwise it
  * closes the location, which then returns 403.
  */
-export function block(
-  scope: Scope,
+export function blockLocation(
+  scope: LocationScope,
   topic: string,
   why: string,
   choices: Readonly<Record<string, string>> = blockedChoices,
 ): string | undefined {
   const { notes, closed, location } = scope;
-  const answer = notes.ask(about(scope, topic), why, { ...denial, ...choices }, "blocked");
-  if (answer === "open") notes.add(about(scope, topic, "left-out"), "differs", "requests are served without it");
+  const answer = notes.ask(noteSubject(scope, topic), why, { ...denial, ...choices }, "blocked");
+  if (answer === "open") notes.add(noteSubject(scope, topic, "left-out"), "differs", "requests are served without it");
   if (answer !== undefined && answer !== "deny") return answer;
   closed.add(location);
-  notes.add(about(scope, topic, "blocked"), "differs", "its paths return 403");
+  notes.add(noteSubject(scope, topic, "blocked"), "differs", "its paths return 403");
   return undefined;
 }
 
@@ -74,5 +74,5 @@ export function block(
 export const formatSeconds = (seconds: number): string =>
   seconds < 100_000 ? `${seconds}s` : `${Math.min(99_999, Math.ceil(seconds / 3600))}h`;
 
-export const chunks = <T>(items: readonly T[], size: number): T[][] =>
+export const chunked = <T>(items: readonly T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));

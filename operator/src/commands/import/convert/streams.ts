@@ -1,23 +1,26 @@
 // https://kubernetes.github.io/ingress-nginx/user-guide/exposing-tcp-udp-services/
 import type { Listener, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { dataOf, keyOf } from "../input/objects.ts";
-import { type Controller, isOn } from "../nginx/controller.ts";
+import { dataOf, namespacedName } from "../input/objects.ts";
+import { isConfigEnabled, type NginxController } from "../nginx/controller.ts";
 import { isPort } from "../nginx/ingress.ts";
 import { resolvePort } from "../nginx/servers.ts";
-import { isReference, parseCount, qualified } from "../nginx/values.ts";
-import { addPolicy } from "./backends.ts";
-import { manifest, nameOf, sourceAnnotation } from "./output.ts";
-import type { Conversion } from "./scope.ts";
+import { isReference, parseCount, parseNamespacedRef } from "../nginx/values.ts";
+import { addServicePolicy } from "./backends.ts";
+import { createManifest, joinObjectName, sourceAnnotation } from "./output.ts";
+import type { NginxConversion } from "./scope.ts";
 
 /** The entries of tcp-services and udp-services: `port: namespace/name:port[:PROXY[:PROXY]]`. */
-export const streamsOf = (controller: Controller) =>
+export const parseStreamServices = (controller: NginxController) =>
   (["TCP", "UDP"] as const).flatMap((protocol) => {
     const source = controller.streams[protocol];
     return source === undefined
       ? []
       : [...dataOf(source)].map(([topic, value]) => {
           const [service = "", target = "", decodes, encodes] = value.trim().split(":");
-          const backend = resolvePort({ ...qualified(service, ""), port: parseCount(target) ?? target }, controller);
+          const backend = resolvePort(
+            { ...parseNamespacedRef(service, ""), port: parseCount(target) ?? target },
+            controller,
+          );
           const port = parseCount(topic) ?? 0;
           const isValid = isPort(port) && port !== 80 && port !== 443 && isReference(backend) && isPort(backend.port);
           return {
@@ -34,11 +37,11 @@ export const streamsOf = (controller: Controller) =>
   });
 
 export function addStreams(
-  conversion: Conversion,
+  conversion: NginxConversion,
   addListener: (name: string, listener: Omit<Listener, "name">) => ParentReference,
 ): void {
   const { controller, notes, output } = conversion;
-  for (const { source, topic, protocol, port, backend, isValid, decodes, encodes } of streamsOf(controller)) {
+  for (const { source, topic, protocol, port, backend, isValid, decodes, encodes } of parseStreamServices(controller)) {
     const subject = { source, topic };
     const { namespace, name } = backend;
     if (!isValid)
@@ -50,22 +53,22 @@ export function addStreams(
     else if (typeof backend.port === "string")
       notes.confirm(
         subject,
-        `left out, because the input has no Service ${keyOf(backend)} with the port "${backend.port}"`,
+        `left out, because the input has no Service ${namespacedName(backend)} with the port "${backend.port}"`,
       );
     else {
       const listener = `${protocol.toLowerCase()}-${port}`;
       const metadata = {
-        name: nameOf(controller.className, listener),
+        name: joinObjectName(controller.className, listener),
         namespace,
-        annotations: { [sourceAnnotation]: `ConfigMap ${keyOf(source)}` },
+        annotations: { [sourceAnnotation]: `ConfigMap ${namespacedName(source)}` },
       };
       const spec = {
         parentRefs: [addListener(listener, { port, protocol })],
         rules: [{ backendRefs: [{ name, port: backend.port }] }],
       };
-      output.add(`${namespace}/_streams.yaml`, manifest(`${protocol}Route`, metadata, spec));
-      if (encodes) addPolicy(conversion, backend, { proxyProtocol: "V1" });
-      if (protocol === "TCP" && decodes !== isOn(controller, "use-proxy-protocol"))
+      output.add(`${namespace}/_streams.yaml`, createManifest(`${protocol}Route`, metadata, spec));
+      if (encodes) addServicePolicy(conversion, backend, { proxyProtocol: "V1" });
+      if (protocol === "TCP" && decodes !== isConfigEnabled(controller, "use-proxy-protocol"))
         notes.confirm(
           subject,
           "use-proxy-protocol applies to all TCP ports of a Gateway: move this port to a Gateway of its own",

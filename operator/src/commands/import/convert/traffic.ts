@@ -1,19 +1,19 @@
 // Limits, timeouts, CORS, mirrors, error pages, the cache and sessions of a rule that forwards requests.
 import { errorBackend } from "../nginx/servers.ts";
-import { corsOf, type RateLimit, usualIdleSeconds } from "../nginx/settings.ts";
-import { parseCount, parseList, parseRange } from "../nginx/values.ts";
-import { backendRef, traceUrl } from "./backends.ts";
-import { cache } from "./cache.ts";
-import { about, type RuleBody, type Filter, formatSeconds, type Scope } from "./scope.ts";
+import { corsSettingsOf, defaultIdleSeconds, type RateLimit } from "../nginx/settings.ts";
+import { normalizeCidr, parseCount, parseList } from "../nginx/values.ts";
+import { resolveUrlBackend, toBackendRef } from "./backends.ts";
+import { convertCache } from "./cache.ts";
+import { type ConvertedFilter, formatSeconds, type LocationScope, noteSubject, type RuleBody } from "./scope.ts";
 
-export const trafficFilters = (scope: Scope): readonly Filter[] =>
-  [rateLimit, bodyLimit, idleTimeout, mirror, errorPages, cache].flatMap((convert) => convert(scope) ?? []);
+export const trafficFilters = (scope: LocationScope): readonly ConvertedFilter[] =>
+  [rateLimit, bodyLimit, idleTimeout, mirror, errorPages, convertCache].flatMap((convert) => convert(scope) ?? []);
 
 function bodyLimit({
   location: {
     settings: { maxBodyBytes },
   },
-}: Scope): Filter | undefined {
+}: LocationScope): ConvertedFilter | undefined {
   if (maxBodyBytes === 0) return undefined;
   const maxSize = maxBodyBytes % 1024 ** 2 === 0 ? `${maxBodyBytes / 1024 ** 2}Mi` : String(maxBodyBytes);
   return { purpose: "body", spec: { bodyLimit: { maxSize } } };
@@ -24,13 +24,13 @@ function idleTimeout({
     settings: { idleSeconds },
   },
   controller,
-}: Scope): Filter | undefined {
-  return idleSeconds === usualIdleSeconds(controller)
+}: LocationScope): ConvertedFilter | undefined {
+  return idleSeconds === defaultIdleSeconds(controller)
     ? undefined
     : { purpose: "idle", spec: { idleTimeout: formatSeconds(idleSeconds) } };
 }
 
-function rateLimit(scope: Scope): Filter | undefined {
+function rateLimit(scope: LocationScope): ConvertedFilter | undefined {
   const { location, controller, notes } = scope;
   const { limits, get } = location.settings;
   const perMinute = ({ requests, per }: RateLimit) => (per === "1s" ? requests * 60 : requests);
@@ -38,14 +38,17 @@ function rateLimit(scope: Scope): Filter | undefined {
   if (limit === undefined) return undefined;
   const { topic, requests, per, burst } = limit;
   for (const other of others)
-    notes.confirm(about(scope, other.topic), `a rule has one rate limit, so only the lower rate of ${topic} applies`);
+    notes.confirm(
+      noteSubject(scope, other.topic),
+      `a rule has one rate limit, so only the lower rate of ${topic} applies`,
+    );
   notes.add(
-    about(scope, topic),
+    noteSubject(scope, topic),
     "differs",
     "each rule has its own counter; nginx counts all paths of an Ingress together",
   );
   const exempt = parseList(get("limit-allowlist") ?? get("limit-whitelist")).flatMap(
-    (range) => parseRange(range) ?? [],
+    (range) => normalizeCidr(range) ?? [],
   );
   const status = parseCount(controller.config.get("limit-req-status-code")) ?? 503;
   // nginx has a separate counter for each IPv6 address.
@@ -60,14 +63,14 @@ function rateLimit(scope: Scope): Filter | undefined {
 
 const corsMethods = ["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH", "*"] as const;
 
-export function corsFilters(scope: Scope): readonly Filter[] {
+export function corsFilters(scope: LocationScope): readonly ConvertedFilter[] {
   const {
     location: { settings },
     notes,
   } = scope;
-  const stated = corsOf(settings);
+  const stated = corsSettingsOf(settings);
   if (stated === undefined) return [];
-  const subject = about(scope, settings.own.has("enable-cors") ? "enable-cors" : "configuration-snippet", "cors");
+  const subject = noteSubject(scope, settings.own.has("enable-cors") ? "enable-cors" : "configuration-snippet", "cors");
   const allowOrigins = stated.allowOrigins.filter((origin) =>
     /^(?:\*|https?:\/\/(?:\*\.)?[a-z0-9.-]+(?::\d+)?)$/i.test(origin),
   );
@@ -96,7 +99,7 @@ export function corsFilters(scope: Scope): readonly Filter[] {
   return allowOrigins.length === 0 ? [] : [{ type: "CORS", cors }];
 }
 
-function mirror(scope: Scope): Filter | undefined {
+function mirror(scope: LocationScope): ConvertedFilter | undefined {
   const topic = "mirror-target";
   const stated = scope.location.settings.get(topic);
   if (stated === undefined) return undefined;
@@ -104,14 +107,14 @@ function mirror(scope: Scope): Filter | undefined {
   const target =
     origin === undefined
       ? "a mirror gets the path of the request, so the URL must be a host and $request_uri"
-      : traceUrl(scope, origin, topic);
+      : resolveUrlBackend(scope, origin, topic);
   if (typeof target !== "string")
-    return { type: "RequestMirror", requestMirror: { backendRef: backendRef(scope, target.backend) } };
-  scope.notes.confirm(about(scope, topic), `requests are not mirrored: ${target}`);
+    return { type: "RequestMirror", requestMirror: { backendRef: toBackendRef(scope, target.backend) } };
+  scope.notes.confirm(noteSubject(scope, topic), `requests are not mirrored: ${target}`);
   return undefined;
 }
 
-function errorPages(scope: Scope): Filter | undefined {
+function errorPages(scope: LocationScope): ConvertedFilter | undefined {
   const {
     location: { settings, backend },
     controller,
@@ -122,7 +125,7 @@ function errorPages(scope: Scope): Filter | undefined {
   const pages = errorBackend(settings, controller);
   if (pages === undefined) {
     notes.confirm(
-      about(scope, "custom-http-errors"),
+      noteSubject(scope, "custom-http-errors"),
       "there is no default backend to serve the error pages, so clients get the errors of the Service",
     );
     return undefined;
@@ -137,20 +140,23 @@ function errorPages(scope: Scope): Filter | undefined {
   const setHeaders = Object.entries(headers).map(([header, value]) => ({ name: header, value: String(value) }));
   return {
     purpose: "errors",
-    spec: { errorPages: { backendRef: backendRef(scope, pages, "HTTPFilter"), statuses, setHeaders } },
+    spec: { errorPages: { backendRef: toBackendRef(scope, pages, "HTTPFilter"), statuses, setHeaders } },
   };
 }
 
 /** The fields of a rule that only the experimental channel has. */
-export const experimentalFields = (scope: Scope): Omit<RuleBody, "filters"> => ({ ...session(scope), ...retry(scope) });
+export const experimentalFields = (scope: LocationScope): Omit<RuleBody, "filters"> => ({
+  ...session(scope),
+  ...retry(scope),
+});
 
-function session(scope: Scope): Pick<RuleBody, "sessionPersistence"> {
+function session(scope: LocationScope): Pick<RuleBody, "sessionPersistence"> {
   const { location, server, options, notes } = scope;
   const { get } = location.settings;
   if (get("affinity") !== "cookie") return {};
   if (options.channel === "standard") {
     notes.confirm(
-      about(scope, "affinity", "no-session"),
+      noteSubject(scope, "affinity", "no-session"),
       "the standard channel has no session persistence, so the requests of a client go to any pod",
     );
     return {};
@@ -167,7 +173,7 @@ function session(scope: Scope): Pick<RuleBody, "sessionPersistence"> {
 }
 
 /** Converts `proxy-next-upstream`. Even without `retry`, Gatewright tries another pod if a request was not sent. */
-function retry(scope: Scope): Pick<RuleBody, "retry"> {
+function retry(scope: LocationScope): Pick<RuleBody, "retry"> {
   const { get } = scope.location.settings;
   const topic = "proxy-next-upstream";
   const codes = [...new Set(get(topic)?.match(/(?<=http_)[45]\d\d/g))].map(Number);
@@ -175,7 +181,7 @@ function retry(scope: Scope): Pick<RuleBody, "retry"> {
   if (codes.length === 0 || attempts === 0) return {};
   if (scope.options.channel === "standard") {
     scope.notes.add(
-      about(scope, topic),
+      noteSubject(scope, topic),
       "differs",
       `the standard channel has no retries, so clients get ${codes.join(", ")} from the first pod`,
     );
@@ -185,7 +191,7 @@ function retry(scope: Scope): Pick<RuleBody, "retry"> {
   const isWanted =
     get(topic)?.includes("non_idempotent") ||
     scope.notes.ask(
-      about(scope, topic),
+      noteSubject(scope, topic),
       `a retry after ${codes.join(", ")} would repeat POST requests too`,
       choices,
     ) === "retry";

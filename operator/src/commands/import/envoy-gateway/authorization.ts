@@ -1,15 +1,15 @@
-// In `authorization`, the first rule that matches a request decides. The policies of `rbac` have no order, so each
-// policy excludes the requests of earlier rules with the opposite action.
+// In `convertAuthorization`, the first rule that matches a request decides. The policies of `rbac` have no order, so
+// each policy excludes the requests of earlier rules with the opposite action.
 import { escapeRegex } from "../../../core/lib/index.ts";
-import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { type Field, unlessEmpty } from "./field.ts";
-import { logins, overlap, readBy, setBy } from "./guard-headers.ts";
-import type { Features } from "./policies.ts";
-import { chunks } from "../convert/scope.ts";
+import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
+import { type SpecField, unlessEmpty } from "./field.ts";
+import { authFeatures, headersOverlap, readBy, setBy } from "./guard-headers.ts";
+import type { FeatureReader } from "./policies.ts";
+import { chunked } from "../convert/scope.ts";
 
-const allows = (rule: Field): boolean => rule.at("action").text === "Allow";
-const rangesOf = (rule: Field): readonly string[] => rule.at("principal.clientCIDRs").texts;
-const placesOf = (rule: Field): readonly Field[] => rule.at("principal.clientIPGeoLocations").items;
+const allows = (rule: SpecField): boolean => rule.at("action").text === "Allow";
+const rangesOf = (rule: SpecField): readonly string[] => rule.at("principal.clientCIDRs").texts;
+const geolocationsOf = (rule: SpecField): readonly SpecField[] => rule.at("principal.clientIPGeoLocations").items;
 
 const join =
   (operator: string) =>
@@ -28,7 +28,7 @@ export function cidrRange(cidr: string) {
 const hasHeader = (name: string, values: readonly string[]) =>
   anyOf(values.map((exact) => ({ header: { name, stringMatch: { exact } } })));
 
-function hasPath(field: Field): readonly object[] {
+function hasPath(field: SpecField): readonly object[] {
   if (!field.isSet) return [];
   const [type, value] = [field.at("type").text, field.at("value").text ?? "/"];
   const prefix = value.replace(/\/$/, "");
@@ -47,15 +47,15 @@ function hasClaim(names: readonly string[], value: object): object {
   return { sourcedMetadata: { metadataMatcher: { filter: "envoy.filters.http.jwt_authn", path, value } } };
 }
 
-function hasClaims({ verdicts }: Conversion, field: Field, features: Features): readonly object[] {
+function hasClaims({ verdicts }: EnvoyGatewayConversion, field: SpecField, features: FeatureReader): readonly object[] {
   if (!field.isSet) return [];
   const text = (exact: string) => ({ stringMatch: { exact } });
   const inList = (exact: string) => ({ listMatch: { oneOf: text(exact) } });
   const asWord = (word: string) => ({ stringMatch: { safeRegex: { regex: `(?:.* )?${escapeRegex(word)}(?: .*)?` } } });
   const hasWord = (name: string, word: string) => [inList(word), asWord(word)].map((value) => hasClaim([name], value));
-  // All providers store their claims in one place, so the issuer tells them apart.
+  // All providers store their claims under one key, so only the issuer distinguishes them.
   const providers = features("jwt").at("providers").items;
-  const issuerOf = (provider: Field | undefined) => provider?.at("issuer").text ?? "";
+  const issuerOf = (provider: SpecField | undefined) => provider?.at("issuer").text ?? "";
   const issuer = issuerOf(providers.find((each) => each.at("name").text === field.at("provider").text));
   const namesakes = providers.filter((each) => issuerOf(each) === issuer);
   if (namesakes.length !== 1 || (issuer === "" && providers.length > 1))
@@ -78,17 +78,17 @@ function hasClaims({ verdicts }: Conversion, field: Field, features: Features): 
   ];
 }
 
-/** Envoy Gateway runs extensions before `authorization` and rate limits. Gatewright runs them afterwards. */
-export function checkExtensions({ all, verdicts }: Conversion, headers: Field): void {
+/** Envoy Gateway runs extensions before `convertAuthorization` and rate limits. Gatewright runs them afterwards. */
+export function checkExtensionOrder({ all, verdicts }: EnvoyGatewayConversion, headers: SpecField): void {
   if (headers.items.length > 0 && all("EnvoyExtensionPolicy").length > 0)
     verdicts.refuse(headers, "it runs before extensions, so it sees what the client has sent", {
       ignore: "no extension sets or removes these headers",
     });
 }
 
-function conditionsOf(conversion: Conversion, rule: Field, features: Features): readonly object[] {
+function conditionsOf(conversion: EnvoyGatewayConversion, rule: SpecField, features: FeatureReader): readonly object[] {
   const headers = rule.at("principal.headers");
-  checkExtensions(conversion, headers);
+  checkExtensionOrder(conversion, headers);
   return [
     ...anyOf(rangesOf(rule).map((cidr) => ({ remoteIp: cidrRange(cidr) }))),
     ...hasHeader(":method", rule.at("operation.methods").texts),
@@ -101,9 +101,9 @@ function conditionsOf(conversion: Conversion, rule: Field, features: Features): 
 const maxPrincipals = 32;
 
 /** The clients of a rule that has either CIDR ranges or geolocations, as principals of the typed `rbac`. */
-function principalsOf({ needs }: Conversion, rule: Field): readonly object[] {
-  const countries = placesOf(rule).flatMap((place) => place.at("country").text?.toUpperCase() ?? []);
-  const asns = placesOf(rule).flatMap((place) => place.at("asn").value ?? []);
+function principalsOf({ needs }: EnvoyGatewayConversion, rule: SpecField): readonly object[] {
+  const countries = geolocationsOf(rule).flatMap((place) => place.at("country").text?.toUpperCase() ?? []);
+  const asns = geolocationsOf(rule).flatMap((place) => place.at("asn").value ?? []);
   if (countries.length > 0) needs.push(["databases", "country"]);
   if (asns.length > 0) needs.push(["databases", "asn"]);
   return [
@@ -115,14 +115,14 @@ function principalsOf({ needs }: Conversion, rule: Field): readonly object[] {
 
 /** Converts the rules to the typed `rbac`, which also works for TCP, TLS and UDP. */
 function addressLists(
-  conversion: Conversion,
-  field: Field,
-  rules: readonly Field[],
+  conversion: EnvoyGatewayConversion,
+  field: SpecField,
+  rules: readonly SpecField[],
   isOpen: boolean,
-): readonly Filter[] {
+): readonly PolicyFilter[] {
   const listOf = (action: string, all: readonly object[]) => ({
     action,
-    policies: chunks(all, maxPrincipals).map((principals, index) => ({
+    policies: chunked(all, maxPrincipals).map((principals, index) => ({
       name: `${action.toLowerCase()}-${index + 1}`,
       principals,
     })),
@@ -133,33 +133,37 @@ function addressLists(
       rbac: listOf("DENY", principalsOf(conversion, rule)),
       except: allowed && [{ clientCIDRs: allowed }],
     };
-    return allows(rule) ? [] : filterOf(field, `deny-${index + 1}`, spec);
+    return allows(rule) ? [] : createPolicyFilter(field, `deny-${index + 1}`, spec);
   });
   if (isOpen) return denials;
   const allowed = rules.filter(allows).flatMap((rule) => principalsOf(conversion, rule));
   const rbac =
     allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", [{ cidr: "0.0.0.0/0" }, { cidr: "::/0" }]);
-  return [...denials, filterOf(field, "allow", { rbac })];
+  return [...denials, createPolicyFilter(field, "allow", { rbac })];
 }
 
 /**
  * Whether the typed `rbac` can express a rule. Its exceptions take only CIDR ranges, so no deny rule may follow an
  * allowed geolocation.
  */
-function isAddressList(rule: Field, conditions: readonly object[], later: readonly Field[]): boolean {
-  const places = placesOf(rule);
-  if (places.length === 0) return rangesOf(rule).length > 0 && conditions.length === 1;
-  const isPlain = places.every((place) => place.at("country").isSet !== place.at("asn").isSet);
+function isAddressList(rule: SpecField, conditions: readonly object[], later: readonly SpecField[]): boolean {
+  const geolocations = geolocationsOf(rule);
+  if (geolocations.length === 0) return rangesOf(rule).length > 0 && conditions.length === 1;
+  const isPlain = geolocations.every((place) => place.at("country").isSet !== place.at("asn").isSet);
   return isPlain && conditions.length === 0 && (!allows(rule) || later.every(allows));
 }
 
-export function authorization(conversion: Conversion, field: Field, features: Features): readonly Filter[] {
+export function convertAuthorization(
+  conversion: EnvoyGatewayConversion,
+  field: SpecField,
+  features: FeatureReader,
+): readonly PolicyFilter[] {
   const rules = field.at("rules").items;
   const isOpen = field.at("defaultAction").text === "Allow";
   const conditions = rules.map((rule) => conditionsOf(conversion, rule, features));
   if (rules.every((rule, index) => isAddressList(rule, conditions[index] ?? [], rules.slice(index + 1))))
     return addressLists(conversion, field, rules, isOpen);
-  for (const rule of rules.filter((each) => placesOf(each).length > 0))
+  for (const rule of rules.filter((each) => geolocationsOf(each).length > 0))
     conversion.verdicts.refuse(
       rule.at("principal.clientIPGeoLocations"),
       "each rule must have only CIDR ranges, or only geolocations with a country or an asn, and no deny rule may follow an allowed geolocation",
@@ -184,9 +188,9 @@ export function authorization(conversion: Conversion, field: Field, features: Fe
     ...(isOpen ? [["default", unlessDenied([], rules.length)]] : []),
   ];
   const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
-  const filter = filterOf(field, "authorization", opaque("rbac", "RBACPerRoute", { rbac }));
+  const filter = createPolicyFilter(field, "authorization", opaqueFilterSpec("rbac", "RBACPerRoute", { rbac }));
   // After a different authentication filter, the same rules see different headers. So a route with its own
   // authentication needs its own copy of this filter.
-  const earlier = logins.map(features).filter((login) => overlap(setBy(login), readBy(field)));
+  const earlier = authFeatures.map(features).filter((login) => headersOverlap(setBy(login), readBy(field)));
   return [{ ...filter, key: filter.key + JSON.stringify(earlier.map(({ value }) => value)) }];
 }

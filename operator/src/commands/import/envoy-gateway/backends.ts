@@ -1,23 +1,22 @@
 // Backends become Services, and the settings of connections to backends become ServicePolicies.
 import { isIP } from "node:net";
-import { deepEqual, type Fields, fieldsOf, listOf, namespaceOf } from "../../../core/lib/index.ts";
-import { manifest, nameOf } from "../convert/output.ts";
-import { dig, keyOf, type SourceObject } from "../input/objects.ts";
+import { deepEqual, type Fields, fieldsOf, listOf, namespaceOf, parseDurationMs } from "../../../core/lib/index.ts";
+import { createManifest, joinObjectName } from "../convert/output.ts";
+import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import {
   addObject,
-  type Conversion,
-  describe,
+  describeObject,
+  type EnvoyGatewayConversion,
   isGranted,
   metadataFor,
-  referenceIn,
+  readReference,
   withoutRejected,
 } from "./conversion.ts";
-import { type Field, merged, specOf, unlessEmpty } from "./field.ts";
-import { featuresOf, type Policies } from "./policies.ts";
-import { addSession } from "./sessions.ts";
-import { isOfEnvoyGateway, type Route } from "./topology.ts";
+import { deepMerge, type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
+import { featuresOf, type PolicyIndex } from "./policies.ts";
+import { isOfEnvoyGateway, type SourceRoute } from "./topology.ts";
 
-export type Service = {
+export type BackendService = {
   readonly name: string;
   readonly namespace: string;
   readonly port: unknown;
@@ -30,17 +29,21 @@ const portName = "backend";
 const bundleGroup = "certificates.k8s.io";
 
 /** Envoy Gateway finds a ClusterTrustBundle in any group. */
-const lacksGroup = (ref: Field): boolean =>
+const lacksGroup = (ref: SpecField): boolean =>
   ref.at("kind").text === "ClusterTrustBundle" && ref.at("group").text !== bundleGroup;
 
-const authoritiesIn = (field: Field) =>
+const authoritiesIn = (field: SpecField) =>
   unlessEmpty(
-    field.at("caCertificateRefs").items.map((ref) => merged(ref.value, lacksGroup(ref) ? { group: bundleGroup } : {})),
+    field
+      .at("caCertificateRefs")
+      .items.map((ref) => deepMerge(ref.value, lacksGroup(ref) ? { group: bundleGroup } : {})),
   );
 
 /** Both implementations read the user's own BackendTLSPolicies, so the import only says what to change in them. */
-export function noteTrustBundles({ all, notes }: Conversion): void {
-  const refs = all("BackendTLSPolicy").flatMap((policy) => specOf(policy).at("validation.caCertificateRefs").items);
+export function noteTrustBundles({ all, notes }: EnvoyGatewayConversion): void {
+  const refs = all("BackendTLSPolicy").flatMap(
+    (policy) => specFieldOf(policy).at("validation.caCertificateRefs").items,
+  );
   for (const ref of refs.filter(lacksGroup))
     notes.confirm(
       ref.at("group").subject,
@@ -49,15 +52,15 @@ export function noteTrustBundles({ all, notes }: Conversion): void {
 }
 
 /** The validation of a Backend's certificate: that of a BackendTLSPolicy for it, or else its own. */
-function validationOf({ all }: Conversion, backend: SourceObject, host: string | undefined): unknown {
-  const tls = specOf(backend).at("tls");
-  const isTarget = (ref: Field) => isOfEnvoyGateway(ref) && ref.at("name").text === backend.name;
+function validationOf({ all }: EnvoyGatewayConversion, backend: SourceObject, host: string | undefined): unknown {
+  const tls = specFieldOf(backend).at("tls");
+  const isTarget = (ref: SpecField) => isOfEnvoyGateway(ref) && ref.at("name").text === backend.name;
   const policy = all("BackendTLSPolicy").find(
-    (each) => each.namespace === backend.namespace && specOf(each).at("targetRefs").items.some(isTarget),
+    (each) => each.namespace === backend.namespace && specFieldOf(each).at("targetRefs").items.some(isTarget),
   );
   const sni = tls.at("sni").text;
-  const own = policy && specOf(policy).at("validation");
-  if (own !== undefined) return merged(own.value, { hostname: sni, caCertificateRefs: authoritiesIn(own) });
+  const own = policy && specFieldOf(policy).at("validation");
+  if (own !== undefined) return deepMerge(own.value, { hostname: sni, caCertificateRefs: authoritiesIn(own) });
   const wellKnownCACertificates = tls.at("wellKnownCACertificates").value;
   return tls.isSet
     ? { hostname: sni ?? host, caCertificateRefs: authoritiesIn(tls), wellKnownCACertificates }
@@ -66,12 +69,12 @@ function validationOf({ all }: Conversion, backend: SourceObject, host: string |
 
 /** The Service of the cluster that a Backend stands for, if any. */
 function clusterServiceOf(
-  { lookup }: Conversion,
+  { lookup }: EnvoyGatewayConversion,
   backend: SourceObject,
   host: string | undefined,
   port: unknown,
-): Service | undefined {
-  const named = specOf(backend).at("kubernetesService");
+): BackendService | undefined {
+  const named = specFieldOf(backend).at("kubernetesService");
   if (named.isSet)
     return { name: named.at("name").text ?? "", namespace: backend.namespace, port: named.at("port").value };
   const [name = "", namespace = "", domain] = (host ?? "").split(".");
@@ -81,30 +84,39 @@ function clusterServiceOf(
   return domain === "svc" || isShort ? { name, namespace, port, host } : undefined;
 }
 
-const h2cOf = (backend: SourceObject): Field | undefined =>
-  specOf(backend)
+const h2cOf = (backend: SourceObject): SpecField | undefined =>
+  specFieldOf(backend)
     .at("appProtocols")
     .items.find(({ text }) => text?.endsWith("/h2c"));
 
 /** The import does not edit a Service of the cluster, so the user must give it the Backend's TLS and protocol. */
-function asExisting({ notes, verdicts }: Conversion, backend: SourceObject, service: Service, hasTls: boolean) {
-  const name = `Service ${keyOf(service)}`;
+function asExisting(
+  { notes, verdicts }: EnvoyGatewayConversion,
+  backend: SourceObject,
+  service: BackendService,
+  hasTls: boolean,
+) {
+  const name = `Service ${namespacedName(service)}`;
   if (hasTls)
-    verdicts.refuse(specOf(backend).at("tls"), `give ${name} a BackendTLSPolicy, which applies to all its routes`, {
-      ignore: "the Service has one",
-    });
+    verdicts.refuse(
+      specFieldOf(backend).at("tls"),
+      `give ${name} a BackendTLSPolicy, which applies to all its routes`,
+      {
+        ignore: "the Service has one",
+      },
+    );
   if (verdicts.isClosed(backend)) return undefined;
   const h2c = h2cOf(backend);
-  const alpn = specOf(backend).at("tls.alpnProtocols");
+  const alpn = specFieldOf(backend).at("tls.alpnProtocols");
   if (alpn.isSet) notes.confirm(alpn.subject, `it is left out: set protocol in a ServicePolicy for ${name}`);
   if (h2c) notes.confirm(h2c.subject, `it is left out: give the port of ${name} the appProtocol kubernetes.io/h2c`);
   return service;
 }
 
 /** Writes the Service for a Backend. Returns undefined if it cannot be converted. */
-function serviceFor(conversion: Conversion, backend: SourceObject): Service | undefined {
+function serviceFor(conversion: EnvoyGatewayConversion, backend: SourceObject): BackendService | undefined {
   const { verdicts } = conversion;
-  const spec = specOf(backend);
+  const spec = specFieldOf(backend);
   const endpoints = spec.at("endpoints").items.map((each) => {
     const address = each.at("ip.address").text ?? each.at("fqdn.hostname").text ?? "";
     const addressType = isIP(address) === 0 ? "FQDN" : `IPv${isIP(address)}`;
@@ -116,13 +128,13 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
   const existing = clusterServiceOf(conversion, backend, host, first?.port);
   if (existing !== undefined) return asExisting(conversion, backend, existing, validation !== undefined);
   if (verdicts.isClosed(backend)) return undefined;
-  const name = nameOf(backend.name.replaceAll(".", "-"), "backend").replace(/^\d/, "b$&");
+  const name = joinObjectName(backend.name.replaceAll(".", "-"), "backend").replace(/^\d/, "b$&");
   const metadata = metadataFor(backend, name);
   const ports = [{ name: portName, port: first?.port, appProtocol: h2cOf(backend) && "kubernetes.io/h2c" }];
   const slices = (host === undefined ? endpoints : []).map(({ address, addressType, port }, index) => {
     const labelled = { ...metadata, name: `${name}-${index + 1}`, labels: { "kubernetes.io/service-name": name } };
     return {
-      ...manifest("EndpointSlice", labelled),
+      ...createManifest("EndpointSlice", labelled),
       addressType,
       ports: [{ name: portName, port }],
       endpoints: [{ addresses: [address] }],
@@ -131,13 +143,15 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
   const skips = spec.at("tls.insecureSkipVerify").isTrue;
   const targetRefs = [{ group: "", kind: "Service", name }];
   const objects = [
-    manifest(
+    createManifest(
       "Service",
       metadata,
       host === undefined ? { clusterIP: "None", ports } : { type: "ExternalName", externalName: host, ports },
     ),
     ...slices,
-    ...(validation === undefined || skips ? [] : [manifest("BackendTLSPolicy", metadata, { targetRefs, validation })]),
+    ...(validation === undefined || skips
+      ? []
+      : [createManifest("BackendTLSPolicy", metadata, { targetRefs, validation })]),
   ];
   if (!objects.every((object) => addObject(conversion, backend, object))) return undefined;
   const service = { name, namespace: backend.namespace, port: first?.port, host };
@@ -146,21 +160,31 @@ function serviceFor(conversion: Conversion, backend: SourceObject): Service | un
 }
 
 /** Adds what a Backend's `tls` says to the ServicePolicy of its Service. */
-function addTlsSettings({ servicePolicies, needs }: Conversion, backend: SourceObject, service: Service): void {
-  const tls = specOf(backend).at("tls");
+function addTlsSettings(
+  { servicePolicies, needs }: EnvoyGatewayConversion,
+  backend: SourceObject,
+  service: BackendService,
+): void {
+  const tls = specFieldOf(backend).at("tls");
   const offers = tls.at("alpnProtocols").texts;
   const spec = {
     ...(tls.at("insecureSkipVerify").isTrue && { unverifiedTLS: { hostname: tls.at("sni").text ?? service.host } }),
     ...(offers.includes("h2") && { protocol: offers.includes("http/1.1") ? "Auto" : "HTTP2" }),
   };
-  if (Object.keys(spec).length === 0 || servicePolicies.has(keyOf(service))) return;
+  if (Object.keys(spec).length === 0 || servicePolicies.has(namespacedName(service))) return;
   if (spec.unverifiedTLS) needs.push(["unverifiedTLS", "Allow"]);
-  servicePolicies.set(keyOf(service), { source: backend, spec });
+  servicePolicies.set(namespacedName(service), { source: backend, spec });
 }
 
 /** The Service to which a reference to a Backend leads, or why there is none. */
-export function resolveBackend(conversion: Conversion, ref: Field): (Service & { isFallback: boolean }) | string {
-  const key = keyOf({ namespace: ref.at("namespace").text ?? ref.owner.namespace, name: ref.at("name").text ?? "" });
+export function resolveBackendService(
+  conversion: EnvoyGatewayConversion,
+  ref: SpecField,
+): (BackendService & { isFallback: boolean }) | string {
+  const key = namespacedName({
+    namespace: ref.at("namespace").text ?? ref.owner.namespace,
+    name: ref.at("name").text ?? "",
+  });
   const backend = conversion.lookup("Backend", key);
   if (backend === undefined) return `Backend ${key} is not in the input`;
   // Envoy Gateway refuses all Backends unless its administrator has enabled them.
@@ -174,19 +198,19 @@ export function resolveBackend(conversion: Conversion, ref: Field): (Service & {
   )
     conversion.notes.confirm(
       { source: backend, topic: `endpoints/${service.namespace}/${service.name}` },
-      `it leads to Service ${keyOf(service)}, so the import writes a ReferenceGrant into that namespace`,
+      `it leads to Service ${namespacedName(service)}, so the import writes a ReferenceGrant into that namespace`,
     );
   return service
-    ? { ...service, isFallback: specOf(backend).at("fallback").isTrue }
+    ? { ...service, isFallback: specFieldOf(backend).at("fallback").isTrue }
     : `Backend ${key} is not converted`;
 }
 
 /** The server that a filter calls. `field` has a `backendRef` or `backendRefs`. */
-export function serverIn(conversion: Conversion, field: Field): Fields | undefined {
+export function convertServerRef(conversion: EnvoyGatewayConversion, field: SpecField): Fields | undefined {
   const [ref = field.at("backendRef"), ...others] = field.at("backendRefs").items;
   if (!ref.isSet) return undefined;
   if (others.length > 0) conversion.notes.confirm(field.at("backendRefs").subject, "only the first server is called");
-  const { kind, name, namespace } = referenceIn(conversion, ref, "Service");
+  const { kind, name, namespace } = readReference(conversion, ref, "Service");
   if (!isOfEnvoyGateway(ref))
     return {
       ...(kind !== "Service" && { group: ref.at("group").text, kind }),
@@ -194,7 +218,7 @@ export function serverIn(conversion: Conversion, field: Field): Fields | undefin
       namespace,
       port: ref.at("port").value,
     };
-  const service = resolveBackend(conversion, ref);
+  const service = resolveBackendService(conversion, ref);
   if (typeof service !== "string") return { name: service.name, namespace: service.namespace, port: service.port };
   conversion.verdicts.refuse(ref.at("name"), service);
   return undefined;
@@ -205,14 +229,14 @@ export function serverIn(conversion: Conversion, field: Field): Fields | undefin
  * that this team uses.
  */
 function mayConfigure(
-  { notes }: Conversion,
-  routes: readonly Route[],
-  policies: Policies,
+  { notes }: EnvoyGatewayConversion,
+  routes: readonly SourceRoute[],
+  policies: PolicyIndex,
   policy: SourceObject,
   key: string,
 ): boolean {
   const namespace = namespaceOf(key);
-  const isChosen = ({ source, listeners }: Route) =>
+  const isChosen = ({ source, listeners }: SourceRoute) =>
     source.namespace === namespace &&
     (policy.kind === "EnvoyProxy" || listeners.some((listener) => policies.above(listener) === policy));
   if (policy.namespace === namespace || routes.some(isChosen)) return true;
@@ -222,9 +246,9 @@ function mayConfigure(
 }
 
 /** With the cluster IP, Envoy has no pods to choose from or to check. */
-function toClusterIp({ verdicts }: Conversion, chain: readonly SourceObject[], spec: Fields): Fields {
+function toClusterIp({ verdicts }: EnvoyGatewayConversion, chain: readonly SourceObject[], spec: Fields): Fields {
   const { loadBalancing: _balancing, healthCheck: _check, outlierDetection: _outliers, ...rest } = spec;
-  for (const field of chain.map(specOf).flatMap((each) => [each.at("loadBalancer"), each.at("healthCheck")]))
+  for (const field of chain.map(specFieldOf).flatMap((each) => [each.at("loadBalancer"), each.at("healthCheck")]))
     if (field.isSet)
       verdicts.refuse(
         field,
@@ -238,29 +262,29 @@ function toClusterIp({ verdicts }: Conversion, chain: readonly SourceObject[], s
  * all its routes.
  */
 export function addServicePolicies(
-  conversion: Conversion,
-  routes: readonly Route[],
-  policies: Policies,
-  routingOfGateways: ReadonlyMap<SourceObject, Field | undefined>,
+  conversion: EnvoyGatewayConversion,
+  routes: readonly SourceRoute[],
+  policies: PolicyIndex,
+  routingOfGateways: ReadonlyMap<SourceObject, SpecField | undefined>,
 ): void {
   const { notes, verdicts, output, servicePolicies } = conversion;
   const uses = routes.flatMap((route) =>
     route.rules.flatMap((rule) => {
       const chain = policies.chain(route, rule, route.listeners[0]);
-      const spec = fieldsOf(chain.map((policy): unknown => verdicts.settingsOf(policy)).reduce(merged, {}));
+      const spec = fieldsOf(chain.map((policy): unknown => verdicts.settingsOf(policy)).reduce(deepMerge, {}));
       const routing = [
         ...route.listeners.map(({ gateway }) => routingOfGateways.get(gateway)),
-        ...chain.map((policy) => specOf(policy).at("routingType")),
+        ...chain.map((policy) => specFieldOf(policy).at("routingType")),
       ].findLast((each) => each?.isSet);
       return rule.at("backendRefs").items.flatMap((ref) => {
         const stated = {
           namespace: ref.at("namespace").text ?? route.source.namespace,
           name: ref.at("name").text ?? "",
         };
-        const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : stated;
+        const service = isOfEnvoyGateway(ref) ? resolveBackendService(conversion, ref) : stated;
         const isService = typeof service !== "string" && /^(Service|Backend)$/.test(ref.at("kind").text ?? "Service");
         if (!isService) return [];
-        const use = { key: keyOf(service), route, source: chain.at(-1), spec, chain, rule };
+        const use = { key: namespacedName(service), route, source: chain.at(-1), spec, chain, rule };
         if (routing?.text !== "Service" || isOfEnvoyGateway(ref)) return use;
         return { ...use, source: use.source ?? routing.source, spec: toClusterIp(conversion, chain, spec) };
       });
@@ -290,7 +314,7 @@ export function addServicePolicies(
       notes.add(
         { source: route.source, topic: "service-settings" },
         "differs",
-        `its requests to Service ${key} get the load balancing, health checks and limits of ${describe(source)}`,
+        `its requests to Service ${key} get the load balancing, health checks and limits of ${describeObject(source)}`,
       );
     }
     const isShared = all.some(({ rule }) => rule.at("backendRefs").items.length > 1);
@@ -302,13 +326,50 @@ export function addServicePolicies(
     const spec = withoutRejected("ServicePolicy", { targetRefs: [{ name }], ...stated }, (path, why) =>
       notes.confirm(
         { source, topic: "backends" },
-        `${path} is left out of the ServicePolicies for ${describe(source)}: ${why}`,
+        `${path} is left out of the ServicePolicies for ${describeObject(source)}: ${why}`,
       ),
     );
     if (Object.keys(spec).length > 1 && /^[a-z0-9-]+\/[a-z0-9-]+$/.test(key))
       output.add(
         `${namespace}/_services.yaml`,
-        manifest("ServicePolicy", metadataFor(source, nameOf(name, "imported"), namespace), spec),
+        createManifest("ServicePolicy", metadataFor(source, joinObjectName(name, "imported"), namespace), spec),
       );
   }
+}
+
+// With a `ttl`, Envoy Gateway sets the cookie that it hashes. Our hash policies set no cookie, so the Service also gets
+// session persistence.
+
+/** `balancer` is the `loadBalancer` of the Service's policy. `isShared` says that a rule has other backends beside it. */
+function addSession(conversion: EnvoyGatewayConversion, key: string, balancer: SpecField, isShared: boolean): void {
+  const { notes, options } = conversion;
+  const cookie = balancer.at("consistentHash.cookie");
+  const ttl = cookie.at("ttl");
+  if (!ttl.isSet) return;
+  if (options.channel === "standard" || isShared) {
+    const why = isShared
+      ? "a rule has several backends: give it sessionPersistence"
+      : "the standard channel has no sessions";
+    return notes.confirm(
+      ttl.subject,
+      `it is left out, so a client without the cookie goes to any pod of Service ${key}; ${why}`,
+    );
+  }
+  const [namespace = "", name = ""] = key.split("/");
+  const absoluteTimeout = parseDurationMs(ttl.text ?? "") ? ttl.text : undefined;
+  const spec = {
+    targetRefs: [{ group: "", kind: "Service", name }],
+    sessionPersistence: {
+      type: "Cookie",
+      absoluteTimeout,
+      cookie: { name: cookie.at("name").text, lifetimeType: absoluteTimeout && "Permanent" },
+    },
+  };
+  const metadata = metadataFor(balancer.source, joinObjectName(name, "imported"), namespace);
+  addObject(
+    conversion,
+    balancer.source,
+    createManifest("XBackendTrafficPolicy", metadata, spec),
+    `${namespace}/_services.yaml`,
+  );
 }

@@ -1,23 +1,23 @@
 // Envoy Gateway stores a token's claims in Envoy's metadata under the name of its provider. Gatewright stores those of
 // all providers under one key, so whatever reads them must change.
 import { claimsKey, claimsNamespace } from "../../../filters/index.ts";
-import type { Conversion } from "./conversion.ts";
-import { type Field, specOf } from "./field.ts";
+import type { EnvoyGatewayConversion } from "./conversion.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
 
 const command = new RegExp(String.raw`(?<=%DYNAMIC_METADATA\(${claimsNamespace.replaceAll(".", "\\.")}:)[^:)]+`, "g");
 
 /** A header's value, whose commands read the claims from our key. */
 export const withOurClaimsKey = (value: string): string => value.replaceAll(command, claimsKey);
 
-const providerNames = ({ all }: Conversion): ReadonlySet<string | undefined> =>
+const providerNames = ({ all }: EnvoyGatewayConversion): ReadonlySet<string | undefined> =>
   new Set(
     all("SecurityPolicy")
-      .flatMap((policy) => specOf(policy).at("jwt.providers").items)
+      .flatMap((policy) => specFieldOf(policy).at("jwt.providers").items)
       .map((provider) => provider.at("name").text),
   );
 
 /** Asks about a header that read the claims of one provider, if it could now get those of another. */
-export function noteClaimHeader(conversion: Conversion, header: Field): void {
+export function noteClaimHeader(conversion: EnvoyGatewayConversion, header: SpecField): void {
   const value = header.at("value");
   const [provider] = value.text?.match(command) ?? [];
   if (provider !== undefined && [...providerNames(conversion)].some((name) => name !== provider))
@@ -31,7 +31,11 @@ export function noteClaimHeader(conversion: Conversion, header: Field): void {
  * Makes the targets of a script or processor fail closed if it reads JWT claims. It would no longer find them, and if
  * it is a guard, it might admit everybody.
  */
-export function checkClaimReader(conversion: Conversion, field: Field, texts: readonly (string | undefined)[]): void {
+export function checkClaimReader(
+  conversion: EnvoyGatewayConversion,
+  field: SpecField,
+  texts: readonly (string | undefined)[],
+): void {
   const names = [...providerNames(conversion)];
   const isMoved = names.length === 0 || names.some((name) => name !== claimsKey);
   if (isMoved && texts.some((text) => text?.includes("jwt_authn")))

@@ -55,7 +55,7 @@ function complete(value: unknown, [name, ...rest]: readonly string[], fields: Fi
 }
 
 /** An object of Envoy Gateway as the API server would store it. */
-export function withDefaults(source: SourceObject): SourceObject {
+export function withCrdDefaults(source: SourceObject): SourceObject {
   const value = Object.entries(Object.hasOwn(defaults, source.kind) ? (defaults[source.kind] ?? {}) : {}).reduce(
     (object: unknown, [path, fields]) => complete(object, ["spec", ...path.split(".")], fields),
     source.value,

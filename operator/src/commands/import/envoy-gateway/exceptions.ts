@@ -1,13 +1,13 @@
 // An exception can name a route, but no rule. So a single rule can skip a filter only by its hosts and paths.
 import type { Fields } from "../../../core/lib/index.ts";
 import { covers } from "../../../gatewayapi/index.ts";
-import { manifest } from "../convert/output.ts";
-import { rejectionOf } from "./conversion.ts";
-import { compact, type Field } from "./field.ts";
+import { createManifest } from "../convert/output.ts";
+import { findAdmissionError } from "./conversion.ts";
+import { type SpecField, withoutUndefined } from "./field.ts";
 
 /** The requests of one match of a rule. */
-export type Region = {
-  readonly rule: Field;
+export type MatchScope = {
+  readonly rule: SpecField;
   readonly hostnames: readonly string[];
   readonly type: string;
   readonly path: string;
@@ -18,7 +18,7 @@ export type Region = {
   readonly routeName?: string;
 };
 
-function pathOf(match: Field): Pick<Region, "type" | "path"> {
+function pathOf(match: SpecField): Pick<MatchScope, "type" | "path"> {
   if (match.source.kind !== "GRPCRoute")
     return { type: match.at("path.type").text ?? "PathPrefix", path: match.at("path.value").text ?? "/" };
   const [service, method] = [match.at("method.service").text, match.at("method.method").text];
@@ -30,7 +30,7 @@ function pathOf(match: Field): Pick<Region, "type" | "path"> {
   };
 }
 
-export function regionsOf(rule: Field, hostnames: readonly string[]): readonly Region[] {
+export function matchScopesOf(rule: SpecField, hostnames: readonly string[]): readonly MatchScope[] {
   const { items } = rule.at("matches");
   return (items.length > 0 ? items : [rule.at("matches")]).map((match) => ({
     rule,
@@ -41,16 +41,16 @@ export function regionsOf(rule: Field, hostnames: readonly string[]): readonly R
   }));
 }
 
-const exceptionFor = ({ hostnames, type, path, method }: Region): Fields =>
-  compact({
+const exceptionFor = ({ hostnames, type, path, method }: MatchScope): Fields =>
+  withoutUndefined({
     hostnames: hostnames.includes("*") ? undefined : hostnames,
     path: type === "PathPrefix" && path === "/" && !hostnames.includes("*") ? undefined : { type, value: path },
     methods: method && [method],
   });
 
-/** The entries of `except` for these regions. One entry names all the routes that skip the filter as a whole. */
-export function exceptionsFor(regions: readonly Region[]): readonly Fields[] {
-  const { named = [], others = [] } = Object.groupBy(regions, ({ routeName }) => (routeName ? "named" : "others"));
+/** The entries of `except` for these matches. One entry names all the routes that skip the filter as a whole. */
+export function exceptionsFor(scopes: readonly MatchScope[]): readonly Fields[] {
+  const { named = [], others = [] } = Object.groupBy(scopes, ({ routeName }) => (routeName ? "named" : "others"));
   const routes = [...new Map(named.map(({ rule: { source }, routeName }) => [source, routeName]))].map(
     ([{ kind, namespace }, name]) => ({ kind, namespace, name }),
   );
@@ -62,29 +62,30 @@ export function exceptionsFor(regions: readonly Region[]): readonly Fields[] {
 /** The API's limit for the routes of one entry. */
 const maxRoutes = 64;
 
-/** Whether a region may have all requests to the hosts of a wildcard. A regex may match any path. */
-export const isEverything = ({ hostnames, type, path }: Region): boolean =>
+/** Whether a match may have all requests to the hosts of a wildcard. A regex may match any path. */
+export const coversWholeWildcard = ({ hostnames, type, path }: MatchScope): boolean =>
   hostnames.some((host) => host.startsWith("*")) &&
   (type === "RegularExpression" || (type === "PathPrefix" && path === "/"));
 
-export const formatRegion = ({ hostnames, path, method }: Region): string =>
+export const formatMatchScope = ({ hostnames, path, method }: MatchScope): string =>
   hostnames.map((host) => [method ?? [], `${host}${path}`].flat().join(" ")).join(", ");
 
 /** Whether an exception can stand for exactly these requests. */
-export const canBeExcepted = (region: Region): boolean =>
-  (region.isPlain || region.routeName !== undefined) &&
-  rejectionOf(manifest("HTTPFilter", { name: "imported" }, { compression: {}, except: exceptionsFor([region]) })) ===
-    undefined;
+export const canBeExcepted = (scope: MatchScope): boolean =>
+  (scope.isPlain || scope.routeName !== undefined) &&
+  findAdmissionError(
+    createManifest("HTTPFilter", { name: "imported" }, { compression: {}, except: exceptionsFor([scope]) }),
+  ) === undefined;
 
 const trimmed = (path: string): string => path.replace(/\/$/, "");
 
 /** Whether `other` may get a request that the exception for `excepted` matches. True if we cannot tell. */
-export function takesFrom(other: Region, excepted: Region): boolean {
+export function mayOverlapException(other: MatchScope, excepted: MatchScope): boolean {
   if (excepted.routeName !== undefined) return other.rule.source === excepted.rule.source;
   const hosts = other.hostnames.flatMap((host) => excepted.hostnames.map((each) => [host, each] as const));
   if (other.rule === excepted.rule) return true;
   if (other.method !== undefined && excepted.method !== undefined && other.method !== excepted.method) return false;
-  const isBelow = (inner: Region, outer: Region) =>
+  const isBelow = (inner: MatchScope, outer: MatchScope) =>
     outer.type === "Exact" ? inner.path === outer.path : `${inner.path}/`.startsWith(`${trimmed(outer.path)}/`);
   const isUnknown = [other, excepted].some(({ type }) => type === "RegularExpression");
   if (!isUnknown && !isBelow(other, excepted) && !isBelow(excepted, other)) return false;

@@ -1,15 +1,19 @@
-// The filter for `extAuth` of a SecurityPolicy.
-import { serverIn } from "./backends.ts";
-import { type Conversion, filterOf, inSeconds, opaque } from "./conversion.ts";
-import { type Field, unlessEmpty } from "./field.ts";
+// The filter for `convertExtAuth` of a SecurityPolicy.
+import { convertServerRef } from "./backends.ts";
+import {
+  createPolicyFilter,
+  type EnvoyGatewayConversion,
+  formatEnvoyDuration,
+  opaqueFilterSpec,
+} from "./conversion.ts";
+import { type SpecField, unlessEmpty } from "./field.ts";
 import { isStrategic } from "./policies.ts";
 
 /**
  * Envoy reads `context_extensions` only from the per-route configuration under the name of the filter's entry in the
- * chain, and our slots already use that place. So the auth server can get these values only as metadata of the gRPC
- * call.
+ * chain, and our slots already use that key. So the auth server can get these values only as metadata of the gRPC call.
  */
-function contextOf({ verdicts }: Conversion, field: Field) {
+function contextOf({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   const why = "the auth server gets no context_extensions, although its decision may depend on them";
   const choices = {
     metadata: "send each as metadata of the gRPC call; the server must read them there",
@@ -17,7 +21,7 @@ function contextOf({ verdicts }: Conversion, field: Field) {
   };
   const stated = isStrategic(field.source) ? field.itemsBy("name") : field.items;
   const items = stated.length > 0 && verdicts.refuse(field, why, choices) === "metadata" ? stated : [];
-  const isReference = (item: Field) => item.at("type").text === "ValueRef";
+  const isReference = (item: SpecField) => item.at("type").text === "ValueRef";
   const initialMetadata = items.map((item) => ({
     key: item.at("name").text?.toLowerCase(),
     value: isReference(item) ? undefined : item.at("value").text?.replaceAll("%", "%%"),
@@ -31,11 +35,11 @@ function contextOf({ verdicts }: Conversion, field: Field) {
   return { initialMetadata: unlessEmpty(initialMetadata), valuesFrom: unlessEmpty(valuesFrom) };
 }
 
-export function extAuth(conversion: Conversion, field: Field) {
+export function convertExtAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
   const [http, body] = [field.at("http"), field.at("bodyToExtAuth")];
-  const headers = ({ texts }: Field) =>
+  const headers = ({ texts }: SpecField) =>
     texts.length > 0 ? { patterns: texts.map((name) => ({ exact: name.toLowerCase(), ignoreCase: true })) } : undefined;
-  const timeout = inSeconds(field.at("timeout")) ?? "10s";
+  const timeout = formatEnvoyDuration(field.at("timeout")) ?? "10s";
   const allowedUpstreamHeaders = headers(http.at("headersToBackend"));
   const httpService = {
     serverUri: { timeout },
@@ -57,10 +61,10 @@ export function extAuth(conversion: Conversion, field: Field) {
   const { verdicts } = conversion;
   if (http.isSet && field.at("grpc").isSet)
     verdicts.refuse(field.at("grpc"), "it has both http and grpc, which a merge of two policies can cause");
-  const backendRef = serverIn(conversion, http.isSet ? http : field.at("grpc"));
+  const backendRef = convertServerRef(conversion, http.isSet ? http : field.at("grpc"));
   return [
-    filterOf(field, "ext-auth", {
-      ...opaque("ext_authz", "ExtAuthz", config),
+    createPolicyFilter(field, "ext-auth", {
+      ...opaqueFilterSpec("ext_authz", "ExtAuthz", config),
       backendRef,
       valuesFrom: context?.valuesFrom,
     }),

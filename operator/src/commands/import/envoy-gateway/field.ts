@@ -1,18 +1,18 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldOf, isFields, listOf } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
-import type { Subject } from "../report/notes.ts";
+import type { NoteSubject } from "../report/notes.ts";
 
 /** A value in an unvalidated object, with its position. Reading a missing field never fails. */
-export class Field {
+export class SpecField {
   readonly source: SourceObject;
   /** The path below `spec`. */
   readonly path: Path;
   readonly value: unknown;
   /** For a merged value: the fields that it is merged from. The last one takes precedence. */
-  private readonly layers: readonly Field[];
+  private readonly layers: readonly SpecField[];
 
-  constructor(source: SourceObject, path: Path, value: unknown, layers: readonly Field[] = []) {
+  constructor(source: SourceObject, path: Path, value: unknown, layers: readonly SpecField[] = []) {
     this.layers = layers;
     this.source = source;
     this.path = path;
@@ -21,13 +21,13 @@ export class Field {
   }
 
   /** A field below this one, such as `provider.issuer`. */
-  at(names: string): Field {
-    return names.split(".").reduce((parent: Field, name) => parent.member(name), this);
+  at(names: string): SpecField {
+    return names.split(".").reduce((parent: SpecField, name) => parent.member(name), this);
   }
 
-  member(name: string): Field {
+  member(name: string): SpecField {
     const layers = this.layers.map((layer) => layer.member(name)).filter(({ isSet }) => isSet);
-    return new Field(this.source, [...this.path, name], fieldOf(this.value, name), layers);
+    return new SpecField(this.source, [...this.path, name], fieldOf(this.value, name), layers);
   }
 
   /**
@@ -38,11 +38,11 @@ export class Field {
     return this.layers.at(-1)?.source ?? this.source;
   }
 
-  get items(): readonly Field[] {
+  get items(): readonly SpecField[] {
     const { source, owner, path } = this;
     return listOf(this.value).map((item, index) => {
-      const layers = owner === source ? [] : [new Field(owner, [...path, index], item)];
-      return new Field(source, [...path, index], item, layers);
+      const layers = owner === source ? [] : [new SpecField(owner, [...path, index], item)];
+      return new SpecField(source, [...path, index], item, layers);
     });
   }
 
@@ -50,7 +50,7 @@ export class Field {
    * The items of a list that a strategic merge joins by a key. Each item is attributed to the last policy that has its
    * key.
    */
-  itemsBy(key: string): readonly Field[] {
+  itemsBy(key: string): readonly SpecField[] {
     const all = this.layers.length > 0 ? this.layers.flatMap(({ items }) => items) : this.items;
     return [...new Map(all.map((item) => [item.at(key).text, item])).values()];
   }
@@ -85,25 +85,25 @@ export class Field {
     return String(this.path[0] ?? "");
   }
 
-  get subject(): Subject {
+  get subject(): NoteSubject {
     return { source: this.source, topic: this.topic, path: ["spec", ...this.path] };
   }
 }
 
-export const specOf = (source: SourceObject): Field => new Field(source, [], source.value["spec"]);
+export const specFieldOf = (source: SourceObject): SpecField => new SpecField(source, [], source.value["spec"]);
 
 /** Merges objects field by field. Any other value of `patch` replaces that of `base`. */
-export function merged(base: unknown, patch: unknown): unknown {
+export function deepMerge(base: unknown, patch: unknown): unknown {
   if (!isFields(base) || !isFields(patch)) return patch ?? base;
   const names = new Set([...Object.keys(base), ...Object.keys(patch)]);
-  return Object.fromEntries([...names].map((name) => [name, merged(base[name], patch[name])]));
+  return Object.fromEntries([...names].map((name) => [name, deepMerge(base[name], patch[name])]));
 }
 
 /** An object that has only this value, at this path. */
-export const nested = (names: readonly string[], value: unknown): unknown =>
+export const nestUnder = (names: readonly string[], value: unknown): unknown =>
   names.reduceRight((inner: unknown, name) => ({ [name]: inner }), value);
 
 /** A copy without the fields that are undefined. */
-export const compact = (value: object): Fields => JSON.parse(JSON.stringify(value));
+export const withoutUndefined = (value: object): Fields => JSON.parse(JSON.stringify(value));
 
 export const unlessEmpty = <T>(items: readonly T[]): readonly T[] | undefined => (items.length > 0 ? items : undefined);

@@ -1,31 +1,31 @@
 // Collects the targets of filters, and writes the HTTPFilters with their ReferenceGrants.
 import { type Fields, fieldOf, isFields, textOf } from "../../../core/lib/index.ts";
-import { manifest, nameOf } from "../convert/output.ts";
-import { chunks } from "../convert/scope.ts";
+import { createManifest, joinObjectName } from "../convert/output.ts";
+import { chunked } from "../convert/scope.ts";
 import { ImportError } from "../import-error.ts";
-import { keyOf } from "../input/objects.ts";
+import { namespacedName } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
 import {
   closedFilter,
-  type Conversion,
-  describe,
-  fileFor,
-  type Filter,
+  describeObject,
+  type EnvoyGatewayConversion,
+  findAdmissionError,
   metadataFor,
-  rejectionOf,
+  outputFileFor,
+  type PolicyFilter,
 } from "./conversion.ts";
-import { compact, unlessEmpty } from "./field.ts";
-import type { Target } from "./policies.ts";
+import { unlessEmpty, withoutUndefined } from "./field.ts";
+import type { PolicyTargetRef } from "./policies.ts";
 
 const maxTargets = 16;
 
-type Reference = { readonly kind: string; readonly name: string; readonly namespace: string };
+type KindReference = { readonly kind: string; readonly name: string; readonly namespace: string };
 
 /**
  * Returns the references of a spec, and a copy of the spec in which references within `namespace` omit their namespace.
  */
 function localized(spec: Fields, namespace: string) {
-  const references: Reference[] = [];
+  const references: KindReference[] = [];
   const visit = (value: unknown, name: string): unknown => {
     if (Array.isArray(value)) return value.map((item) => visit(item, name));
     if (!isFields(value) || name === "typedConfig") return value;
@@ -36,11 +36,16 @@ function localized(spec: Fields, namespace: string) {
     references.push({ kind, name: textOf(value["name"]), namespace: stated });
     return stated === namespace ? rest : value;
   };
-  return { spec: compact(Object(visit(spec, ""))), references };
+  return { spec: withoutUndefined(Object(visit(spec, ""))), references };
 }
 
 /** Writes a filter into a namespace, and returns a rule's reference to it. `placement` has its targets and exceptions. */
-export function writeFilter(conversion: Conversion, filter: Filter, namespace: string, placement: Fields = {}) {
+export function writeFilter(
+  conversion: EnvoyGatewayConversion,
+  filter: PolicyFilter,
+  namespace: string,
+  placement: Fields = {},
+) {
   const { output, notes, needs } = conversion;
   const { field } = filter;
   const { source } = field;
@@ -53,7 +58,7 @@ export function writeFilter(conversion: Conversion, filter: Filter, namespace: s
       namespace !== to.namespace &&
       notes.ask(
         { ...field.subject, topic: `${field.topic}/${namespace}` },
-        `routes of the namespace ${namespace} need their own copy of the filter, so that namespace could read Secret ${keyOf(to)}`,
+        `routes of the namespace ${namespace} need their own copy of the filter, so that namespace could read Secret ${namespacedName(to)}`,
         { ...denial, grant: "write a ReferenceGrant" },
         "blocked",
       ) !== "grant",
@@ -61,39 +66,44 @@ export function writeFilter(conversion: Conversion, filter: Filter, namespace: s
   const { purpose, spec: whole } = isWithheld ? closedFilter(field) : filter;
   const own = localized(whole, namespace);
   const except = unlessEmpty([fieldOf(own.spec, "except") ?? [], placement["except"] ?? []].flat());
-  const spec = compact({ ...placement, ...own.spec, except });
-  const metadata = metadataFor(source, nameOf(source.name, purpose), namespace);
+  const spec = withoutUndefined({ ...placement, ...own.spec, except });
+  const metadata = metadataFor(source, joinObjectName(source.name, purpose), namespace);
   // Omitting a guard would leave its targets unprotected.
-  const rejection = rejectionOf(manifest("HTTPFilter", metadata, spec));
-  if (rejection !== undefined) throw new ImportError(`${describe(source)} cannot be imported: ${rejection.message}`);
+  const rejection = findAdmissionError(createManifest("HTTPFilter", metadata, spec));
+  if (rejection !== undefined)
+    throw new ImportError(`${describeObject(source)} cannot be imported: ${rejection.message}`);
   for (const to of own.references)
     if (to.kind !== "ServiceImport") output.refer({ kind: "HTTPFilter", namespace }, to.kind, to);
   if ("filter" in spec) needs.push(["filters", textOf(spec["filter"])]);
   if ("lua" in spec) needs.push(["luaNamespaces", namespace]);
-  return output.addFilter(fileFor(source, namespace), metadata, spec);
+  return output.addFilter(outputFileFor(source, namespace), metadata, spec);
 }
 
 export type FilterWriter = ReturnType<typeof createFilterWriter>;
 
-export function createFilterWriter(conversion: Conversion) {
-  type Entry = { filter: Filter; namespace: string; except: readonly Fields[]; targets: Map<string, Fields> };
+export function createFilterWriter(conversion: EnvoyGatewayConversion) {
+  type Entry = { filter: PolicyFilter; namespace: string; except: readonly Fields[]; targets: Map<string, Fields> };
   const entries = new Map<string, Entry>();
 
-  function add(filter: Filter, namespace: string, target: Fields, except: readonly Fields[]): void {
-    const id = JSON.stringify([describe(filter.field.source), filter.purpose, filter.key, namespace, except]);
+  function add(filter: PolicyFilter, namespace: string, target: Fields, except: readonly Fields[]): void {
+    const id = JSON.stringify([describeObject(filter.field.source), filter.purpose, filter.key, namespace, except]);
     const entry = entries.get(id) ?? { filter, namespace, except, targets: new Map() };
     entries.set(id, entry);
     entry.targets.set(JSON.stringify(target), target);
   }
 
   return {
-    attach(filter: Filter, { kind, namespace, name, sectionName }: Target, except: readonly Fields[] = []): void {
+    attach(
+      filter: PolicyFilter,
+      { kind, namespace, name, sectionName }: PolicyTargetRef,
+      except: readonly Fields[] = [],
+    ): void {
       add(filter, namespace, { kind, name, sectionName }, except);
     },
-    select: (filter: Filter, namespace: string, selector: Fields): void => add(filter, namespace, selector, []),
+    select: (filter: PolicyFilter, namespace: string, selector: Fields): void => add(filter, namespace, selector, []),
     write(): void {
       for (const { filter, namespace, except, targets } of entries.values())
-        for (const some of chunks([...targets.values()], maxTargets)) {
+        for (const some of chunked([...targets.values()], maxTargets)) {
           const targetRefs = unlessEmpty(some.filter((target) => "name" in target));
           const targetSelectors = unlessEmpty(some.filter((target) => !("name" in target)));
           writeFilter(conversion, filter, namespace, { targetRefs, targetSelectors, except });

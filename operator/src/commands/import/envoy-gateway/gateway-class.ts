@@ -1,9 +1,9 @@
 import { compareText, databaseKinds } from "../../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { describeMaxMind, maxMindDatabase } from "../convert/geoip.ts";
-import { configGroup, gatewayFile, manifest } from "../convert/output.ts";
-import type { Conversion, Need } from "./conversion.ts";
-import { compact, unlessEmpty } from "./field.ts";
+import { configGroup, createManifest, gatewayFile } from "../convert/output.ts";
+import type { ClassPermission, EnvoyGatewayConversion } from "./conversion.ts";
+import { unlessEmpty, withoutUndefined } from "./field.ts";
 
 /** The imported Gateways get a class of their own, so that what it allows does not apply to other Gateways. */
 export const importedClass = "gatewright-imported";
@@ -12,7 +12,7 @@ export const importedClass = "gatewright-imported";
 const order = ["health_check", "fault", "csrf", "api_key_auth", "basic_auth", "jwt_authn", "rbac", "local_ratelimit"];
 
 /** Envoy Gateway reads its GeoIP databases from volumes. The operator fetches them, so it needs their URLs. */
-function databasesOf({ needs, options, notes }: Conversion) {
+function databasesOf({ needs, options, notes }: EnvoyGatewayConversion) {
   const kinds = databaseKinds.filter((kind) => needs.some(([need, value]) => need === "databases" && value === kind));
   const entries = kinds.map((kind) => {
     const url = notes.ask(
@@ -28,9 +28,9 @@ function databasesOf({ needs, options, notes }: Conversion) {
   return entries.length > 0 ? Object.fromEntries(entries) : undefined;
 }
 
-export function addGatewayClass(conversion: Conversion): void {
+export function addImportedGatewayClass(conversion: EnvoyGatewayConversion): void {
   const { needs, options, output, notes } = conversion;
-  const needed = (need: Need) =>
+  const needed = (need: ClassPermission) =>
     unlessEmpty([...new Set(needs.flatMap(([each, value]) => (each === need ? value : [])))].toSorted(compareText));
   const filters = needed("filters")?.filter((name) => !defaultExtensionFilters.some((each) => each === name)) ?? [];
   const [luaNamespaces, wasmNamespaces, insecureHosts] = [
@@ -64,9 +64,9 @@ export function addGatewayClass(conversion: Conversion): void {
     notes.confirm({ topic: `class/${id}` }, `the class ${importedClass} allows ${right}`);
   const metadata = { name: importedClass, namespace: options.rootNamespace };
   const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
-  output.add(gatewayFile, manifest("MeshConfig", metadata, compact(spec)));
+  output.add(gatewayFile, createManifest("MeshConfig", metadata, withoutUndefined(spec)));
   output.add(
     gatewayFile,
-    manifest("GatewayClass", { name: importedClass }, { controllerName: options.controllerName, parametersRef }),
+    createManifest("GatewayClass", { name: importedClass }, { controllerName: options.controllerName, parametersRef }),
   );
 }

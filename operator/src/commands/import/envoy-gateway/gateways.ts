@@ -1,20 +1,29 @@
 // Each Gateway is converted to a new Gateway with its own MeshConfig, which is built from its EnvoyProxy and its
 // policies.
-import { deepEqual, type Fields, fieldOf, fieldsOf } from "../../../core/lib/index.ts";
-import { configGroup, manifest } from "../convert/output.ts";
-import { dig, keyOf, type SourceObject } from "../input/objects.ts";
-import { addObject, closedFilter, describe, metadataFor, newName, withoutRejected } from "./conversion.ts";
-import { compact, type Field, merged, specOf } from "./field.ts";
+import { deepEqual, fieldOf, type Fields, fieldsOf } from "../../../core/lib/index.ts";
+import { configGroup, createManifest } from "../convert/output.ts";
+import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
+import {
+  addObject,
+  closedFilter,
+  describeObject,
+  type EnvoyGatewayConversion,
+  findAdmissionError,
+  importedName,
+  metadataFor,
+  readReference,
+  withoutRejected,
+} from "./conversion.ts";
+import { deepMerge, type SpecField, specFieldOf, withoutUndefined } from "./field.ts";
 import { importedClass } from "./gateway-class.ts";
-import { tlsOf } from "./listener-tls.ts";
 import { convertPatches, patchPoliciesOf } from "./patches.ts";
-import { attachToListeners, type Placing } from "./placement.ts";
-import { featuresOf, type Policies } from "./policies.ts";
-import { proxiesOf } from "./proxies.ts";
-import { routeSettingsOf } from "./route-defaults.ts";
+import { type AttachingConversion, attachToListeners } from "./attachment.ts";
+import { featuresOf, type PolicyIndex } from "./policies.ts";
+import { findEnvoyProxies } from "./proxies.ts";
+import { convertRouteDefaults } from "./route-defaults.ts";
 import { metadataInPlaceOf } from "./routes.ts";
-import { telemetryOf, untracedRoutesOf } from "./telemetry.ts";
-import type { Listener } from "./topology.ts";
+import { convertTelemetry, untracedRoutesOf } from "./telemetry.ts";
+import type { SourceListener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
 const defaults = {
@@ -24,7 +33,7 @@ const defaults = {
 const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
 
 /** While the old load balancer exists, the new one must not claim its DNS name or its address. */
-function withoutClaims({ notes, options }: Placing, source: SourceObject, annotations: unknown): unknown {
+function withoutClaims({ notes, options }: AttachingConversion, source: SourceObject, annotations: unknown): unknown {
   if (options.isInPlace || annotations === undefined) return annotations;
   const { claims = [], others = [] } = Object.groupBy(Object.entries(fieldsOf(annotations)), ([name]) =>
     /external-dns|load-?balancer-?(ip|name)|eip-allocations|private-ipv4|pip-name|lbipam\.cilium\.io\/ips|lb-ipam-ips/i.test(
@@ -42,9 +51,13 @@ function withoutClaims({ notes, options }: Placing, source: SourceObject, annota
   return Object.fromEntries(others);
 }
 
-function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: readonly SourceObject[]): Fields {
-  const stated = fieldsOf(proxies.map((proxy): unknown => placing.verdicts.settingsOf(proxy)).reduce(merged, {}));
-  const has = (name: string) => proxies.map((proxy) => specOf(proxy).at(name)).findLast(({ isSet }) => isSet);
+function proxySettingsOf(
+  context: AttachingConversion,
+  gateway: SourceObject,
+  proxies: readonly SourceObject[],
+): Fields {
+  const stated = fieldsOf(proxies.map((proxy): unknown => context.verdicts.settingsOf(proxy)).reduce(deepMerge, {}));
+  const has = (name: string) => proxies.map((proxy) => specFieldOf(proxy).at(name)).findLast(({ isSet }) => isSet);
   const service = fieldsOf(dig(stated, "proxy", "service"));
   const proxy = {
     ...fieldsOf(stated["proxy"]),
@@ -54,10 +67,12 @@ function proxySettingsOf(placing: Placing, gateway: SourceObject, proxies: reado
       externalTrafficPolicy: "Local",
       ...service,
       ...(service["type"] === "ClusterIP" && { externalTrafficPolicy: undefined }),
-      annotations: withoutClaims(placing, proxies.at(-1) ?? gateway, service["annotations"]),
+      annotations: withoutClaims(context, proxies.at(-1) ?? gateway, service["annotations"]),
     },
   };
-  const telemetry = compact(telemetryOf(placing, gateway, featuresOf(proxies, proxies.at(-1) ?? gateway)("telemetry")));
+  const telemetry = withoutUndefined(
+    convertTelemetry(context, gateway, featuresOf(proxies, proxies.at(-1) ?? gateway)("telemetry")),
+  );
   return { proxy, telemetry: Object.keys(telemetry).length > 0 ? telemetry : undefined };
 }
 
@@ -68,24 +83,28 @@ const addressSettings = ["trustedProxies", "proxyProtocol"];
  * Gatewright has one set of these settings for a whole Gateway, whereas in Envoy Gateway each listener can have its own
  * ClientTrafficPolicy.
  */
-function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly Listener[], policies: Policies): Fields {
+function clientSettingsOf(
+  { verdicts, notes }: AttachingConversion,
+  listeners: readonly SourceListener[],
+  policies: PolicyIndex,
+): Fields {
   const settingsOf = (policy: SourceObject | undefined): Fields => {
     if (policy === undefined) return {};
-    const [stated, flag] = [specOf(policy).at("proxyProtocol"), specOf(policy).at("enableProxyProtocol")];
+    const [stated, flag] = [specFieldOf(policy).at("proxyProtocol"), specFieldOf(policy).at("enableProxyProtocol")];
     const proxyProtocol = stated.at("optional").isTrue
       ? "Optional"
       : stated.isSet || flag.isTrue
         ? "Required"
         : undefined;
-    return fieldsOf(merged(verdicts.settingsOf(policy), proxyProtocol && { clients: { proxyProtocol } }));
+    return fieldsOf(deepMerge(verdicts.settingsOf(policy), proxyProtocol && { clients: { proxyProtocol } }));
   };
   // The team of a ListenerSet may not change the other listeners.
-  const isShared = (listener: Listener) => {
+  const isShared = (listener: SourceListener) => {
     const { gateway, parent } = listener;
     const source = policies.above(listener);
     if (source === undefined || source.namespace !== parent.namespace || parent.namespace === gateway.namespace)
       return true;
-    const why = `its settings of connections and paths are left out, since they would apply to all of ${describe(gateway)}`;
+    const why = `its settings of connections and paths are left out, since they would apply to all of ${describeObject(gateway)}`;
     const choices = { accept: "leave them out", all: "apply them to all listeners" };
     return (
       Object.keys(settingsOf(source)).length === 0 ||
@@ -94,7 +113,7 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
   };
   const all = [...new Set(listeners.map(policies.above))];
   const shared = [...new Set(listeners.filter(isShared).map(policies.above))];
-  const result = fieldsOf(shared.map((policy): unknown => settingsOf(policy)).reduceRight(merged, {}));
+  const result = fieldsOf(shared.map((policy): unknown => settingsOf(policy)).reduceRight(deepMerge, {}));
   const clients = { ...fieldsOf(result["clients"]) };
   for (const name of addressSettings) {
     const concerned = listeners.filter(({ isHttp, field }) =>
@@ -104,7 +123,7 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
     if (others.every((other) => deepEqual(other, first))) continue;
     const answers = all.flatMap((policy) => {
       if (policy === undefined || dig(settingsOf(policy), "clients", name) === undefined) return [];
-      const field = specOf(policy).at(name === "trustedProxies" ? "clientIPDetection" : "proxyProtocol");
+      const field = specFieldOf(policy).at(name === "trustedProxies" ? "clientIPDetection" : "proxyProtocol");
       return [
         verdicts.refuse(
           field,
@@ -131,40 +150,42 @@ function clientSettingsOf({ verdicts, notes }: Placing, listeners: readonly List
 }
 
 /** Writes the successors of a Gateway and its ListenerSets. Returns the `routingType` of its EnvoyProxies. */
-export function addGateway(
-  placing: Placing,
+export function convertGateway(
+  context: AttachingConversion,
   gateway: SourceObject,
-  client: Policies,
-  backend: Policies,
-): Field | undefined {
-  const { notes, verdicts, options, output } = placing;
-  const spec = specOf(gateway);
-  const name = newName(placing, gateway.name);
-  const listeners = placing.listeners.filter((listener) => listener.gateway === gateway);
-  const proxies = proxiesOf(placing, gateway);
-  const patches = patchPoliciesOf(placing, gateway);
+  client: PolicyIndex,
+  backend: PolicyIndex,
+): SpecField | undefined {
+  const { notes, verdicts, options, output } = context;
+  const spec = specFieldOf(gateway);
+  const name = importedName(context, gateway.name);
+  const listeners = context.listeners.filter((listener) => listener.gateway === gateway);
+  const proxies = findEnvoyProxies(context, gateway);
+  const patches = patchPoliciesOf(context, gateway);
   const parts: readonly unknown[] = [
     defaults,
     listeners.some(({ field }) => field.at("tls.certificateRefs").isSet) ? tlsDefaults : {},
-    routeSettingsOf(placing, gateway, backend),
-    clientSettingsOf(placing, listeners, client),
-    proxySettingsOf(placing, gateway, proxies),
-    untracedRoutesOf(placing, gateway, backend),
-    ...patches.map((policy) => convertPatches(placing, policy, gateway)),
+    convertRouteDefaults(context, gateway, backend),
+    clientSettingsOf(context, listeners, client),
+    proxySettingsOf(context, gateway, proxies),
+    untracedRoutesOf(context, gateway, backend),
+    ...patches.map((policy) => convertPatches(context, policy, gateway)),
   ];
-  const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(merged)), (path, why) => {
+  const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(deepMerge)), (path, why) => {
     const message = `${path} is left out of its MeshConfig: ${why}`;
     if (/^(proxy\.service|clients\.trustedProxies|$)/.test(path)) verdicts.refuse(spec.at("infrastructure"), message);
     else notes.confirm({ source: gateway, topic: "settings" }, message);
   });
-  addObject(placing, gateway, manifest("MeshConfig", metadataFor(gateway, name), settings));
+  addObject(context, gateway, createManifest("MeshConfig", metadataFor(gateway, name), settings));
 
   const listenersOf = (parent: SourceObject) =>
     listeners.flatMap((each) =>
-      each.parent === parent ? { ...fieldsOf(each.field.value), tls: tlsOf(placing, each, client.above(each)) } : [],
+      each.parent === parent
+        ? { ...fieldsOf(each.field.value), tls: convertListenerTls(context, each, client.above(each)) }
+        : [],
     );
   const certificate = proxies
-    .map((proxy) => specOf(proxy).at("backendTLS.clientCertificateRef"))
+    .map((proxy) => specFieldOf(proxy).at("backendTLS.clientCertificateRef"))
     .findLast(({ isSet }) => isSet);
   const clientCertificateRef =
     certificate &&
@@ -184,24 +205,77 @@ export function addGateway(
     addresses: options.isInPlace ? spec.at("addresses").value : undefined,
     infrastructure: {
       labels: spec.at("infrastructure.labels").value,
-      annotations: withoutClaims(placing, gateway, spec.at("infrastructure.annotations").value),
+      annotations: withoutClaims(context, gateway, spec.at("infrastructure.annotations").value),
       parametersRef: { group: configGroup, kind: "MeshConfig", name },
     },
-    tls: merged(clientCertificateRef && { backend: { clientCertificateRef } }, spec.at("tls").value),
+    tls: deepMerge(clientCertificateRef && { backend: { clientCertificateRef } }, spec.at("tls").value),
     listeners: listenersOf(gateway),
   };
-  addObject(placing, gateway, manifest("Gateway", metadataInPlaceOf(placing, gateway, name), successor));
+  addObject(context, gateway, createManifest("Gateway", metadataInPlaceOf(context, gateway, name), successor));
   for (const set of new Set(listeners.map(({ parent }) => parent).filter((parent) => parent !== gateway))) {
-    const parentRef = { ...fieldsOf(fieldOf(specOf(set).value, "parentRef")), name };
-    const metadata = metadataInPlaceOf(placing, set, newName(placing, set.name));
-    addObject(placing, set, manifest("ListenerSet", metadata, { parentRef, listeners: listenersOf(set) }));
+    const parentRef = { ...fieldsOf(fieldOf(specFieldOf(set).value, "parentRef")), name };
+    const metadata = metadataInPlaceOf(context, set, importedName(context, set.name));
+    addObject(context, set, createManifest("ListenerSet", metadata, { parentRef, listeners: listenersOf(set) }));
   }
   notes.add(
     { source: gateway, topic: "gatewayClassName" },
     "same",
-    `Gateway ${keyOf({ ...gateway, name })} has the class ${importedClass}`,
+    `Gateway ${namespacedName({ ...gateway, name })} has the class ${importedClass}`,
   );
   for (const source of [gateway, ...proxies, ...patches].filter(verdicts.isClosed))
-    attachToListeners(placing, closedFilter(specOf(source)), listeners);
-  return proxies.map((proxy) => specOf(proxy).at("routingType")).findLast(({ isSet }) => isSet);
+    attachToListeners(context, closedFilter(specFieldOf(source)), listeners);
+  return proxies.map((proxy) => specFieldOf(proxy).at("routingType")).findLast(({ isSet }) => isSet);
+}
+
+const isOffered = (cipher: string): boolean =>
+  findAdmissionError(
+    createManifest("MeshConfig", { name: "imported" }, { clients: { tls: { ciphers: [cipher] } } }),
+  ) === undefined;
+
+/** The `tls` of a listener, with the TLS settings of its ClientTrafficPolicy as options. */
+function convertListenerTls(
+  conversion: EnvoyGatewayConversion,
+  listener: SourceListener,
+  policy: SourceObject | undefined,
+): unknown {
+  const { verdicts, output } = conversion;
+  const { field, parent, gateway, isHttp } = listener;
+  const own = field.at("tls");
+  if (policy === undefined || !own.isSet || own.at("mode").text === "Passthrough") return own.value;
+  const tls = specFieldOf(policy).at("tls");
+  const validation = tls.at("clientValidation");
+  const mode = validation.at("mode").text ?? (validation.at("optional").isTrue ? "VerifyIfGiven" : "RequireAndVerify");
+  const refs = validation.at("caCertificateRefs");
+  const authorities = refs.items.map((ref) => readReference(conversion, ref, "Secret"));
+  if (validation.isSet && mode !== "Request" && authorities.length === 0)
+    verdicts.refuse(refs, "client certificates need a CA");
+  if (authorities.length > 0 && specFieldOf(gateway).at("tls.frontend").isSet)
+    verdicts.refuse(refs, "the Gateway's tls.frontend names CAs too, and a listener can have only one of the two");
+  if (verdicts.outcomesOf(policy).has("tls")) return own.value;
+  const references = authorities.map((to) => {
+    if (to.kind === "ClusterTrustBundle") return `${to.kind}/${to.name}`;
+    const { namespace = [] } = output.refer({ kind: parent.kind, namespace: parent.namespace }, to.kind, to);
+    return [to.kind, namespace, to.name].flat().join("/");
+  });
+  const version = (name: string) => (/^1\.[0-3]$/.test(tls.at(name).text ?? "") ? tls.at(name).text : undefined);
+  const options = Object.entries({
+    "min-version": version("minVersion"),
+    "max-version": version("maxVersion"),
+    ciphers: tls
+      .at("ciphers")
+      .texts.flatMap((each) => each.match(/[\w-]+/g) ?? [])
+      .filter(isOffered)
+      .join(","),
+    alpn: tls
+      .at("alpnProtocols")
+      .texts.filter((each) => !isHttp || each === "h2" || each === "http/1.1")
+      .join(","),
+    "client-ca": references.join(","),
+    "client-certificate": references.length > 0 && /^(VerifyIfGiven|Request)$/.test(mode) ? "Optional" : undefined,
+  }).flatMap(([name, value]) => (value ? [[`gatewright.dev/${name}`, value]] : []));
+  if (options.length === 0) return own.value;
+  return withoutUndefined({
+    ...fieldsOf(own.value),
+    options: { ...fieldsOf(own.at("options").value), ...Object.fromEntries(options) },
+  });
 }

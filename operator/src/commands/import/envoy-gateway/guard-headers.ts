@@ -1,15 +1,15 @@
 // The request headers that the features of policies read and set.
 import type { SourceObject } from "../input/objects.ts";
-import { type Field, specOf } from "./field.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
 
 /** Stands for any header. No header has this name. */
 export const anyHeader = "(any)";
 
-type Names = Readonly<Record<string, (field: Field) => readonly string[]>>;
+type HeaderNamesByFeature = Readonly<Record<string, (field: SpecField) => readonly string[]>>;
 
-/** The texts at a path, in all items of the lists on the way. */
-export function textsAt(field: Field, path: string): readonly string[] {
-  const itemsOf = (each: Field) => (Array.isArray(each.value) ? each.items : [each]);
+/** The texts at a path, in all items of the lists along it. */
+export function textsAt(field: SpecField, path: string): readonly string[] {
+  const itemsOf = (each: SpecField) => (Array.isArray(each.value) ? each.items : [each]);
   return path
     .split(".")
     .reduce((fields, name) => fields.flatMap((each) => itemsOf(each.member(name))), [field])
@@ -17,11 +17,11 @@ export function textsAt(field: Field, path: string): readonly string[] {
 }
 
 const credentials = ["authorization", "cookie"];
-const extensions: Names = Object.fromEntries(
+const extensions: HeaderNamesByFeature = Object.fromEntries(
   ["lua", "extProc", "wasm", "dynamicModule"].map((name) => [name, () => [anyHeader]]),
 );
 
-const reads: Names = {
+const reads: HeaderNamesByFeature = {
   ...extensions,
   csrf: () => ["origin", "referer"],
   extAuth(field) {
@@ -38,7 +38,7 @@ const reads: Names = {
   clientIPDetection: (field) => ["x-forwarded-for", ...textsAt(field, "customHeader.name")],
 };
 
-const sets: Names = {
+const sets: HeaderNamesByFeature = {
   extAuth: (field) => (field.at("grpc").isSet ? [anyHeader] : textsAt(field, "http.headersToBackend")),
   apiKeyAuth: (field) => textsAt(field, "forwardClientIDHeader"),
   basicAuth: (field) => textsAt(field, "forwardUsernameHeader"),
@@ -47,17 +47,17 @@ const sets: Names = {
 };
 
 /** The authentication features that set request headers. */
-export const logins = Object.keys(sets);
+export const authFeatures = Object.keys(sets);
 
-const namesIn = (table: Names) => (field: Field) =>
+const namesIn = (table: HeaderNamesByFeature) => (field: SpecField) =>
   field.isSet && Object.hasOwn(table, field.feature) ? (table[field.feature]?.(field) ?? []) : [];
 export const [readBy, setBy] = [namesIn(reads), namesIn(sets)];
 
 /** The features of a policy that read or set headers. */
-export const headerUsersIn = (policy: SourceObject | undefined): readonly Field[] =>
-  policy === undefined ? [] : Object.keys(reads).map((name) => specOf(policy).member(name));
+export const headerUsersIn = (policy: SourceObject | undefined): readonly SpecField[] =>
+  policy === undefined ? [] : Object.keys(reads).map((name) => specFieldOf(policy).member(name));
 
-export const overlap = (left: readonly string[], right: readonly string[]): boolean =>
+export const headersOverlap = (left: readonly string[], right: readonly string[]): boolean =>
   left.some((one) =>
     right.some((other) => [one, other].includes(anyHeader) || one.toLowerCase() === other.toLowerCase()),
   );

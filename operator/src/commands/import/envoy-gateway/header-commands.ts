@@ -1,20 +1,25 @@
 // Envoy Gateway runs Envoy's command operators, such as `%REQ(host)%`, in the values of a route's header modifiers.
 // Gatewright's modifiers send values as text, so such a modifier of a rule becomes an HTTPFilter with `headerMutation`.
-import { manifest } from "../convert/output.ts";
+import { createManifest } from "../convert/output.ts";
 import { noteClaimHeader, withOurClaimsKey } from "./claim-readers.ts";
-import { type Conversion, type Filter, filterOf, rejectionOf } from "./conversion.ts";
-import type { Field } from "./field.ts";
+import {
+  createPolicyFilter,
+  type EnvoyGatewayConversion,
+  findAdmissionError,
+  type PolicyFilter,
+} from "./conversion.ts";
+import type { SpecField } from "./field.ts";
 
 const directions = ["request", "response"] as const;
 
-const headersWithCommands = (filter: Field): readonly Field[] =>
+const headersWithCommands = (filter: SpecField): readonly SpecField[] =>
   directions
     .map((direction) => filter.at(`${direction}HeaderModifier`))
     .flatMap((modifier) => [...modifier.at("set").items, ...modifier.at("add").items])
     .filter((header) => /%(?:%|[A-Z]\w*(?:\(.*\))?(?::\d+)?%)/.test(header.at("value").text ?? ""));
 
 /** The filter that takes the place of a modifier with commands. Undefined if it has none, or cannot be converted. */
-export function mutationFor(filter: Field): Filter | undefined {
+export function mutationFor(filter: SpecField): PolicyFilter | undefined {
   const direction = directions.find((each) => filter.at(`${each}HeaderModifier`).isSet);
   // The filters of a backendRef run at another point than its modifiers do.
   if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0)
@@ -23,12 +28,14 @@ export function mutationFor(filter: Field): Filter | undefined {
     key === "value" && typeof value === "string" ? withOurClaimsKey(value) : value,
   );
   const headerMutation = { [direction]: changes };
-  const mutation = filterOf(filter, `${direction}-headers`, { headerMutation });
-  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined ? mutation : undefined;
+  const mutation = createPolicyFilter(filter, `${direction}-headers`, { headerMutation });
+  return findAdmissionError(createManifest("HTTPFilter", { name: "imported" }, mutation.spec)) === undefined
+    ? mutation
+    : undefined;
 }
 
 /** Asks the user about headers whose command operators become literal text, or may give a different value. */
-export function noteHeaderCommands(conversion: Conversion, rules: readonly Field[]): void {
+export function noteHeaderCommands(conversion: EnvoyGatewayConversion, rules: readonly SpecField[]): void {
   const filters = rules
     .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
     .flatMap((holder) => holder.at("filters").items);

@@ -1,22 +1,27 @@
 // Envoy Gateway has one filter chain, in which guards see the headers that earlier filters have changed. In Gatewright,
 // the filters of a Gateway run before those of a route, and header_mutation runs after guards. If a guard would
 // therefore see the client's own value, the requests get 403 until the user decides.
-import { keyOf, type SourceObject } from "../input/objects.ts";
+import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
-import { closedFilter, describe } from "./conversion.ts";
-import { type Field, specOf } from "./field.ts";
-import { anyHeader, headerUsersIn, overlap, readBy, setBy, textsAt } from "./guard-headers.ts";
-import { attachToListeners, type Placing } from "./placement.ts";
-import type { Policies } from "./policies.ts";
-import { type Listener, routeKinds } from "./topology.ts";
+import { closedFilter, describeObject } from "./conversion.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
+import { anyHeader, headersOverlap, headerUsersIn, readBy, setBy, textsAt } from "./guard-headers.ts";
+import { type AttachingConversion, attachToListeners } from "./attachment.ts";
+import type { PolicyIndex } from "./policies.ts";
+import { routeKinds, type SourceListener } from "./topology.ts";
 
-const idOf = (source: SourceObject) => `${source.kind}/${keyOf(source)}`;
+const objectId = (source: SourceObject) => `${source.kind}/${namespacedName(source)}`;
 
 /**
  * The objects that read or set a header before `early` has changed it. `guards` are the kinds of policies that have
  * guards.
  */
-function earlierUsers({ routes }: Placing, early: Field, listeners: readonly Listener[], guards: readonly Policies[]) {
+function earlierUsers(
+  { routes }: AttachingConversion,
+  early: SpecField,
+  listeners: readonly SourceListener[],
+  guards: readonly PolicyIndex[],
+) {
   // These are left out, so the guards of routes miss them too.
   const isPartial = ["mutations", "removeOnMatch"].some((name) => early.at(name).isSet);
   const changed = isPartial
@@ -29,44 +34,52 @@ function earlierUsers({ routes }: Placing, early: Field, listeners: readonly Lis
   const matching = routes.filter(
     (route) =>
       route.listeners.some((listener) => listeners.includes(listener)) &&
-      route.rules.some((rule) => overlap(changed, textsAt(rule, "matches.headers.name"))),
+      route.rules.some((rule) => headersOverlap(changed, textsAt(rule, "matches.headers.name"))),
   );
-  const using = fields.filter((field) => overlap(changed, [...readBy(field), ...setBy(field)]));
+  const using = fields.filter((field) => headersOverlap(changed, [...readBy(field), ...setBy(field)]));
   return [...new Set([...using, ...matching].map(({ source }) => source))];
 }
 
 /**
  * Makes a listener fail closed if a guard or a route's match on it would not see the changes of `earlyRequestHeaders`.
  */
-export function checkEarlyHeaders(placing: Placing, client: Policies, guards: readonly Policies[]): void {
-  const served = placing.listeners.filter(({ isHttp }) => isHttp);
+export function checkEarlyHeaders(
+  context: AttachingConversion,
+  client: PolicyIndex,
+  guards: readonly PolicyIndex[],
+): void {
+  const served = context.listeners.filter(({ isHttp }) => isHttp);
   for (const ofGateway of Map.groupBy(served, ({ gateway }) => gateway).values())
     for (const [policy, listeners] of Map.groupBy(ofGateway, client.above)) {
       if (policy === undefined) continue;
-      const early = specOf(policy).at("headers.earlyRequestHeaders");
-      const answers = earlierUsers(placing, early, listeners, guards).map((user) =>
-        placing.notes.ask(
-          { ...early.subject, topic: `${early.topic}/${idOf(user)}` },
-          `${describe(user)} uses these headers before they are changed, so it gets what the client has sent`,
+      const early = specFieldOf(policy).at("headers.earlyRequestHeaders");
+      const answers = earlierUsers(context, early, listeners, guards).map((user) =>
+        context.notes.ask(
+          { ...early.subject, topic: `${early.topic}/${objectId(user)}` },
+          `${describeObject(user)} uses these headers before they are changed, so it gets what the client has sent`,
           { ...denial, ignore: "it does not depend on these changes" },
           "blocked",
         ),
       );
-      if (answers.some((answer) => answer !== "ignore")) attachToListeners(placing, closedFilter(early), listeners);
+      if (answers.some((answer) => answer !== "ignore")) attachToListeners(context, closedFilter(early), listeners);
     }
 }
 
 /**
  * Refuses to convert a route's authentication if it sets a header that a guard of the Gateway, which runs first, reads.
  */
-export function checkRouteLogins(placing: Placing, security: Policies, others: readonly Policies[]): void {
-  const { routes, listeners, lookup, verdicts } = placing;
-  const check = (policy: SourceObject | undefined, earlier: readonly Field[]) => {
+export function checkRouteLogins(
+  context: AttachingConversion,
+  security: PolicyIndex,
+  others: readonly PolicyIndex[],
+): void {
+  const { routes, listeners, lookup, verdicts } = context;
+  const check = (policy: SourceObject | undefined, earlier: readonly SpecField[]) => {
     for (const login of headerUsersIn(policy))
-      for (const guard of earlier.filter((each) => overlap(readBy(each), setBy(login))))
+      for (const guard of earlier.filter((each) => headersOverlap(readBy(each), setBy(login))))
         verdicts.refuse(
           login,
-          `${guard.feature} of ${describe(guard.source)} runs first, so it gets the client's values of the headers that ${login.feature} sets: attach that policy to routes`,
+          `${guard.feature} of ${describeObject(guard.source)} runs first, so it gets the client's values of the headers that ${login.feature} sets: attach that policy to routes`,
           { ignore: "that policy does not depend on these headers" },
         );
   };
@@ -77,14 +90,15 @@ export function checkRouteLogins(placing: Placing, security: Policies, others: r
         if (own === security.above(listener)) continue;
         const earlier = others.flatMap(({ above, chain }) => {
           const wanted = chain(route, rule, listener).flatMap(headerUsersIn).flatMap(readBy);
-          return headerUsersIn(above(listener)).filter((guard) => overlap(readBy(guard), wanted));
+          return headerUsersIn(above(listener)).filter((guard) => headersOverlap(readBy(guard), wanted));
         });
         check(own, earlier);
       }
   // A route that the input lacks can be on any listener, and gets no copy of the Gateway's `authorization`.
-  const ofListeners = ({ above }: Policies) => [...new Set(listeners.map(above))].flatMap(headerUsersIn);
+  const ofListeners = ({ above }: PolicyIndex) => [...new Set(listeners.map(above))].flatMap(headerUsersIn);
   const authorizations = ofListeners(security).filter(({ feature }) => feature === "authorization");
   const anywhere = [...authorizations, ...others.flatMap(ofListeners)];
   for (const [target, policy] of security.winners)
-    if (routeKinds.includes(target.kind) && lookup(target.kind, keyOf(target)) === undefined) check(policy, anywhere);
+    if (routeKinds.includes(target.kind) && lookup(target.kind, namespacedName(target)) === undefined)
+      check(policy, anywhere);
 }

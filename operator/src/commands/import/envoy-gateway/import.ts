@@ -1,28 +1,29 @@
 import { groupOf } from "@gatewright/crd-types";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
-import { compareText, deepEqual, textOf } from "../../../core/lib/index.ts";
-import { createOutput, gatewayGroup } from "../convert/output.ts";
-import { createLookup, dig, keyOf, type SourceObject } from "../input/objects.ts";
-import { createNotes, type Note, type Notes } from "../report/notes.ts";
+import { compareText, deepEqual, fieldsOf, textOf } from "../../../core/lib/index.ts";
+import { check } from "../../../inspect/check/index.ts";
+import { createImportOutput, gatewayGroup } from "../convert/output.ts";
+import { createObjectLookup, dig, namespacedName, type SourceObject } from "../input/objects.ts";
+import { createImportNotes, type ImportNotes, type Note } from "../report/notes.ts";
 import { addServicePolicies, noteTrustBundles } from "./backends.ts";
 import { catalogs, generalDifferences } from "./catalog/index.ts";
-import { noteConflicts } from "./conflicts.ts";
-import { type Conversion, describe, type EnvoyGatewayOptions, newName } from "./conversion.ts";
-import { withDefaults } from "./defaults.ts";
+import { describeObject, type EnvoyGatewayConversion, type EnvoyGatewayOptions, importedName } from "./conversion.ts";
+import { withCrdDefaults } from "./defaults.ts";
+import { specFieldOf } from "./field.ts";
 import { createFilterWriter } from "./filter-writer.ts";
-import { addGatewayClass } from "./gateway-class.ts";
-import { addGateway } from "./gateways.ts";
+import { addImportedGatewayClass, importedClass } from "./gateway-class.ts";
+import { convertGateway } from "./gateways.ts";
 import { noteHeaderCommands } from "./header-commands.ts";
 import { checkEarlyHeaders, checkRouteLogins } from "./header-order.ts";
-import { placeFilters, type Placing } from "./placement.ts";
+import { type AttachingConversion, attachPolicyFilters } from "./attachment.ts";
 import { readPolicies } from "./policies.ts";
 import { noteConfigurationFiles, shapesLoadBalancer } from "./proxies.ts";
 import { attachFile, attachScript, copyRoute } from "./routes.ts";
 import { securityConverters } from "./security.ts";
 import { noteStackedPolicies } from "./stacked-policies.ts";
-import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type Route } from "./topology.ts";
+import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type SourceRoute } from "./topology.ts";
 import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
-import { createVerdicts } from "./verdicts.ts";
+import { createFieldVerdicts } from "./verdicts.ts";
 
 export type ImportedGateways = {
   /** The new Gateways, each as `namespace/name`. */
@@ -42,11 +43,11 @@ export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
   );
 
 /** The objects that the import reads, once each and in a fixed order. Their names are safe for files and commands. */
-function usable(objects: readonly SourceObject[], notes: Notes): readonly SourceObject[] {
+function usable(objects: readonly SourceObject[], notes: ImportNotes): readonly SourceObject[] {
   const byName = new Map<string, SourceObject>();
   const hasNamespaces = objects.some((each) => groupIn(each) === gatewayGroup && each.namespace !== "default");
   for (const stated of objects) {
-    const source = groupIn(stated) === envoyGatewayGroup ? withDefaults(stated) : stated;
+    const source = groupIn(stated) === envoyGatewayGroup ? withCrdDefaults(stated) : stated;
     const group = groupIn(source);
     const isRead = catalogs.has(source.kind)
       ? group === envoyGatewayGroup
@@ -58,8 +59,8 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
         `it is not imported: Gatewright does not read ${source.kind} ${group === "" ? "without a group in its apiVersion" : `of ${group}`}`,
       );
     if (!isRead) continue;
-    const earlier = byName.get(describe(source));
-    if (!/^[A-Za-z]+ [a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,252}$/.test(describe(source))) {
+    const earlier = byName.get(describeObject(source));
+    if (!/^[A-Za-z]+ [a-z0-9][a-z0-9-]{0,62}\/[a-z0-9][a-z0-9.-]{0,252}$/.test(describeObject(source))) {
       if (group !== "")
         notes.ask(
           { source, topic: "invalid" },
@@ -77,45 +78,49 @@ function usable(objects: readonly SourceObject[], notes: Notes): readonly Source
         { source, topic: "namespace" },
         "it has no namespace, so it applies only in default: render it first",
       );
-    byName.set(describe(source), source);
+    byName.set(describeObject(source), source);
   }
   return [...byName].toSorted(([left], [right]) => compareText(left, right)).map(([, source]) => source);
 }
 
 /** Converts the objects of Envoy Gateway to files of manifests, and notes for the report. */
 export function importEnvoyGateway(stated: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
-  const notes = createNotes(options.decisions);
+  const notes = createImportNotes(options.decisions);
   const objects = usable(stated, notes);
   const byKind = Map.groupBy(objects, ({ kind }) => kind);
-  const verdicts = createVerdicts(notes);
-  const conversion: Conversion = {
+  const verdicts = createFieldVerdicts(notes);
+  const conversion: EnvoyGatewayConversion = {
     options,
     all: (kind) => byKind.get(kind) ?? [],
-    lookup: createLookup(objects),
+    lookup: createObjectLookup(objects),
     notes,
     verdicts,
-    output: createOutput(),
+    output: createImportOutput(),
     needs: [],
     servicePolicies: new Map(),
   };
-  const placing: Placing = { ...conversion, ...readTopology(conversion), writer: createFilterWriter(conversion) };
-  const { gateways, routes } = placing;
+  const context: AttachingConversion = {
+    ...conversion,
+    ...readTopology(conversion),
+    writer: createFilterWriter(conversion),
+  };
+  const { gateways, routes } = context;
   const security = readPolicies(conversion, "SecurityPolicy", securityConverters);
   const backend = readPolicies(conversion, "BackendTrafficPolicy", backendTrafficConverters);
   const client = readPolicies(conversion, "ClientTrafficPolicy", clientTrafficConverters);
   const extensions = readPolicies(conversion, "EnvoyExtensionPolicy", extensionConverters);
-  checkRouteLogins(placing, security, [backend, extensions]);
-  checkEarlyHeaders(placing, client, [security, backend, extensions]);
+  checkRouteLogins(context, security, [backend, extensions]);
+  checkEarlyHeaders(context, client, [security, backend, extensions]);
   // Gateways are converted first, since their settings can make a policy fail closed.
-  const routing = new Map(gateways.map((gateway) => [gateway, addGateway(placing, gateway, client, backend)]));
-  for (const policies of [security, backend, client, extensions]) placeFilters(placing, policies);
-  noteStackedPolicies(placing, [security, backend]);
+  const routing = new Map(gateways.map((gateway) => [gateway, convertGateway(context, gateway, client, backend)]));
+  for (const policies of [security, backend, client, extensions]) attachPolicyFilters(context, policies);
+  noteStackedPolicies(context, [security, backend]);
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
   for (const route of routes) noteHeaderCommands(conversion, route.rules);
   noteTrustBundles(conversion);
   noteConfigurationFiles(conversion);
   addServicePolicies(conversion, routes, backend, routing);
-  placing.writer.write();
+  context.writer.write();
 
   for (const source of objects.filter((each) => groupIn(each) === envoyGatewayGroup))
     if (verdicts.isUsed(source)) verdicts.noteFields(source);
@@ -127,14 +132,14 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
     else if (!notes.has(source, "targetRefs"))
       notes.add({ source, topic: "kind" }, "not served", "no imported Gateway or route uses it");
   if (notes.all().length === 0) return { gateways: [], files: new Map(), hasSessions: false, notes: [] };
-  addGatewayClass(conversion);
+  addImportedGatewayClass(conversion);
   for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
   const files = new Map(conversion.output.files());
-  noteConflicts(placing, files);
+  noteConflicts(context, files);
   // Routes that may have exceptions are attached first. Otherwise a wider route would serve their requests meanwhile,
   // without their guards.
-  const mayHaveExceptions = (route: Route) =>
+  const mayHaveExceptions = (route: SourceRoute) =>
     [security, backend, extensions].some(({ chain }) =>
       route.rules.some((rule) => chain(route, rule, undefined).length > 0),
     );
@@ -143,9 +148,54 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
   );
   if (unchanged.length > 0) files.set(attachFile, attachScript(conversion, ordered));
   return {
-    gateways: gateways.map((each) => keyOf({ ...each, name: newName(conversion, each.name) })),
+    gateways: gateways.map((each) => namespacedName({ ...each, name: importedName(conversion, each.name) })),
     files,
     hasSessions: conversion.output.hasKind("XBackendTrafficPolicy"),
     notes: notes.all(),
   };
+}
+
+// Each filter is valid by itself. Only translation can tell whether the filters of a rule also work together.
+
+/** Blocks each route that would return 500 with the filters that it gets, and asks about one whose hash they defeat. */
+function noteConflicts(context: AttachingConversion, files: ReadonlyMap<string, string>): void {
+  const { routes, options, notes, all } = context;
+  const attached = ({ source, parentRefs }: SourceRoute) => {
+    const parents = parentRefs.map((ref) => ({
+      ...fieldsOf(ref.value),
+      name: importedName(context, ref.at("name").text ?? ""),
+    }));
+    return {
+      apiVersion: "gateway.networking.k8s.io/v1",
+      ...source.value,
+      kind: source.kind,
+      spec: { ...fieldsOf(specFieldOf(source).value), parentRefs: parents },
+    };
+  };
+  const values = [
+    ...routes.filter(({ isCopied }) => !isCopied).map(attached),
+    ...["Namespace", "ReferenceGrant"].flatMap(all).map(({ value }) => value),
+  ];
+  const inputs = [
+    ...[...files].map(([name, text]) => ({ name, bytes: Buffer.from(text) })),
+    { name: "routes", values },
+  ];
+  const { findings } = check(inputs, {
+    ...options,
+    channel: "experimental",
+    isComplete: false,
+    gatewayClass: importedClass,
+    nowMs: 0,
+  });
+  const byName = new Map(
+    routes.map(({ source, name }) => [`${source.kind} ${namespacedName({ ...source, name })}`, source]),
+  );
+  for (const finding of findings) {
+    const source = byName.get(`${finding.kind} ${namespacedName(finding)}`);
+    if (source === undefined) continue;
+    if (finding.rule === "unhashed-backends")
+      notes.confirm({ source, topic: "hash" }, `${finding.field}: ${finding.message}`);
+    if (finding.severity === "error" && finding.rule === "IncompatibleFilters")
+      notes.add({ source, topic: "filters" }, "blocked", `${finding.field} would answer 500: ${finding.message}`);
+  }
 }

@@ -1,11 +1,11 @@
 // Which rules of `rateLimit` apply, in one policy and after the merge of two.
 import type { SourceObject } from "../input/objects.ts";
-import { Field, specOf } from "./field.ts";
+import { SpecField, specFieldOf } from "./field.ts";
 
-export const hasSelectors = (rule: Field): boolean => rule.at("clientSelectors").items.length > 0;
+export const hasSelectors = (rule: SpecField): boolean => rule.at("clientSelectors").items.length > 0;
 
 /** The rules of one scope that Envoy Gateway reads. */
-export const rulesIn = (field: Field, scope: "local" | "global"): readonly Field[] =>
+export const rulesIn = (field: SpecField, scope: "local" | "global"): readonly SpecField[] =>
   field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
 
 /**
@@ -14,13 +14,13 @@ export const rulesIn = (field: Field, scope: "local" | "global"): readonly Field
  * is an exception: it always comes from the route's policy, so it is dropped if that policy has none. It counts only
  * the requests that match no rule of either policy.
  */
-export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly Field[] {
-  const stated = chain.map((policy) => specOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
+export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly SpecField[] {
+  const stated = chain.map((policy) => specFieldOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
   const [parent, own] = stated;
   if (parent === undefined || own === undefined) return stated;
-  const withRules = ({ source, path }: Field, ...scopes: readonly (readonly Field[])[]) => {
+  const withRules = ({ source, path }: SpecField, ...scopes: readonly (readonly SpecField[])[]) => {
     const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
-    return new Field(source, path, { local, global });
+    return new SpecField(source, path, { local, global });
   };
   const [above, below] = [rulesIn(parent, "local"), rulesIn(own, "local")];
   const staysApart = below.length === 0 || (isStrategic && [...above, ...below].every(hasSelectors));

@@ -2,8 +2,8 @@
 import { mayPatchGuard } from "../../../cluster/source/index.ts";
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
-import { type Conversion, describe } from "./conversion.ts";
-import { type Field, merged, nested, specOf } from "./field.ts";
+import { describeObject, type EnvoyGatewayConversion } from "./conversion.ts";
+import { deepMerge, nestUnder, type SpecField, specFieldOf } from "./field.ts";
 
 /**
  * Maps a field of Envoy's connection manager or route, and its value, to the equivalent fields of a MeshConfig. A field
@@ -19,7 +19,7 @@ const patchSettings: readonly (readonly [RegExp, string, string | true])[] = [
   [/^proxy_?100_?continue=true$/i, "clients.expectContinue", "Backend"],
 ];
 
-function settingOf(patch: Field) {
+function settingOf(patch: SpecField) {
   const operation = patch.at("operation");
   const [op = "", place] = [operation.at("op").text, operation.at("path").text || operation.at("jsonPath").text];
   if (!["add", "replace", "remove"].includes(op)) return undefined;
@@ -30,11 +30,11 @@ function settingOf(patch: Field) {
   return patch.at("type").text?.endsWith(type) ? setting : undefined;
 }
 
-export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): readonly SourceObject[] =>
+export const patchPoliciesOf = ({ all }: EnvoyGatewayConversion, gateway: SourceObject): readonly SourceObject[] =>
   all("EnvoyPatchPolicy").filter((policy) => {
-    const target = specOf(policy).at("targetRef");
+    const target = specFieldOf(policy).at("targetRef");
     return target.at("kind").text === "GatewayClass"
-      ? target.at("name").text === specOf(gateway).at("gatewayClassName").text
+      ? target.at("name").text === specFieldOf(gateway).at("gatewayClassName").text
       : target.at("name").text === gateway.name && policy.namespace === gateway.namespace;
   });
 
@@ -42,15 +42,19 @@ export const patchPoliciesOf = ({ all }: Conversion, gateway: SourceObject): rea
  * Converts the patches of a policy to settings. If a patch cannot be converted and may be a guard, the Gateway fails
  * closed.
  */
-export function convertPatches({ verdicts, notes }: Conversion, policy: SourceObject, gateway: SourceObject): Fields {
-  const patches = specOf(policy).at("jsonPatches");
+export function convertPatches(
+  { verdicts, notes }: EnvoyGatewayConversion,
+  policy: SourceObject,
+  gateway: SourceObject,
+): Fields {
+  const patches = specFieldOf(policy).at("jsonPatches");
   const settings = patches.items.map(settingOf).filter((each) => each !== undefined);
   for (const [, name, value] of settings)
-    notes.add(patches.subject, "differs", `${name}: ${value}, for all listeners of ${describe(gateway)}`);
+    notes.add(patches.subject, "differs", `${name}: ${value}, for all listeners of ${describeObject(gateway)}`);
   const others = patches.items.filter((patch) => settingOf(patch) === undefined).map(({ value }) => value);
   const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
   if (mayPatchGuard(settings.length > 0 ? others : patches.value))
-    verdicts.refuse(patches, `it may be a guard of ${describe(gateway)}, and ${why}`);
+    verdicts.refuse(patches, `it may be a guard of ${describeObject(gateway)}, and ${why}`);
   else if (others.length > 0 || settings.length === 0) notes.confirm(patches.subject, `it is left out: ${why}`);
-  return fieldsOf(settings.map(([, name, value]) => nested(name.split("."), value)).reduce(merged, {}));
+  return fieldsOf(settings.map(([, name, value]) => nestUnder(name.split("."), value)).reduce(deepMerge, {}));
 }

@@ -37,7 +37,7 @@ export function wholePathRewrite(stated: string, statedSubstitution: string) {
   const isSlash = tokens[0] === "/";
   if (!isAtStart && (!/^[\w/]/.test(pattern) || isQuantifier(tokens[1]))) return undefined;
   if (((isAtStart || isSlash) && !substitution.startsWith("/")) || substitution.includes("\\0")) return undefined;
-  // A new first group keeps what stands before the match, and a new last group what follows it.
+  // A new first group keeps what comes before the match, and a new last group what follows it.
   const before = isAtStart ? 0 : 1;
   const hasRest = tokens.at(-1) !== "$" && !/(^|[^\\])\.\*\)?$/.test(pattern);
   const last = groupsIn(tokens).length + before + Number(hasRest);

@@ -1,10 +1,10 @@
-// Converts the rules of `rateLimit`. A rule for all requests, or for each client, becomes a typed limit. Other rules
-// become Envoy's rate limit descriptors.
+// Converts the rules of `convertRateLimit`. A rule for all requests, or for each client, becomes a typed limit. Other
+// rules become Envoy's rate limit descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
-import { checkExtensions, cidrRange } from "./authorization.ts";
-import { type Conversion, type Filter, filterOf, opaque } from "./conversion.ts";
-import { type Field, specOf, unlessEmpty } from "./field.ts";
+import { checkExtensionOrder, cidrRange } from "./authorization.ts";
+import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
+import { type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
 import { hasSelectors, rulesIn } from "./limit-rules.ts";
 import { routeKinds } from "./topology.ts";
 
@@ -12,24 +12,24 @@ const day = 86_400;
 const unitSeconds = new Map(
   Object.entries({ Second: 1, Minute: 60, Hour: 3600, Day: day, Week: 7 * day, Month: 30 * day, Year: 365 * day }),
 );
-const secondsOf = (rule: Field): number => unitSeconds.get(rule.at("limit.unit").text ?? "") ?? 1;
-const requestsOf = (rule: Field): unknown => rule.at("limit.requests").value;
+const secondsOf = (rule: SpecField): number => unitSeconds.get(rule.at("limit.unit").text ?? "") ?? 1;
+const requestsOf = (rule: SpecField): unknown => rule.at("limit.requests").value;
 
-const selected = (rule: Field, name: string): readonly Field[] =>
+const selected = (rule: SpecField, name: string): readonly SpecField[] =>
   rule
     .at("clientSelectors")
     .items.map((selector) => selector.at(name))
     .flatMap((field) => (Array.isArray(field.value) ? field.items : field.isSet ? field : []));
 
-const isDistinct = (match: Field): boolean => match.at("type").text === "Distinct";
+const isDistinct = (match: SpecField): boolean => match.at("type").text === "Distinct";
 
 /** Envoy Gateway enforces a local rule without selectors, whatever its `shadowMode` says. */
-const isShadow = (rule: Field): boolean =>
+const isShadow = (rule: SpecField): boolean =>
   rule.at("shadowMode").isTrue && (hasSelectors(rule) || !rule.path.includes("local"));
 
-const targetsOnlyRoutes = ({ source }: Field): boolean =>
+const targetsOnlyRoutes = ({ source }: SpecField): boolean =>
   ["targetRef", "targetRefs", "targetSelectors"]
-    .map((name) => specOf(source).at(name))
+    .map((name) => specFieldOf(source).at(name))
     .flatMap((field) => (Array.isArray(field.value) ? field.items : field.isSet ? field : []))
     .every((target) => routeKinds.includes(target.at("kind").text ?? ""));
 
@@ -37,13 +37,13 @@ const targetsOnlyRoutes = ({ source }: Field): boolean =>
  * Whether a rule needs the route in its descriptor. Envoy Gateway has a counter for each route, unless a global rule is
  * `shared`. Our filters do so only if they are local and attached to routes.
  */
-const needsRoute = (rule: Field): boolean =>
+const needsRoute = (rule: SpecField): boolean =>
   rule.path.includes("local") ? !targetsOnlyRoutes(rule) : !rule.at("shared").isTrue;
 
 /** The typed form of a rule, if it has one. */
-function typed(rule: Field) {
+function typedLimit(rule: SpecField) {
   const ranges = selected(rule, "sourceCIDR");
-  const isOfAll = (range: Field) =>
+  const isOfAll = (range: SpecField) =>
     isDistinct(range) && range.at("value").text?.endsWith("/0") && !range.at("invert").isTrue;
   const hasCondition = ["headers", "methods", "path", "queryParams"].some((name) => selected(rule, name).length > 0);
   const seconds = secondsOf(rule);
@@ -58,7 +58,7 @@ function typed(rule: Field) {
   };
 }
 
-function pathMatcher(path: Field): object {
+function pathMatcher(path: SpecField): object {
   const [type, value] = [path.at("type").text, path.at("value").text ?? "/"];
   if (type === "Exact") return { exact: value };
   return {
@@ -69,7 +69,7 @@ function pathMatcher(path: Field): object {
 }
 
 /** The methods of a rule are alternatives that share one counter, so they become one match. */
-function methodMatch(methods: readonly Field[]) {
+function methodMatch(methods: readonly SpecField[]) {
   const namesOf = (isInverted: boolean) =>
     new Set(
       methods.filter((each) => each.at("invert").isTrue === isInverted).map((each) => each.at("value").text ?? ""),
@@ -92,18 +92,18 @@ const routeName = { descriptorValue: "%ROUTE_NAME%", addressMatcher: { ranges: [
 /**
  * The actions of a rule, each with its entry in the descriptor. An entry without a value gets a counter for each value.
  */
-function descriptorOf(rule: Field) {
+function descriptorOf(rule: SpecField) {
   const [id, value, methods] = [`rule${rule.path.at(-1)}-0`, "match", selected(rule, "methods")];
-  const matcher = (match: Field) => {
+  const matcher = (match: SpecField) => {
     const text = match.at("value").text;
     return match.at("type").text === "RegularExpression" ? { safeRegex: { regex: text } } : { exact: text };
   };
-  const matching = (match: Field, fields: object) => ({
+  const matching = (match: SpecField, fields: object) => ({
     descriptorValue: value,
     expectMatch: !match.at("invert").isTrue,
     ...fields,
   });
-  const header = (match: Field, name: string | undefined, stringMatch: object) =>
+  const header = (match: SpecField, name: string | undefined, stringMatch: object) =>
     ["headerValueMatch", matching(match, { headers: [{ name, stringMatch }] }), value] as const;
   const parts: readonly (readonly [action: string, fields: object, value?: string | undefined])[] = [
     ...selected(rule, "headers").map((match) => {
@@ -151,17 +151,18 @@ function descriptorOf(rule: Field) {
 }
 
 const always = { defaultValue: { numerator: 100 } };
-const bucketOf = (rule: Field) => ({
+const bucketOf = (rule: SpecField) => ({
   maxTokens: requestsOf(rule),
   tokensPerFill: requestsOf(rule),
   fillInterval: `${secondsOf(rule)}s`,
 });
 
-function localLimits({ notes }: Conversion, field: Field): readonly Filter[] {
+function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
   const rules = rulesIn(field, "local");
-  const [only, ...others] = rules.map(typed);
+  const [only, ...others] = rules.map(typedLimit);
   if (rules.length === 0) return [];
-  if (only !== undefined && others.length === 0) return [filterOf(field, "local-limit", { localRateLimit: only })];
+  if (only !== undefined && others.length === 0)
+    return [createPolicyFilter(field, "local-limit", { localRateLimit: only })];
   // The rule without selectors counts only the requests that match no other rule.
   const usual = rules.length > 1 || targetsOnlyRoutes(field) ? rules.find((rule) => !hasSelectors(rule)) : undefined;
   if (usual && needsRoute(usual))
@@ -188,11 +189,11 @@ function localLimits({ notes }: Conversion, field: Field): readonly Filter[] {
       })),
     ),
   };
-  return [filterOf(field, "local-limit", opaque("local_ratelimit", "LocalRateLimit", config))];
+  return [createPolicyFilter(field, "local-limit", opaqueFilterSpec("local_ratelimit", "LocalRateLimit", config))];
 }
 
 /** A request that one rule refuses still counts for the others, so the rules that are enforced share one filter. */
-function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
+function globalLimits(conversion: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
   const { shared = [], own = [] } = Object.groupBy(rulesIn(field, "global"), (rule) =>
     needsRoute(rule) ? "own" : "shared",
   );
@@ -207,7 +208,7 @@ function globalLimits(conversion: Conversion, field: Field): readonly Filter[] {
   );
 }
 
-function costOf(cost: Field) {
+function costOf(cost: SpecField) {
   if (!cost.isSet) return undefined;
   return cost.at("from").text === "Metadata"
     ? { format: `%DYNAMIC_METADATA(${cost.at("metadata.namespace").text}:${cost.at("metadata.key").text})%` }
@@ -215,7 +216,7 @@ function costOf(cost: Field) {
 }
 
 /** What a global rule counts when the request begins, and what it adds when the response has ended. */
-function countsOf(rule: Field) {
+function countsOf(rule: SpecField) {
   const count = {
     actions: descriptorOf(rule).actions,
     limit: { rateLimit: { requestsPerUnit: requestsOf(rule), unit: rule.at("limit.unit").text?.toUpperCase() } },
@@ -227,12 +228,17 @@ function countsOf(rule: Field) {
   ];
 }
 
-function globalLimit({ options }: Conversion, field: Field, rule: Field, others: readonly Field[]): Filter {
+function globalLimit(
+  { options }: EnvoyGatewayConversion,
+  field: SpecField,
+  rule: SpecField,
+  others: readonly SpecField[],
+): PolicyFilter {
   const rules = [rule, ...others];
   const purpose = `global-limit-${Number(rule.path.at(-1)) + 1}`;
-  const form = others.length === 0 ? typed(rule) : undefined;
+  const form = others.length === 0 ? typedLimit(rule) : undefined;
   const rateLimitHeaders = rules.some((each) => each.at("xRateLimitHeaders").text !== "Off");
-  if (form !== undefined) return filterOf(field, purpose, { globalRateLimit: { ...form, rateLimitHeaders } });
+  if (form !== undefined) return createPolicyFilter(field, purpose, { globalRateLimit: { ...form, rateLimitHeaders } });
   const config = {
     domain: "gatewright",
     enableXRatelimitHeaders: rateLimitHeaders ? "DRAFT_VERSION_03" : undefined,
@@ -241,15 +247,15 @@ function globalLimit({ options }: Conversion, field: Field, rule: Field, others:
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
     rateLimits: rules.flatMap(countsOf),
   };
-  return filterOf(field, purpose, {
-    ...opaque("ratelimit", "RateLimit", config),
+  return createPolicyFilter(field, purpose, {
+    ...opaqueFilterSpec("ratelimit", "RateLimit", config),
     backendRef: defaultRateLimitService(options.rootNamespace),
   });
 }
 
-export function rateLimit(conversion: Conversion, field: Field): readonly Filter[] {
+export function convertRateLimit(conversion: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
   for (const rule of ["local", "global"].flatMap((scope) => field.at(`${scope}.rules`).items))
-    for (const selector of rule.at("clientSelectors").items) checkExtensions(conversion, selector.at("headers"));
+    for (const selector of rule.at("clientSelectors").items) checkExtensionOrder(conversion, selector.at("headers"));
   // Envoy Gateway writes the same descriptor for each method.
   for (const rule of rulesIn(field, "local").filter((each) => selected(each, "methods").length > 1))
     conversion.notes.add(

@@ -1,18 +1,18 @@
 // Timeouts and retries are fields of a rule, or defaults of a Gateway. The import does not edit rules for them.
 import { type Fields, parseDurationMs } from "../../../core/lib/index.ts";
-import { keyOf, type SourceObject } from "../input/objects.ts";
-import { describe } from "./conversion.ts";
-import { type Field, specOf, unlessEmpty } from "./field.ts";
-import type { Placing } from "./placement.ts";
-import { featuresOf, type Policies, targetOf } from "./policies.ts";
+import { namespacedName, type SourceObject } from "../input/objects.ts";
+import { describeObject } from "./conversion.ts";
+import { type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
+import type { AttachingConversion } from "./attachment.ts";
+import { featuresOf, type PolicyIndex, toPolicyTarget } from "./policies.ts";
 import { isHttpKind } from "./topology.ts";
 
 /** Envoy's default, which Envoy Gateway keeps. */
-const usualTimeout = "15s";
+const defaultTimeout = "15s";
 
 const lengthOf = (timeout: string): number => parseDurationMs(timeout) || Infinity;
 
-function retryOf(field: Field): Fields {
+function retryOf(field: SpecField): Fields {
   const on = field.at("retryOn");
   const triggers = on.at("triggers").texts;
   const has = (trigger: string) => triggers.includes(trigger);
@@ -31,64 +31,69 @@ function retryOf(field: Field): Fields {
 }
 
 /** The settings of a Gateway that come from BackendTrafficPolicies. */
-export function routeSettingsOf(placing: Placing, gateway: SourceObject, policies: Policies): Fields {
-  const { notes, lookup } = placing;
-  const listeners = placing.listeners.filter((listener) => listener.gateway === gateway && listener.isHttp);
+export function convertRouteDefaults(
+  context: AttachingConversion,
+  gateway: SourceObject,
+  policies: PolicyIndex,
+): Fields {
+  const { notes, lookup } = context;
+  const listeners = context.listeners.filter((listener) => listener.gateway === gateway && listener.isHttp);
   if (listeners.length === 0) return {};
-  const own = policies.of(targetOf(gateway));
+  const own = policies.of(toPolicyTarget(gateway));
   const chains = [
     ...listeners.map((listener) => [policies.above(listener) ?? []].flat()),
-    ...placing.routes.flatMap((route) =>
+    ...context.routes.flatMap((route) =>
       route.listeners
         .filter((listener) => listeners.includes(listener))
         .flatMap((listener) => route.rules.map((rule) => policies.chain(route, rule, listener))),
     ),
     // A route that the input lacks may be attached to any Gateway.
     ...policies.winners.flatMap(([target, policy]) =>
-      isHttpKind(target.kind) && !lookup(target.kind, keyOf(target)) ? [[policy]] : [],
+      isHttpKind(target.kind) && !lookup(target.kind, namespacedName(target)) ? [[policy]] : [],
     ),
     ...policies.all.flatMap((policy) =>
-      specOf(policy)
+      specFieldOf(policy)
         .at("targetSelectors")
         .items.some((each) => isHttpKind(each.at("kind").text ?? ""))
         ? [[policy]]
         : [],
     ),
   ];
-  const all = [...new Map(chains.map((chain) => [chain.map(keyOf).join(), chain])).values()].map((chain) =>
+  const all = [...new Map(chains.map((chain) => [chain.map(namespacedName).join(), chain])).values()].map((chain) =>
     featuresOf(chain, chain.at(-1) ?? gateway),
   );
   // A timeout that is too short fails requests, so the Gateway gets the longest.
   const timeouts = all.map((features) => features("timeout").at("http.requestTimeout"));
   const request = timeouts
-    .map(({ text }) => text ?? usualTimeout)
+    .map(({ text }) => text ?? defaultTimeout)
     .reduce((left, right) => (lengthOf(right) > lengthOf(left) ? right : left));
-  for (const field of timeouts.filter(({ text }) => lengthOf(text ?? usualTimeout) !== lengthOf(request)))
+  for (const field of timeouts.filter(({ text }) => lengthOf(text ?? defaultTimeout) !== lengthOf(request)))
     if (field.isSet)
       notes.confirm(
         field.subject,
-        `${describe(gateway)} gets the longest timeout of its routes, ${request}: set timeouts.request in the rules`,
+        `${describeObject(gateway)} gets the longest timeout of its routes, ${request}: set timeouts.request in the rules`,
       );
     else
       notes.add(
         { source: gateway, topic: "timeout" },
         "differs",
-        `rules without timeouts get ${request}, not ${usualTimeout}, since a policy gives that to some of them`,
+        `rules without timeouts get ${request}, not ${defaultTimeout}, since a policy gives that to some of them`,
       );
   const upgrades = all
     .flatMap((features) => features("httpUpgrade").items.map((each) => each.at("type")))
     .filter(({ text }) => text !== undefined && !/^(websocket|spdy\/3\.1|connect)$/i.test(text));
-  const longest = timeouts.filter(({ text }) => text === request && lengthOf(request) !== lengthOf(usualTimeout));
+  const longest = timeouts.filter(({ text }) => text === request && lengthOf(request) !== lengthOf(defaultTimeout));
   for (const { source, subject, text } of [...longest, ...upgrades])
     if (source.namespace !== gateway.namespace)
-      notes.confirm(subject, `${text} will apply to the routes of all namespaces on ${describe(gateway)}`);
-  const retry = own && specOf(own).at("retry");
+      notes.confirm(subject, `${text} will apply to the routes of all namespaces on ${describeObject(gateway)}`);
+  const retry = own && specFieldOf(own).at("retry");
   for (const field of all
     .map((features) => features("retry"))
     .filter(({ source }) => source !== own && source !== gateway))
     if (field.isSet)
       notes.confirm(field.subject, "it is left out: only a whole Gateway has a default, so set retry in the rules");
-    else if (retry?.isSet) notes.add(field.subject, "differs", `its rules get the retry of ${describe(retry.source)}`);
+    else if (retry?.isSet)
+      notes.add(field.subject, "differs", `its rules get the retry of ${describeObject(retry.source)}`);
   const rules = {
     timeouts: { request, backendRequest: retry?.at("perRetry.timeout").text },
     retry: retry?.isSet ? retryOf(retry) : undefined,
@@ -96,7 +101,7 @@ export function routeSettingsOf(placing: Placing, gateway: SourceObject, policie
   return {
     routeDefaults: { http: rules, grpc: rules },
     clients: {
-      streamIdleTimeout: own && specOf(own).at("timeout.http.streamIdleTimeout").text,
+      streamIdleTimeout: own && specFieldOf(own).at("timeout.http.streamIdleTimeout").text,
       upgrades: unlessEmpty([...new Set(upgrades.map(({ text }) => text))]),
     },
   };

@@ -1,81 +1,81 @@
 // A route that names an HTTPRouteFilter or a Backend works only for Envoy Gateway, so the new Gateway gets a copy.
 // All other routes only need the new Gateway as a second parent.
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
-import { manifest } from "../convert/output.ts";
-import { keyOf, type SourceObject } from "../input/objects.ts";
+import { createManifest } from "../convert/output.ts";
+import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { denial } from "../report/notes.ts";
-import { resolveBackend } from "./backends.ts";
+import { resolveBackendService } from "./backends.ts";
 import {
   addObject,
   closedFilter,
-  type Conversion,
-  entryIn,
-  filterOf,
+  createPolicyFilter,
+  type EnvoyGatewayConversion,
+  importedName,
   isGranted,
   metadataFor,
-  newName,
-  opaque,
-  secretIn,
+  opaqueFilterSpec,
+  readConfigMapEntry,
+  readSecretRef,
 } from "./conversion.ts";
-import { compact, type Field, merged, specOf, unlessEmpty } from "./field.ts";
+import { deepMerge, type SpecField, specFieldOf, unlessEmpty, withoutUndefined } from "./field.ts";
 import { writeFilter } from "./filter-writer.ts";
 import { mutationFor } from "./header-commands.ts";
 import { wholePathRewrite } from "./path-rewrite.ts";
 import { convertFeatures, type Converters } from "./policies.ts";
-import { isHttpKind, isOfEnvoyGateway, type Route } from "./topology.ts";
+import { isHttpKind, isOfEnvoyGateway, type SourceRoute } from "./topology.ts";
 
-function directResponse(conversion: Conversion, field: Field) {
+function directResponse(conversion: EnvoyGatewayConversion, field: SpecField) {
   const body = field.at("body");
   const spec = {
     status: field.at("statusCode").value ?? 200,
     contentType: field.at("contentType").text,
     headers: unlessEmpty([...field.at("header.set").items, ...field.at("header.add").items].map(({ value }) => value)),
     ...(body.at("type").text === "ValueRef"
-      ? { bodyFrom: entryIn(conversion, body.at("valueRef"), "response.body").from }
+      ? { bodyFrom: readConfigMapEntry(conversion, body.at("valueRef"), "response.body").from }
       : { body: body.at("inline").text }),
   };
-  return [filterOf(field, "response", { directResponse: spec })];
+  return [createPolicyFilter(field, "response", { directResponse: spec })];
 }
 
-function urlRewrite({ verdicts }: Conversion, field: Field) {
+function urlRewrite({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   const stated = field.at("path.replaceRegexMatch");
   if (!stated.isSet) return [];
   const pathRewrite = wholePathRewrite(stated.at("pattern").text ?? "", stated.at("substitution").text ?? "");
   if (pathRewrite === undefined)
     verdicts.refuse(stated.at("pattern"), "write a pathRewrite whose replacement is the whole path, and begins with /");
-  return [filterOf(field, "rewrite", { pathRewrite })];
+  return [createPolicyFilter(field, "rewrite", { pathRewrite })];
 }
 
-function credentialInjection(conversion: Conversion, field: Field) {
+function credentialInjection(conversion: EnvoyGatewayConversion, field: SpecField) {
   const appendAction = field.at("overwrite").isTrue ? "OVERWRITE_IF_EXISTS_OR_ADD" : "ADD_IF_ABSENT";
   const requestMutations = [{ append: { header: { key: field.at("header").text ?? "Authorization" }, appendAction } }];
-  const secret = secretIn(conversion, field.at("credential.valueRef"));
+  const secret = readSecretRef(conversion, field.at("credential.valueRef"));
   const valuesFrom = [{ field: "mutations.requestMutations[0].append.header.value", ...secret, key: "credential" }];
-  const form = opaque("header_mutation", "HeaderMutationPerRoute", { mutations: { requestMutations } });
-  return [filterOf(field, "credential", { ...form, valuesFrom })];
+  const form = opaqueFilterSpec("header_mutation", "HeaderMutationPerRoute", { mutations: { requestMutations } });
+  return [createPolicyFilter(field, "credential", { ...form, valuesFrom })];
 }
 
 const converters: Converters = { directResponse, urlRewrite, credentialInjection };
 
 /** Converts a rule. If a part cannot be converted, the rule fails closed. */
-function convertRule(conversion: Conversion, rule: Field): Fields {
+function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Fields {
   const { lookup, notes, output, verdicts } = conversion;
   const { source } = rule;
   const { kind, namespace } = source;
   const hosts = new Set<string | undefined>();
   let isClosed = false;
 
-  function close(field: Field, why: string): void {
+  function close(field: SpecField, why: string): void {
     notes.ask(field.subject, why, denial, "blocked");
     isClosed = true;
   }
 
-  function converted(ref: Field): Fields | undefined {
+  function converted(ref: SpecField): Fields | undefined {
     if (!isOfEnvoyGateway(ref)) return fieldsOf(ref.value);
     const to = { kind: "Backend", name: ref.at("name").text ?? "", namespace: ref.at("namespace").text ?? namespace };
     const service = isGranted(conversion, source, to)
-      ? resolveBackend(conversion, ref)
-      : `no ReferenceGrant in the input allows Backend ${keyOf(to)}`;
+      ? resolveBackendService(conversion, ref)
+      : `no ReferenceGrant in the input allows Backend ${namespacedName(to)}`;
     if (typeof service === "string") {
       close(ref.at("name"), service);
       return undefined;
@@ -84,7 +84,7 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
     return { ...output.refer({ kind, namespace }, "Service", service), port: service.port, weight };
   }
 
-  function filtersOf(holder: Field) {
+  function filtersOf(holder: SpecField) {
     const filters = holder.at("filters").items.flatMap((filter): readonly Fields[] => {
       const ref = filter.at("extensionRef");
       const name = ["requestMirror", "externalAuth"].find((each) => isOfEnvoyGateway(filter.at(`${each}.backendRef`)));
@@ -97,7 +97,7 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
       const mutation = mutationFor(filter);
       if (mutation !== undefined) return [writeFilter(conversion, mutation, namespace)];
       if (!isOfEnvoyGateway(ref)) return [fieldsOf(filter.value)];
-      const object = lookup(ref.at("kind").text ?? "", keyOf({ namespace, name: ref.at("name").text ?? "" }));
+      const object = lookup(ref.at("kind").text ?? "", namespacedName({ namespace, name: ref.at("name").text ?? "" }));
       if (object?.kind !== "HTTPRouteFilter") {
         close(ref.at("name"), "its HTTPRouteFilter is not in the input");
         return [];
@@ -111,12 +111,12 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
     const { rewrites = [], others = [] } = Object.groupBy(filters, ({ type }) =>
       type === "URLRewrite" ? "rewrites" : "others",
     );
-    return [...others, ...(rewrites.length > 0 ? [rewrites.reduce(merged, {})] : [])];
+    return [...others, ...(rewrites.length > 0 ? [rewrites.reduce(deepMerge, {})] : [])];
   }
 
-  function hostRewrite(object: SourceObject, ref: Field): readonly Fields[] {
+  function hostRewrite(object: SourceObject, ref: SpecField): readonly Fields[] {
     if (
-      specOf(object).at("urlRewrite.hostname.type").text !== "Backend" ||
+      specFieldOf(object).at("urlRewrite.hostname.type").text !== "Backend" ||
       verdicts.outcomesOf(object).has("urlRewrite")
     )
       return [];
@@ -128,7 +128,7 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
 
   const refs = rule.at("backendRefs").items;
   for (const ref of refs) {
-    const service = isOfEnvoyGateway(ref) ? resolveBackend(conversion, ref) : "";
+    const service = isOfEnvoyGateway(ref) ? resolveBackendService(conversion, ref) : "";
     hosts.add(typeof service === "string" ? undefined : service.host);
   }
   const backendRefs = refs.flatMap((ref) => {
@@ -144,16 +144,16 @@ function convertRule(conversion: Conversion, rule: Field): Fields {
   };
 }
 
-const renamed = (conversion: Conversion, ref: Field): Fields => ({
+const renamed = (conversion: EnvoyGatewayConversion, ref: SpecField): Fields => ({
   ...fieldsOf(ref.value),
-  name: newName(conversion, ref.at("name").text ?? ""),
+  name: importedName(conversion, ref.at("name").text ?? ""),
 });
 
 /**
  * The metadata of an object that replaces `source`. While both exist, tools could act twice on the same labels and
  * annotations.
  */
-export function metadataInPlaceOf({ options }: Conversion, source: SourceObject, name: string) {
+export function metadataInPlaceOf({ options }: EnvoyGatewayConversion, source: SourceObject, name: string) {
   const own = metadataFor(source, name);
   if (!options.isInPlace) return own;
   const { labels, annotations } = fieldsOf(source.value["metadata"]);
@@ -161,8 +161,8 @@ export function metadataInPlaceOf({ options }: Conversion, source: SourceObject,
   return { ...own, labels, annotations: { ...kept, ...own.annotations } };
 }
 
-export function copyRoute(conversion: Conversion, { source, name, parentRefs, rules }: Route): void {
-  const stated = specOf(source);
+export function copyRoute(conversion: EnvoyGatewayConversion, { source, name, parentRefs, rules }: SourceRoute): void {
+  const stated = specFieldOf(source);
   const spec = {
     ...fieldsOf(stated.value),
     parentRefs: conversion.options.isInPlace
@@ -171,7 +171,7 @@ export function copyRoute(conversion: Conversion, { source, name, parentRefs, ru
     rules: rules.map((rule) => convertRule(conversion, rule)),
   };
   const message = `it uses objects or header commands of Envoy Gateway, so the new Gateway serves the copy ${name}: edit that too when you edit this route`;
-  if (addObject(conversion, source, manifest(source.kind, metadataInPlaceOf(conversion, source, name), spec)))
+  if (addObject(conversion, source, createManifest(source.kind, metadataInPlaceOf(conversion, source, name), spec)))
     conversion.notes.add(
       { source, topic: "rules" },
       "differs",
@@ -182,16 +182,16 @@ export function copyRoute(conversion: Conversion, { source, name, parentRefs, ru
 export const attachFile = "attach-routes.sh";
 
 /** A script that gives routes their second parent. It sets the whole list, so it can run twice. */
-export function attachScript(conversion: Conversion, routes: readonly Route[]): string {
+export function attachScript(conversion: EnvoyGatewayConversion, routes: readonly SourceRoute[]): string {
   const lines = routes.map(({ source, parentRefs }) => {
     const all = [
-      ...specOf(source)
+      ...specFieldOf(source)
         .at("parentRefs")
         .items.map(({ value }) => value),
       ...parentRefs.map((ref) => renamed(conversion, ref)),
     ];
     const spec = { parentRefs: [...new Map(all.map((ref) => [JSON.stringify(ref), ref])).values()] };
-    const patch = JSON.stringify(compact({ spec })).replaceAll("'", String.raw`\u0027`);
+    const patch = JSON.stringify(withoutUndefined({ spec })).replaceAll("'", String.raw`\u0027`);
     return `kubectl "$@" patch ${source.kind.toLowerCase()}.gateway.networking.k8s.io -n ${source.namespace} ${source.name} --type merge -p '${patch}'\n`;
   });
   return `#!/bin/sh\n# Adds the new Gateways to the parents of routes. Make the same change in the routes' charts. Arguments go to kubectl.\nset -e\n${lines.join("")}`;

@@ -1,19 +1,27 @@
 // The filters of a SecurityPolicy.
 import { escapeRegex, parseDurationMs } from "../../../core/lib/index.ts";
 import { claimsKey } from "../../../filters/index.ts";
-import { manifest, nameOf } from "../convert/output.ts";
-import { dataOf, keyOf } from "../input/objects.ts";
-import { authorization } from "./authorization.ts";
-import { serverIn } from "./backends.ts";
-import { addObject, type Conversion, entryIn, filterOf, metadataFor, opaque, secretIn } from "./conversion.ts";
-import { extAuth } from "./external-auth.ts";
-import { type Field, unlessEmpty } from "./field.ts";
-import type { Converters, Features } from "./policies.ts";
+import { createManifest, joinObjectName } from "../convert/output.ts";
+import { dataOf, namespacedName } from "../input/objects.ts";
+import { convertAuthorization } from "./authorization.ts";
+import { convertServerRef } from "./backends.ts";
+import {
+  addObject,
+  createPolicyFilter,
+  type EnvoyGatewayConversion,
+  metadataFor,
+  opaqueFilterSpec,
+  readConfigMapEntry,
+  readSecretRef,
+} from "./conversion.ts";
+import { convertExtAuth } from "./external-auth.ts";
+import { type SpecField, unlessEmpty } from "./field.ts";
+import type { Converters, FeatureReader } from "./policies.ts";
 
 const originMatcher = (origin: string) =>
   origin.includes("*") ? { safeRegex: { regex: origin.split("*").map(escapeRegex).join(".*") } } : { exact: origin };
 
-function cors(_: Conversion, field: Field) {
+function cors(_: EnvoyGatewayConversion, field: SpecField) {
   const list = (name: string) => field.at(name).texts.join(", ") || undefined;
   const orAny = (name: string) => (field.at(name).texts.includes("*") ? "*" : list(name));
   const maxAgeMs = parseDurationMs(field.at("maxAge").text ?? "");
@@ -29,10 +37,10 @@ function cors(_: Conversion, field: Field) {
     allowCredentials: field.at("allowCredentials").isTrue || undefined,
     forwardNotMatchingPreflights: false,
   };
-  return [filterOf(field, "cors", opaque("cors", "CorsPolicy", config))];
+  return [createPolicyFilter(field, "cors", opaqueFilterSpec("cors", "CorsPolicy", config))];
 }
 
-function csrf(_: Conversion, field: Field) {
+function csrf(_: EnvoyGatewayConversion, field: SpecField) {
   const shadow =
     Number(field.at("shadowFraction.numerator").text ?? 0) / Number(field.at("shadowFraction.denominator").text ?? 100);
   const config = {
@@ -42,19 +50,19 @@ function csrf(_: Conversion, field: Field) {
       field.at("additionalOrigins").texts.map((each) => originMatcher(each.replace(/^.*?:\/\//, ""))),
     ),
   };
-  return [filterOf(field, "csrf", opaque("csrf", "CsrfPolicy", config))];
+  return [createPolicyFilter(field, "csrf", opaqueFilterSpec("csrf", "CsrfPolicy", config))];
 }
 
-function basicAuth(conversion: Conversion, field: Field) {
-  const usersFrom = secretIn(conversion, field.at("users"));
+function basicAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
+  const usersFrom = readSecretRef(conversion, field.at("users"));
   const forwardUserHeader = field.at("forwardUsernameHeader").text;
-  return [filterOf(field, "basic-auth", { basicAuth: { usersFrom, forwardUserHeader } })];
+  return [createPolicyFilter(field, "basic-auth", { basicAuth: { usersFrom, forwardUserHeader } })];
 }
 
-function apiKeyAuth(conversion: Conversion, field: Field) {
+function apiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
   const { notes, lookup, verdicts } = conversion;
   const refs = field.at("credentialRefs");
-  const secrets = refs.items.map((ref) => secretIn(conversion, ref));
+  const secrets = refs.items.map((ref) => readSecretRef(conversion, ref));
   const keySources = field
     .at("extractFrom")
     .items.flatMap((each) => [
@@ -68,21 +76,23 @@ function apiKeyAuth(conversion: Conversion, field: Field) {
   // The typed form removes the API key from the request only if it also names the client in a header. The opaque form
   // can do either by itself, but needs the Secret.
   const isExact = hides === (forwardClientHeader !== undefined);
-  const prefersTyped = keysFrom !== undefined && (isExact || lookup("Secret", keyOf(keysFrom)) === undefined);
+  const prefersTyped = keysFrom !== undefined && (isExact || lookup("Secret", namespacedName(keysFrom)) === undefined);
   if (prefersTyped && secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
     if (!isExact)
       notes.confirm(
         field.at("sanitize").subject,
-        `the backend ${hides ? "gets" : "does not get"} the header ${first.header}: add Secret ${keyOf(keysFrom)} to the input to change that`,
+        `the backend ${hides ? "gets" : "does not get"} the header ${first.header}: add Secret ${namespacedName(keysFrom)} to the input to change that`,
       );
-    return [filterOf(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } })];
+    return [
+      createPolicyFilter(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } }),
+    ];
   }
   // The opaque form names each entry, and the values stay in the Secrets. If several entries have the same name, the
   // first is used.
   const entries = secrets.flatMap((secret) => {
-    const known = lookup("Secret", keyOf(secret));
+    const known = lookup("Secret", namespacedName(secret));
     if (known === undefined)
-      verdicts.refuse(refs, `the names of the entries of Secret ${keyOf(secret)} are not in the input`);
+      verdicts.refuse(refs, `the names of the entries of Secret ${namespacedName(secret)} are not in the input`);
     return [...dataOf(known).keys()].map((key) => ({ ...secret, key }));
   });
   const clients = entries.filter(({ key }, index) => entries.findIndex((other) => other.key === key) === index);
@@ -97,33 +107,36 @@ function apiKeyAuth(conversion: Conversion, field: Field) {
     forwarding: hides || forwardClientHeader ? { header: forwardClientHeader, hideCredentials: hides } : undefined,
   };
   const valuesFrom = clients.map((entry, index) => ({ field: `credentials[${index}].key`, ...entry }));
-  return [filterOf(field, "api-keys", { ...opaque("api_key_auth", "ApiKeyAuth", config), valuesFrom })];
+  return [
+    createPolicyFilter(field, "api-keys", { ...opaqueFilterSpec("api_key_auth", "ApiKeyAuth", config), valuesFrom }),
+  ];
 }
 
-const claimsToHeadersOf = (provider: Field) =>
+const claimsToHeadersOf = (provider: SpecField) =>
   provider.at("claimToHeaders").items.map((each) => ({
     claim: each.at("claim").text ?? each.at("claimPath").texts.join("."),
     header: each.at("header").text,
   }));
 
 /** Where the keys of a provider come from. */
-function keysOf(conversion: Conversion, provider: Field) {
+function keysOf(conversion: EnvoyGatewayConversion, provider: SpecField) {
   const [remote, local] = [provider.at("remoteJWKS"), provider.at("localJWKS")];
   const { source } = provider;
   if (remote.isSet) {
     const keysURL = remote.at("uri").text ?? "";
-    const backendRef = serverIn(conversion, remote);
+    const backendRef = convertServerRef(conversion, remote);
     const url = URL.parse(keysURL);
     if (backendRef === undefined && url?.protocol === "http:")
       conversion.needs.push(["insecureHosts", `${url.hostname}:${url.port || 80}`]);
     return { keysURL, backendRef, refreshInterval: remote.at("cacheDuration").text };
   }
-  if (local.at("type").text === "ValueRef") return { keysFrom: entryIn(conversion, local.at("valueRef"), "jwks").from };
+  if (local.at("type").text === "ValueRef")
+    return { keysFrom: readConfigMapEntry(conversion, local.at("valueRef"), "jwks").from };
   const jwks = local.at("inline").text ?? "";
-  const name = nameOf(source.name, "keys", String(provider.path.at(-1)));
+  const name = joinObjectName(source.name, "keys", String(provider.path.at(-1)));
   if (/"(k|d)"\s*:/.test(jwks))
     conversion.verdicts.refuse(local.at("inline"), "it has a symmetric key, and jwt accepts only public keys");
-  else addObject(conversion, source, { ...manifest("ConfigMap", metadataFor(source, name)), data: { jwks } });
+  else addObject(conversion, source, { ...createManifest("ConfigMap", metadataFor(source, name)), data: { jwks } });
   return { keysFrom: { kind: "ConfigMap", name, namespace: source.namespace, key: "jwks" } };
 }
 
@@ -131,13 +144,13 @@ function keysOf(conversion: Conversion, provider: Field) {
  * Only the opaque form accepts tokens of any issuer. But it cannot fetch keys, and is not used if a saved answer
  * already names the issuer.
  */
-const needsOpaqueForm = ({ notes }: Conversion, providers: readonly Field[]): boolean =>
+const needsOpaqueForm = ({ notes }: EnvoyGatewayConversion, providers: readonly SpecField[]): boolean =>
   providers.some((each) => !each.at("issuer").text && !notes.isAnswered(each.at("issuer").subject)) &&
   providers.every((each) => !each.at("remoteJWKS").isSet);
 
-function opaqueJwt(conversion: Conversion, field: Field) {
+function opaqueJwt(conversion: EnvoyGatewayConversion, field: SpecField) {
   const providers = field.at("providers").items.map((provider, index) => ({ provider, name: `provider${index + 1}` }));
-  const configOf = (provider: Field) => ({
+  const configOf = (provider: SpecField) => ({
     issuer: provider.at("issuer").text,
     audiences: unlessEmpty(provider.at("audiences").texts),
     fromHeaders: provider.at("extractFrom.headers").value,
@@ -166,10 +179,10 @@ function opaqueJwt(conversion: Conversion, field: Field) {
     field: `providers.${name}.localJwks.inlineString`,
     ...keysOf(conversion, provider).keysFrom,
   }));
-  return { ...opaque("jwt_authn", "JwtAuthentication", config), valuesFrom };
+  return { ...opaqueFilterSpec("jwt_authn", "JwtAuthentication", config), valuesFrom };
 }
 
-function jwt(conversion: Conversion, field: Field, features: Features) {
+function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: FeatureReader) {
   const login = features("oidc");
   // A request would have to pass both filters, so `oidc` takes the place of this one.
   if (login.isSet && conversion.verdicts.outcomesOf(login.source).get("oidc") !== "left out") return [];
@@ -179,7 +192,7 @@ function jwt(conversion: Conversion, field: Field, features: Features) {
       `a client can send ${header} to routes without jwt; Envoy Gateway removes that header on the whole listener`,
     );
   if (needsOpaqueForm(conversion, field.at("providers").items))
-    return [filterOf(field, "jwt", opaqueJwt(conversion, field))];
+    return [createPolicyFilter(field, "jwt", opaqueJwt(conversion, field))];
   const providers = field.at("providers").items.map((provider) => {
     const from = provider.at("extractFrom");
     const tokenFrom = {
@@ -203,11 +216,11 @@ function jwt(conversion: Conversion, field: Field, features: Features) {
       forwardToken: true,
     };
   });
-  return [filterOf(field, "jwt", { jwt: { providers, optional: field.at("optional").isTrue || undefined } })];
+  return [createPolicyFilter(field, "jwt", { jwt: { providers, optional: field.at("optional").isTrue || undefined } })];
 }
 
 /** The fields of `oidc` that take the place of a `jwt` in the same policy. */
-function tokensOf({ verdicts, notes }: Conversion, field: Field, tokens: Field) {
+function tokensOf({ verdicts, notes }: EnvoyGatewayConversion, field: SpecField, tokens: SpecField) {
   const passes = field.at("passThroughAuthHeader");
   if (!tokens.isSet && !passes.isTrue) return {};
   const providers = tokens.at("providers").items;
@@ -238,7 +251,7 @@ function tokensOf({ verdicts, notes }: Conversion, field: Field, tokens: Field) 
   };
 }
 
-function oidc(conversion: Conversion, field: Field, features: Features) {
+function oidc(conversion: EnvoyGatewayConversion, field: SpecField, features: FeatureReader) {
   const provider = field.at("provider");
   const idRef = field.at("clientIDRef");
   const spec = {
@@ -246,10 +259,10 @@ function oidc(conversion: Conversion, field: Field, features: Features) {
     authorizationEndpoint: provider.at("authorizationEndpoint").text,
     tokenEndpoint: provider.at("tokenEndpoint").text,
     endSessionEndpoint: provider.at("endSessionEndpoint").text,
-    backendRef: serverIn(conversion, provider),
+    backendRef: convertServerRef(conversion, provider),
     clientID: field.at("clientID").text,
-    clientIDFrom: idRef.isSet && !field.at("clientID").isSet ? secretIn(conversion, idRef) : undefined,
-    clientSecretFrom: secretIn(conversion, field.at("clientSecret")),
+    clientIDFrom: idRef.isSet && !field.at("clientID").isSet ? readSecretRef(conversion, idRef) : undefined,
+    clientSecretFrom: readSecretRef(conversion, field.at("clientSecret")),
     clientAuthentication: "Basic",
     scopes: field.at("scopes").texts.filter((scope) => scope !== "openid"),
     callbackPath: field.at("redirectURL").text?.replace(/^.*?:\/\/[^/]*/, "") ?? "/oauth2/callback",
@@ -260,8 +273,17 @@ function oidc(conversion: Conversion, field: Field, features: Features) {
     useRefreshToken: field.at("refreshToken").value === false ? false : undefined,
     ...tokensOf(conversion, field, features("jwt")),
   };
-  return [filterOf(field, "oidc", { oidc: spec })];
+  return [createPolicyFilter(field, "oidc", { oidc: spec })];
 }
 
 /** `jwt` depends on how `oidc` was converted, so it comes after `oidc`. */
-export const securityConverters: Converters = { cors, csrf, extAuth, apiKeyAuth, basicAuth, oidc, jwt, authorization };
+export const securityConverters: Converters = {
+  cors,
+  csrf,
+  extAuth: convertExtAuth,
+  apiKeyAuth,
+  basicAuth,
+  oidc,
+  jwt,
+  authorization: convertAuthorization,
+};

@@ -1,9 +1,9 @@
 // In Envoy Gateway, a request passes a single list of filters. In Gatewright, it passes the filters of its Gateway, and
 // then those of its route.
-import { describe, type Filter } from "./conversion.ts";
-import type { Placing } from "./placement.ts";
-import type { Policies } from "./policies.ts";
-import { isGuard } from "./verdicts.ts";
+import { describeObject, type PolicyFilter } from "./conversion.ts";
+import type { AttachingConversion } from "./attachment.ts";
+import type { PolicyIndex } from "./policies.ts";
+import { isGuardFeature } from "./verdicts.ts";
 
 /** The features that can refuse a request, in the order in which Envoy Gateway runs them. */
 const refusing = [
@@ -19,15 +19,15 @@ const refusing = [
   "rateLimit",
 ];
 
-const turnOf = ({ field }: Filter): number => refusing.indexOf(field.feature);
+const positionOf = ({ field }: PolicyFilter): number => refusing.indexOf(field.feature);
 
-const isGlobalLimit = ({ purpose }: Filter): boolean => purpose.startsWith("global-limit");
+const isGlobalLimit = ({ purpose }: PolicyFilter): boolean => purpose.startsWith("global-limit");
 
-const without = (filters: readonly Filter[], others: readonly Filter[]): readonly Filter[] =>
+const without = (filters: readonly PolicyFilter[], others: readonly PolicyFilter[]): readonly PolicyFilter[] =>
   filters.filter(({ key }) => !others.some((other) => other.key === key));
 
 /** The headers in which an authentication filter passes the user's identity to the backend. */
-const headersOf = ({ field }: Filter): readonly string[] => [
+const headersOf = ({ field }: PolicyFilter): readonly string[] => [
   ...["forwardUsernameHeader", "forwardClientIDHeader"].flatMap((name) => field.at(name).text ?? []),
   ...field.at("http.headersToBackend").texts,
   ...field
@@ -37,7 +37,7 @@ const headersOf = ({ field }: Filter): readonly string[] => [
 ];
 
 /** Notes what differs for routes that have their own policy, and whose Gateway has one too. */
-export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly Policies[]): void {
+export function noteStackedPolicies({ routes, notes }: AttachingConversion, kinds: readonly PolicyIndex[]): void {
   for (const route of routes)
     for (const listener of route.listeners.filter(({ isHttp }) => isHttp))
       for (const rule of route.rules) {
@@ -46,19 +46,21 @@ export function noteStackedPolicies({ routes, notes }: Placing, kinds: readonly 
           const wanted = filtersOf(policies);
           const lacking = without(upper, wanted);
           // Guards are replaced together.
-          const skipped = lacking.some(({ field }) => isGuard(field))
-            ? upper.filter((each) => isGuard(each.field) || lacking.includes(each))
+          const skipped = lacking.some(({ field }) => isGuardFeature(field))
+            ? upper.filter((each) => isGuardFeature(each.field) || lacking.includes(each))
             : lacking;
           const first = without(upper, skipped);
           return { policy: policies.at(-1), first, later: without(wanted, first), lacking };
         });
         for (const { policy: source, later, lacking } of parts) {
           for (const early of parts.flatMap(({ first }) => first))
-            for (const { field } of later.filter((each) => turnOf(each) >= 0 && turnOf(each) < turnOf(early)))
+            for (const { field } of later.filter(
+              (each) => positionOf(each) >= 0 && positionOf(each) < positionOf(early),
+            ))
               notes.add(
                 { source, topic: "order" },
                 "differs",
-                `${field.feature} runs after ${early.field.feature} of ${describe(early.field.source)}, not before it, so a request that both refuse gets the other filter's response`,
+                `${field.feature} runs after ${early.field.feature} of ${describeObject(early.field.source)}, not before it, so a request that both refuse gets the other filter's response`,
               );
           if ([parts.flatMap(({ first }) => first), later].every((filters) => filters.some(isGlobalLimit)))
             notes.add(

@@ -1,11 +1,11 @@
 // The access log and the tracing of an EnvoyProxy, as `telemetry` of a Gateway's MeshConfig.
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
-import { keyOf, type SourceObject, textsOf } from "../input/objects.ts";
-import { resolveBackend, type Service } from "./backends.ts";
-import { type Conversion, isGranted } from "./conversion.ts";
-import { type Field, unlessEmpty } from "./field.ts";
-import type { Placing } from "./placement.ts";
-import { featuresOf, type Policies } from "./policies.ts";
+import { namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
+import { type BackendService, resolveBackendService } from "./backends.ts";
+import { type EnvoyGatewayConversion, isGranted } from "./conversion.ts";
+import { type SpecField, unlessEmpty } from "./field.ts";
+import type { AttachingConversion } from "./attachment.ts";
+import { featuresOf, type PolicyIndex } from "./policies.ts";
 import { isHttpKind, isOfEnvoyGateway } from "./topology.ts";
 
 /** The members of Envoy Gateway's default access log, on which dashboards may rely. */
@@ -26,20 +26,23 @@ const defaultLog = {
 const withoutInternals = (format: string): string =>
   format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
 
-function layoutOf(log: Field | undefined): Fields {
+function layoutOf(log: SpecField | undefined): Fields {
   const { text } = log?.at("format.text") ?? {};
   if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
-  const members = [...textsOf(log?.at("format.json").value)].map(([name, format]) => [name, withoutInternals(format)]);
+  const members = [...stringMapOf(log?.at("format.json").value)].map(([name, format]) => [
+    name,
+    withoutInternals(format),
+  ]);
   return { json: members.length === 0 ? defaultLog : Object.fromEntries(members) };
 }
 
 /** Whether a setting logs only statuses of 400 and above. */
-const logsOnlyErrors = (log: Field): boolean =>
+const logsOnlyErrors = (log: SpecField): boolean =>
   log.at("matches").items.length > 0 &&
   log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
 
 /** The Service of a collector, or why there is none. `field` has `backendRefs`, or `host` and `port`. */
-function serviceIn(conversion: Conversion, field: Field): Service | string {
+function serviceIn(conversion: EnvoyGatewayConversion, field: SpecField): BackendService | string {
   const [ref] = field.at("backendRefs").items;
   if (ref === undefined) {
     const [name = "", namespace = "", domain] = (field.at("host").text ?? "").split(".");
@@ -47,12 +50,17 @@ function serviceIn(conversion: Conversion, field: Field): Service | string {
       ? { name, namespace, port: field.at("port").value ?? 4317 }
       : "its host is not a Service: name the collector in backendRefs";
   }
-  if (isOfEnvoyGateway(ref)) return resolveBackend(conversion, ref);
+  if (isOfEnvoyGateway(ref)) return resolveBackendService(conversion, ref);
   const namespace = ref.at("namespace").text ?? ref.owner.namespace;
   return { name: ref.at("name").text ?? "", namespace, port: ref.at("port").value };
 }
 
-function collectorIn(conversion: Conversion, gateway: SourceObject, field: Field, headers: Field): Fields | undefined {
+function collectorIn(
+  conversion: EnvoyGatewayConversion,
+  gateway: SourceObject,
+  field: SpecField,
+  headers: SpecField,
+): Fields | undefined {
   const { notes, output } = conversion;
   const service = serviceIn(conversion, field);
   if (typeof service === "string") {
@@ -62,14 +70,14 @@ function collectorIn(conversion: Conversion, gateway: SourceObject, field: Field
   const from = { kind: "MeshConfig", namespace: gateway.namespace };
   if (!isGranted(conversion, { ...from, kind: "EnvoyProxy" }, { kind: "Service", ...service }))
     notes.confirm(
-      { source: field.source, topic: `collector/${keyOf(service)}` },
-      `its collector is Service ${keyOf(service)}, so the import writes a ReferenceGrant into that namespace`,
+      { source: field.source, topic: `collector/${namespacedName(service)}` },
+      `its collector is Service ${namespacedName(service)}, so the import writes a ReferenceGrant into that namespace`,
     );
   return { backendRef: { ...output.refer(from, "Service", service), port: service.port }, headers: headers.value };
 }
 
 /** A Gateway has one log: that of the first setting with a collector, or else that of the first setting. */
-function accessLog(conversion: Conversion, gateway: SourceObject, { items: logs }: Field): Fields {
+function accessLog(conversion: EnvoyGatewayConversion, gateway: SourceObject, { items: logs }: SpecField): Fields {
   const sinks = logs.flatMap((log) => log.at("sinks").items.map((sink) => ({ log, sink })));
   const remote = sinks.find(({ sink }) => sink.at("openTelemetry").isSet);
   const stated = remote?.sink.at("openTelemetry");
@@ -85,7 +93,7 @@ function accessLog(conversion: Conversion, gateway: SourceObject, { items: logs 
 }
 
 /** The attributes of spans. `tags` replace the `customTags` of their names, and can have commands such as `%REQ(name)%`. */
-function attributesOf({ notes }: Conversion, field: Field): readonly Fields[] {
+function attributesOf({ notes }: EnvoyGatewayConversion, field: SpecField): readonly Fields[] {
   const lists = [field.at("customTags"), field.at("tags")];
   const byName = new Map(
     lists.flatMap((list) => Object.keys(fieldsOf(list.value)).map((name) => [name, list] as const)),
@@ -101,7 +109,7 @@ function attributesOf({ notes }: Conversion, field: Field): readonly Fields[] {
   });
 }
 
-function tracing(conversion: Conversion, gateway: SourceObject, field: Field): Fields | undefined {
+function tracing(conversion: EnvoyGatewayConversion, gateway: SourceObject, field: SpecField): Fields | undefined {
   const stated = field.at("provider");
   if (!stated.isSet || (stated.at("type").text ?? "OpenTelemetry") !== "OpenTelemetry") return undefined;
   const provider = collectorIn(conversion, gateway, stated, stated.at("openTelemetry.headers"));
@@ -119,7 +127,11 @@ function tracing(conversion: Conversion, gateway: SourceObject, field: Field): F
 }
 
 /** `field` is `telemetry` after the merge of the Gateway's EnvoyProxies. */
-export const telemetryOf = (conversion: Conversion, gateway: SourceObject, field: Field): Fields => ({
+export const convertTelemetry = (
+  conversion: EnvoyGatewayConversion,
+  gateway: SourceObject,
+  field: SpecField,
+): Fields => ({
   accessLog: field.at("accessLog.disable").isTrue
     ? undefined
     : accessLog(conversion, gateway, field.at("accessLog.settings")),
@@ -127,11 +139,15 @@ export const telemetryOf = (conversion: Conversion, gateway: SourceObject, field
 });
 
 /** The settings for the routes and rules of a Gateway whose BackendTrafficPolicy samples no request. */
-export function untracedRoutesOf({ routes }: Placing, gateway: SourceObject, policies: Policies): Fields {
+export function untracedRoutesOf(
+  { routes }: AttachingConversion,
+  gateway: SourceObject,
+  policies: PolicyIndex,
+): Fields {
   const untracedRoutes = routes.flatMap((route) => {
     const listeners = route.listeners.filter((listener) => listener.gateway === gateway);
     if (listeners.length === 0 || !isHttpKind(route.source.kind)) return [];
-    const isUntraced = (rule: Field) =>
+    const isUntraced = (rule: SpecField) =>
       listeners.every((listener) => {
         const chain = policies.chain(route, rule, listener);
         return (

@@ -3,28 +3,28 @@ import { fieldsOf } from "../../../core/lib/index.ts";
 import { covers, matchesSelector } from "../../../gatewayapi/index.ts";
 import { labelSelectorOf } from "../../../inspect/overview/index.ts";
 import { sourceAnnotation } from "../convert/output.ts";
-import { dig, keyOf, type SourceObject, textsOf } from "../input/objects.ts";
-import { type Conversion, newName } from "./conversion.ts";
-import { type Field, specOf } from "./field.ts";
+import { dig, namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
+import { type EnvoyGatewayConversion, importedName } from "./conversion.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
 import { mutationFor } from "./header-commands.ts";
 
 export const envoyGatewayGroup = "gateway.envoyproxy.io";
 
-export type Listener = {
+export type SourceListener = {
   readonly gateway: SourceObject;
   /** The Gateway or ListenerSet that has the listener. */
   readonly parent: SourceObject;
-  readonly field: Field;
+  readonly field: SpecField;
   readonly name: string;
   readonly isHttp: boolean;
 };
 
-export type Route = {
+export type SourceRoute = {
   readonly source: SourceObject;
   /** The parentRefs that lead to Envoy Gateway, or to a parent that the input lacks. */
-  readonly parentRefs: readonly Field[];
-  readonly listeners: readonly Listener[];
-  readonly rules: readonly Field[];
+  readonly parentRefs: readonly SpecField[];
+  readonly listeners: readonly SourceListener[];
+  readonly rules: readonly SpecField[];
   /**
    * Whether the route names an object of Envoy Gateway, or has Envoy's command operators in a header. The new Gateway
    * then serves a copy of the route.
@@ -36,8 +36,8 @@ export type Route = {
 
 export type Topology = {
   readonly gateways: readonly SourceObject[];
-  readonly listeners: readonly Listener[];
-  readonly routes: readonly Route[];
+  readonly listeners: readonly SourceListener[];
+  readonly routes: readonly SourceRoute[];
 };
 
 const protocols: Readonly<Record<string, readonly string[]>> = {
@@ -50,14 +50,14 @@ const protocols: Readonly<Record<string, readonly string[]>> = {
 export const routeKinds = Object.keys(protocols);
 export const isHttpKind = (kind: string): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
 
-export const isOfEnvoyGateway = (reference: Field): boolean => reference.at("group").text === envoyGatewayGroup;
+export const isOfEnvoyGateway = (reference: SpecField): boolean => reference.at("group").text === envoyGatewayGroup;
 
 export const isEnvoyGatewayClass = (source: SourceObject): boolean =>
-  specOf(source).at("controllerName").text?.startsWith(envoyGatewayGroup) === true ||
-  isOfEnvoyGateway(specOf(source).at("parametersRef"));
+  specFieldOf(source).at("controllerName").text?.startsWith(envoyGatewayGroup) === true ||
+  isOfEnvoyGateway(specFieldOf(source).at("parametersRef"));
 
-export const selects = (selector: Field, labels: unknown): boolean =>
-  matchesSelector(labelSelectorOf(fieldsOf(selector.value)), Object.fromEntries(textsOf(labels)));
+export const selectorMatches = (selector: SpecField, labels: unknown): boolean =>
+  matchesSelector(labelSelectorOf(fieldsOf(selector.value)), Object.fromEntries(stringMapOf(labels)));
 
 export const labelsOf = (source: SourceObject | undefined): unknown => dig(source?.value, "metadata", "labels");
 
@@ -65,29 +65,33 @@ export const labelsOf = (source: SourceObject | undefined): unknown => dig(sourc
  * Whether a field with `from` and `selector` selects a namespace. If the Namespace is not in the input, any selector
  * counts as a match.
  */
-export function choosesNamespace({ lookup }: Conversion, field: Field, name: string): boolean {
+export function choosesNamespace({ lookup }: EnvoyGatewayConversion, field: SpecField, name: string): boolean {
   const from = field.at("from").text ?? "Same";
   if (from !== "Selector") return from === "All" || (from === "Same" && name === field.source.namespace);
   const namespace = lookup("Namespace", `default/${name}`);
   const labels = { ...fieldsOf(labelsOf(namespace)), "kubernetes.io/metadata.name": name };
-  return namespace === undefined || selects(field.at("selector"), labels);
+  return namespace === undefined || selectorMatches(field.at("selector"), labels);
 }
 
 /** Whether the listener chooses namespaces by labels, and the input lacks those of the route's namespace. */
-export const mayRefuse = ({ lookup }: Conversion, { field }: Listener, { source }: Route): boolean =>
+export const mayRefuseRoute = (
+  { lookup }: EnvoyGatewayConversion,
+  { field }: SourceListener,
+  { source }: SourceRoute,
+): boolean =>
   field.at("allowedRoutes.namespaces.from").text === "Selector" &&
   lookup("Namespace", `default/${source.namespace}`) === undefined;
 
-function allowsKind({ field }: Listener, kind: string): boolean {
+function allowsKind({ field }: SourceListener, kind: string): boolean {
   const { items } = field.at("allowedRoutes.kinds");
   return items.length === 0 || items.some((each) => each.at("kind").text === kind);
 }
 
-const hostOf = ({ field }: Listener): string => field.at("hostname").text ?? "*";
+const hostOf = ({ field }: SourceListener): string => field.at("hostname").text ?? "*";
 
 /** The hostnames that a route has on a listener. */
-export function hostnamesAt(route: SourceObject, listener: Listener | undefined): readonly string[] {
-  const stated = specOf(route).at("hostnames").texts;
+export function hostnamesAt(route: SourceObject, listener: SourceListener | undefined): readonly string[] {
+  const stated = specFieldOf(route).at("hostnames").texts;
   const host = listener === undefined ? "*" : hostOf(listener);
   return stated.length === 0
     ? [host]
@@ -97,30 +101,30 @@ export function hostnamesAt(route: SourceObject, listener: Listener | undefined)
 const isImported = ({ value }: SourceObject): boolean =>
   dig(value, "metadata", "annotations", sourceAnnotation) !== undefined;
 
-export function readTopology(conversion: Conversion): Topology {
+export function readTopology(conversion: EnvoyGatewayConversion): Topology {
   const { all, lookup, options } = conversion;
-  const parentOf = (ref: Field) => {
+  const parentOf = (ref: SpecField) => {
     const namespace = ref.at("namespace").text ?? ref.source.namespace;
-    return lookup(ref.at("kind").text ?? "Gateway", keyOf({ namespace, name: ref.at("name").text ?? "" }));
+    return lookup(ref.at("kind").text ?? "Gateway", namespacedName({ namespace, name: ref.at("name").text ?? "" }));
   };
   const gateways = all("Gateway").filter((gateway) => {
-    const name = specOf(gateway).at("gatewayClassName").text;
+    const name = specFieldOf(gateway).at("gatewayClassName").text;
     const known = lookup("GatewayClass", `default/${name}`);
     if (options.className !== undefined) return name === options.className;
     return known === undefined ? !isImported(gateway) : isEnvoyGatewayClass(known);
   });
   const setsOf = (gateway: SourceObject) => {
-    const allowed = specOf(gateway).at("allowedListeners.namespaces");
+    const allowed = specFieldOf(gateway).at("allowedListeners.namespaces");
     return all("ListenerSet").filter(
       (set) =>
-        parentOf(specOf(set).at("parentRef")) === gateway &&
+        parentOf(specFieldOf(set).at("parentRef")) === gateway &&
         allowed.at("from").isSet &&
         choosesNamespace(conversion, allowed, set.namespace),
     );
   };
   const listeners = gateways.flatMap((gateway) =>
     [gateway, ...setsOf(gateway)].flatMap((parent) =>
-      specOf(parent)
+      specFieldOf(parent)
         .at("listeners")
         .items.map((field) => {
           const isHttp = /^HTTPS?$/.test(field.at("protocol").text ?? "");
@@ -130,7 +134,7 @@ export function readTopology(conversion: Conversion): Topology {
   );
   const byParent = Map.groupBy(listeners, ({ parent }) => parent);
 
-  const attaches = (ref: Field, listener: Listener) =>
+  const attaches = (ref: SpecField, listener: SourceListener) =>
     (ref.at("sectionName").text ?? listener.name) === listener.name &&
     (!ref.at("port").isSet || ref.at("port").text === listener.field.at("port").text) &&
     protocols[ref.source.kind]?.includes(listener.field.at("protocol").text ?? "") === true &&
@@ -138,9 +142,9 @@ export function readTopology(conversion: Conversion): Topology {
     choosesNamespace(conversion, listener.field.at("allowedRoutes.namespaces"), ref.source.namespace) &&
     hostnamesAt(ref.source, listener).length > 0;
 
-  const routes = routeKinds.flatMap(all).flatMap((source): readonly Route[] => {
-    const stated = specOf(source).at("parentRefs").items;
-    const nameIn = (ref: Field) => ref.at("name").text ?? "";
+  const routes = routeKinds.flatMap(all).flatMap((source): readonly SourceRoute[] => {
+    const stated = specFieldOf(source).at("parentRefs").items;
+    const nameIn = (ref: SpecField) => ref.at("name").text ?? "";
     const parentRefs = stated.filter((ref) => {
       const parent = parentOf(ref);
       if (parent !== undefined) return byParent.has(parent);
@@ -153,7 +157,7 @@ export function readTopology(conversion: Conversion): Topology {
       const parent = parentOf(ref);
       return (parent && byParent.get(parent)?.filter((listener) => attaches(ref, listener))) ?? [];
     });
-    const rules = specOf(source).at("rules").items;
+    const rules = specFieldOf(source).at("rules").items;
     const hasCommands = rules.some((rule) => rule.at("filters").items.some(mutationFor));
     const isCopied =
       hasCommands ||
@@ -164,7 +168,7 @@ export function readTopology(conversion: Conversion): Topology {
           ...holder.at("filters").items.flatMap((filter) => namingFields.map((name) => filter.at(name))),
         ])
         .some(isOfEnvoyGateway);
-    const name = isCopied ? newName(conversion, source.name) : source.name;
+    const name = isCopied ? importedName(conversion, source.name) : source.name;
     return [{ source, parentRefs, listeners: [...new Set(attached)], rules, isCopied, name }];
   });
   return { gateways, listeners, routes };

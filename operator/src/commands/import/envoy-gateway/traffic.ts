@@ -1,59 +1,65 @@
 // The filters of a BackendTrafficPolicy, a ClientTrafficPolicy and an EnvoyExtensionPolicy.
 import { parseQuantity } from "../../../core/lib/index.ts";
 import { maxFixedBytes } from "../../../filters/index.ts";
-import { manifest, nameOf } from "../convert/output.ts";
-import { serverIn } from "./backends.ts";
+import { createManifest, joinObjectName } from "../convert/output.ts";
+import { convertServerRef } from "./backends.ts";
 import {
   addObject,
-  type Conversion,
-  entryIn,
-  filterOf,
-  inSeconds,
+  createPolicyFilter,
+  type EnvoyGatewayConversion,
+  findAdmissionError,
+  formatEnvoyDuration,
+  importedName,
   metadataFor,
-  newName,
-  opaque,
-  rejectionOf,
-  textIn,
+  opaqueFilterSpec,
+  readConfigMapEntry,
+  readInlineOrRef,
 } from "./conversion.ts";
 import { checkClaimReader } from "./claim-readers.ts";
-import { compact, type Field, specOf, unlessEmpty } from "./field.ts";
+import { type SpecField, specFieldOf, unlessEmpty, withoutUndefined } from "./field.ts";
 import type { Converters } from "./policies.ts";
-import { rateLimit } from "./rate-limits.ts";
+import { convertRateLimit } from "./rate-limits.ts";
 
-const bytesOf = ({ text }: Field): number | undefined => parseQuantity(text ?? "");
-const lower = (field: Field): string => field.text?.toLowerCase() ?? "";
+const bytesOf = ({ text }: SpecField): number | undefined => parseQuantity(text ?? "");
+const lower = (field: SpecField): string => field.text?.toLowerCase() ?? "";
 
-const compression = (_: Conversion, field: Field) =>
+const compression = (_: EnvoyGatewayConversion, field: SpecField) =>
   field.items
     // In `compressor`, Envoy Gateway skips an entry that lacks the settings of its library.
     .filter((each) => field.feature === "compression" || each.member(lower(each.at("type"))).isSet)
     .map((each) => {
       const spec = { algorithm: each.at("type").text, minSize: bytesOf(each.at("minContentLength")) ?? 30 };
-      return filterOf(field, lower(each.at("type")), { compression: spec });
+      return createPolicyFilter(field, lower(each.at("type")), { compression: spec });
     });
 
-function faultInjection(_: Conversion, field: Field) {
+function faultInjection(_: EnvoyGatewayConversion, field: SpecField) {
   const [abort, delay] = [field.at("abort"), field.at("delay")];
-  const share = (part: Field) => ({
+  const share = (part: SpecField) => ({
     numerator: Math.round(Number(part.at("percentage").text ?? 100) * 10_000),
     denominator: "MILLION",
   });
   const status = { httpStatus: abort.at("httpStatus").value, grpcStatus: abort.at("grpcStatus").value };
   const config = {
     abort: abort.isSet ? { ...status, percentage: share(abort) } : undefined,
-    delay: delay.isSet ? { fixedDelay: inSeconds(delay.at("fixedDelay")), percentage: share(delay) } : undefined,
+    delay: delay.isSet
+      ? { fixedDelay: formatEnvoyDuration(delay.at("fixedDelay")), percentage: share(delay) }
+      : undefined,
   };
-  return [filterOf(field, "fault", opaque("fault", "HTTPFault", config))];
+  return [createPolicyFilter(field, "fault", opaqueFilterSpec("fault", "HTTPFault", config))];
 }
 
-const bandwidthLimit = (_: Conversion, field: Field) =>
+const bandwidthLimit = (_: EnvoyGatewayConversion, field: SpecField) =>
   ["request", "response"].flatMap((direction) => {
     const limit = field.at(`${direction}.limit`);
     const seconds = 60 ** ["Second", "Minute", "Hour"].indexOf(limit.at("unit").text ?? "");
     const limitKbps = Math.max(1, Math.floor((bytesOf(limit.at("value")) ?? 0) / 1024 / seconds));
     const config = { statPrefix: direction, enableMode: direction.toUpperCase(), limitKbps };
     return limit.isSet
-      ? filterOf(field, `${direction}-bandwidth`, opaque("bandwidth_limit", "BandwidthLimit", config))
+      ? createPolicyFilter(
+          field,
+          `${direction}-bandwidth`,
+          opaqueFilterSpec("bandwidth_limit", "BandwidthLimit", config),
+        )
       : [];
   });
 
@@ -64,7 +70,7 @@ const appendActions = {
 };
 
 /** The headers that a modifier writes, as Envoy's HeaderValueOptions. */
-const writtenHeaders = (modifier: Field) =>
+const writtenHeaders = (modifier: SpecField) =>
   Object.entries(appendActions).flatMap(([name, appendAction]) =>
     modifier
       .at(name)
@@ -76,14 +82,14 @@ function predicate(input: string, fields: object, valueMatch: object) {
   return { singlePredicate: { input: { name: "input", typedConfig }, valueMatch } };
 }
 
-function statusesOf(code: Field): readonly number[] {
+function statusesOf(code: SpecField): readonly number[] {
   if (code.at("type").text !== "Range") return [Number(code.at("value").text)];
   const [start, end] = [Number(code.at("range.start").text), Number(code.at("range.end").text)];
   return Array.from({ length: 500 }, (_, index) => index + 100).filter((each) => each >= start && each <= end);
 }
 
 /** Matches the statuses of a range, whole hundreds by their first digit. */
-const statusPattern = (code: Field): string =>
+const statusPattern = (code: SpecField): string =>
   [...Map.groupBy(statusesOf(code), (each) => Math.floor(each / 100))]
     .map(([digit, some]) => (some.length === 100 ? `${digit}..` : some.join("|")))
     .join("|");
@@ -92,30 +98,31 @@ const statusPattern = (code: Field): string =>
  * Converts `responseOverride` to `errorPages`, which follows later edits of the ConfigMap. That works only for a single
  * override that replaces just the body, or also sets an error status, and has no command operators.
  */
-function errorPage(conversion: Conversion, { items: [only, ...others] }: Field) {
+function errorPage(conversion: EnvoyGatewayConversion, { items: [only, ...others] }: SpecField) {
   if (only === undefined || others.length > 0 || only.at("response.body.type").text !== "ValueRef") return undefined;
-  const { from: bodyFrom, text } = entryIn(conversion, only.at("response.body.valueRef"), "response.body");
+  const { from: bodyFrom, text } = readConfigMapEntry(conversion, only.at("response.body.valueRef"), "response.body");
   const doesMore = ["match.requestHeaders", "match.responseHeaders", "response.header"];
   if (text === undefined || text.includes("%") || doesMore.some((name) => only.at(name).isSet)) return undefined;
   const statusCode = only.at("response.statusCode").value;
   if (Number(statusCode) < 400) return undefined;
   const statuses = [...new Set(only.at("match.statusCodes").items.flatMap(statusesOf))];
   const spec = {
-    errorPages: compact({
+    errorPages: withoutUndefined({
       statuses,
       statusCode,
       bodyFrom,
       contentType: only.at("response.contentType").text ?? "text/plain",
     }),
   };
-  return rejectionOf(manifest("HTTPFilter", { name: "imported" }, spec)) || Buffer.byteLength(text) > maxFixedBytes
+  return findAdmissionError(createManifest("HTTPFilter", { name: "imported" }, spec)) ||
+    Buffer.byteLength(text) > maxFixedBytes
     ? undefined
     : spec;
 }
 
-function responseOverride(conversion: Conversion, field: Field) {
+function responseOverride(conversion: EnvoyGatewayConversion, field: SpecField) {
   const page = errorPage(conversion, field);
-  if (page !== undefined) return [filterOf(field, "responses", page)];
+  if (page !== undefined) return [createPolicyFilter(field, "responses", page)];
   const matchers = field.items
     .filter((each) => each.at("response").isSet)
     .map((each) => {
@@ -133,7 +140,10 @@ function responseOverride(conversion: Conversion, field: Field) {
       const ofStatus =
         codes.length > 0 ? [predicate("ResponseStatusCode", {}, { safeRegex: { googleRe2: {}, regex } })] : [];
       const all = [...ofStatus, ...ofHeaders("Request"), ...ofHeaders("Response")];
-      const [body, type] = [textIn(conversion, response.at("body"), "response.body"), response.at("contentType").text];
+      const [body, type] = [
+        readInlineOrRef(conversion, response.at("body"), "response.body"),
+        response.at("contentType").text,
+      ];
       const typedConfig = {
         "@type":
           "type.googleapis.com/envoy.extensions.http.custom_response.local_response_policy.v3.LocalResponsePolicy",
@@ -152,16 +162,16 @@ function responseOverride(conversion: Conversion, field: Field) {
   const config = { customResponseMatcher: { matcherList: { matchers } } };
   return matchers.length === 0
     ? []
-    : [filterOf(field, "responses", opaque("custom_response", "CustomResponse", config))];
+    : [createPolicyFilter(field, "responses", opaqueFilterSpec("custom_response", "CustomResponse", config))];
 }
 
 export const backendTrafficConverters: Converters = {
-  rateLimit,
+  rateLimit: convertRateLimit,
   requestBuffer(_, field) {
     const config = { buffer: { maxRequestBytes: bytesOf(field.at("limit")) } };
     return field.at("mode").text === "LimitOnly"
       ? []
-      : [filterOf(field, "buffer", opaque("buffer", "BufferPerRoute", config))];
+      : [createPolicyFilter(field, "buffer", opaqueFilterSpec("buffer", "BufferPerRoute", config))];
   },
   compression,
   compressor: compression,
@@ -170,7 +180,7 @@ export const backendTrafficConverters: Converters = {
   responseOverride,
   timeout(_, field) {
     const idleTimeout = field.at("http.streamIdleTimeout").text;
-    return idleTimeout === undefined ? [] : [filterOf(field, "idle-timeout", { idleTimeout })];
+    return idleTimeout === undefined ? [] : [createPolicyFilter(field, "idle-timeout", { idleTimeout })];
   },
 };
 
@@ -187,7 +197,7 @@ export const clientTrafficConverters: Converters = {
     );
     const config = { mutations: { requestMutations, responseMutations } };
     return (requestMutations ?? responseMutations)
-      ? [filterOf(field, "headers", opaque("header_mutation", "HeaderMutationPerRoute", config))]
+      ? [createPolicyFilter(field, "headers", opaqueFilterSpec("header_mutation", "HeaderMutationPerRoute", config))]
       : [];
   },
   healthCheck(_, field) {
@@ -195,17 +205,19 @@ export const clientTrafficConverters: Converters = {
       passThroughMode: false,
       headers: [{ name: ":path", stringMatch: { exact: field.at("path").text } }],
     };
-    return [filterOf(field, "health-check", opaque("health_check", "HealthCheck", config))];
+    return [createPolicyFilter(field, "health-check", opaqueFilterSpec("health_check", "HealthCheck", config))];
   },
   grpc: (_, field) =>
-    field.at("enableWeb").isTrue ? [filterOf(field, "grpc-web", opaque("grpc_web", "GrpcWeb", {}))] : [],
+    field.at("enableWeb").isTrue
+      ? [createPolicyFilter(field, "grpc-web", opaqueFilterSpec("grpc_web", "GrpcWeb", {}))]
+      : [],
 };
 
 const bodyModes = new Map(
   Object.entries({ Streamed: "STREAMED", Buffered: "BUFFERED", FullDuplexStreamed: "FULL_DUPLEX_STREAMED" }),
 );
 
-function processor(conversion: Conversion, field: Field) {
+function processor(conversion: EnvoyGatewayConversion, field: SpecField) {
   const modesOf = (side: string) => {
     const stated = field.at(`processingMode.${side}`);
     const body = bodyModes.get(stated.at("body").text ?? "");
@@ -234,7 +246,7 @@ function processor(conversion: Conversion, field: Field) {
     requestAttributes: unlessEmpty(field.at("processingMode.request.attributes").texts),
     responseAttributes: unlessEmpty(field.at("processingMode.response.attributes").texts),
     allowModeOverride: field.at("processingMode.allowModeOverride").isTrue || undefined,
-    messageTimeout: inSeconds(field.at("messageTimeout")),
+    messageTimeout: formatEnvoyDuration(field.at("messageTimeout")),
     failureModeAllow: field.at("failOpen").isTrue || undefined,
     observabilityMode: field.at("shadowMode").isTrue || undefined,
     statusOnError: field.at("statusOnError").isSet ? { code: field.at("statusOnError").value } : undefined,
@@ -245,13 +257,16 @@ function processor(conversion: Conversion, field: Field) {
         }
       : undefined,
   };
-  return { ...opaque("ext_proc", "ExternalProcessor", config), backendRef: serverIn(conversion, field) };
+  return {
+    ...opaqueFilterSpec("ext_proc", "ExternalProcessor", config),
+    backendRef: convertServerRef(conversion, field),
+  };
 }
 
 /** Writes TrafficExtensions, which can target only whole Gateways. */
-function wasm(conversion: Conversion, field: Field) {
+function wasm(conversion: EnvoyGatewayConversion, field: SpecField) {
   const { source, items } = field;
-  const spec = specOf(source);
+  const spec = specFieldOf(source);
   const refs = [spec.at("targetRef"), ...spec.at("targetRefs").items].filter(({ isSet }) => isSet);
   if (
     spec.at("targetSelectors").isSet ||
@@ -266,7 +281,7 @@ function wasm(conversion: Conversion, field: Field) {
   const targetRefs = refs.map((ref) => ({
     group: "gateway.networking.k8s.io",
     kind: "Gateway",
-    name: newName(conversion, ref.at("name").text ?? ""),
+    name: importedName(conversion, ref.at("name").text ?? ""),
   }));
   conversion.needs.push(["wasmNamespaces", source.namespace]);
   for (const [index, plugin] of items.entries()) {
@@ -286,8 +301,8 @@ function wasm(conversion: Conversion, field: Field) {
         failStrategy: plugin.at("failOpen").isTrue ? "FAIL_OPEN" : undefined,
       },
     };
-    const metadata = metadataFor(source, nameOf(source.name, `wasm-${index + 1}`));
-    if (!addObject(conversion, source, manifest("TrafficExtension", metadata, extension)))
+    const metadata = metadataFor(source, joinObjectName(source.name, `wasm-${index + 1}`));
+    if (!addObject(conversion, source, createManifest("TrafficExtension", metadata, extension)))
       conversion.verdicts.refuse(field, "its TrafficExtension is invalid");
   }
   return [];
@@ -296,13 +311,13 @@ function wasm(conversion: Conversion, field: Field) {
 export const extensionConverters: Converters = {
   lua: (conversion, field) =>
     field.items.map((each, index) => {
-      const inlineCode = textIn(conversion, each, "lua");
+      const inlineCode = readInlineOrRef(conversion, each, "lua");
       checkClaimReader(conversion, each, [inlineCode]);
-      return filterOf(field, `lua-${index + 1}`, {
+      return createPolicyFilter(field, `lua-${index + 1}`, {
         lua: { inlineCode, filterContext: each.at("filterContext").value },
       });
     }),
   extProc: (conversion, field) =>
-    field.items.map((each, index) => filterOf(field, `ext-proc-${index + 1}`, processor(conversion, each))),
+    field.items.map((each, index) => createPolicyFilter(field, `ext-proc-${index + 1}`, processor(conversion, each))),
   wasm,
 };

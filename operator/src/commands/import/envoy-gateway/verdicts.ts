@@ -1,30 +1,31 @@
 // Gives fields their verdicts, and remembers the features that are not converted.
 import type { Fields } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
-import { blockedChoices, type Choices, type Notes } from "../report/notes.ts";
-import { catalogs, settingsOf } from "./catalog/index.ts";
-import { type Field, specOf } from "./field.ts";
+import { blockedChoices, type Choices, type ImportNotes } from "../report/notes.ts";
+import { catalogs, convertPlainSettings } from "./catalog/index.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
 
 /** What happens to a feature that is not converted. With `closed`, its targets return 403. */
-export type Outcome = "closed" | "left out";
+export type RefusalOutcome = "closed" | "left out";
 
-export type Verdicts = ReturnType<typeof createVerdicts>;
+export type FieldVerdicts = ReturnType<typeof createFieldVerdicts>;
 
 const ignore = { ignore: "convert the rest without this field" };
 const unknownField = "Envoy Gateway 1.10 has no such field or value";
 
-export const isGuard = ({ source, feature }: Field): boolean => catalogs.get(source.kind)?.guards.test(feature) ?? true;
+export const isGuardFeature = ({ source, feature }: SpecField): boolean =>
+  catalogs.get(source.kind)?.guards.test(feature) ?? true;
 
-export function createVerdicts(notes: Notes) {
-  const outcomes = new Map<SourceObject, Map<string, Outcome>>();
-  const judge = (source: SourceObject) => catalogs.get(source.kind)?.judge(specOf(source)) ?? [];
+export function createFieldVerdicts(notes: ImportNotes) {
+  const outcomes = new Map<SourceObject, Map<string, RefusalOutcome>>();
+  const judge = (source: SourceObject) => catalogs.get(source.kind)?.judge(specFieldOf(source)) ?? [];
 
   /**
    * Refuses to convert the feature of a field: the targets of a guard fail closed, and any other feature is left out.
    * If the user has picked one of `choices`, the feature is not refused, and this returns the answer.
    */
-  function refuse(field: Field, why: string, choices: Choices = {}): string | undefined {
-    const closes = isGuard(field);
+  function refuse(field: SpecField, why: string, choices: Choices = {}): string | undefined {
+    const closes = isGuardFeature(field);
     const answer = closes
       ? notes.ask(field.subject, why, { ...blockedChoices, ...choices }, "blocked")
       : notes.ask(field.subject, `${field.feature} is left out: ${why}`, { accept: "leave it out", ...choices });
@@ -39,13 +40,13 @@ export function createVerdicts(notes: Notes) {
    * The refused features of an object. The first call marks the object as used, and applies the catalog's `refused`
    * verdicts.
    */
-  function outcomesOf(source: SourceObject): Map<string, Outcome> {
+  function outcomesOf(source: SourceObject): Map<string, RefusalOutcome> {
     const known = outcomes.get(source);
     if (known !== undefined) return known;
-    const features = new Map<string, Outcome>();
+    const features = new Map<string, RefusalOutcome>();
     outcomes.set(source, features);
     for (const { field, ruling } of judge(source))
-      if (ruling === undefined && isGuard(field)) refuse(field, unknownField, ignore);
+      if (ruling === undefined && isGuardFeature(field)) refuse(field, unknownField, ignore);
       else if (ruling?.verdict === "refused" && field.value !== false) refuse(field, ruling.message, ignore);
     return features;
   }
@@ -59,7 +60,7 @@ export function createVerdicts(notes: Notes) {
     settingsOf(source: SourceObject): Fields {
       const catalog = catalogs.get(source.kind);
       outcomesOf(source);
-      return catalog === undefined ? {} : settingsOf(catalog, specOf(source));
+      return catalog === undefined ? {} : convertPlainSettings(catalog, specFieldOf(source));
     },
     /** Adds the catalog's verdict for each field for which the conversion has made no note. */
     noteFields(source: SourceObject): void {

@@ -1,9 +1,9 @@
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
-import { argumentsOf, isControllerConfig } from "../nginx/controller.ts";
-import { qualified } from "../nginx/values.ts";
-import { dataOf, dig, type SourceObject, sourceObject, type Sources, textsOf } from "./objects.ts";
+import { controllerArguments, isControllerConfig } from "../nginx/controller.ts";
+import { parseNamespacedRef } from "../nginx/values.ts";
+import { dataOf, dig, type ImportInput, type SourceObject, stringMapOf, toSourceObject } from "./objects.ts";
 
 type Requester = Pick<ApiServer, "request">;
 
@@ -19,7 +19,7 @@ const listed = {
  * Reads the objects to import, by GET requests only. The only Secrets that it reads are those with password hashes for
  * basic authentication, never those of certificates.
  */
-export async function readCluster(api: ApiServer): Promise<Sources> {
+export async function readCluster(api: ApiServer): Promise<ImportInput> {
   const objects = (await Promise.all(Object.entries(listed).map(([kind, path]) => list(api, kind, path)))).flat();
   const labelled = await list(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
   objects.push(...labelled.filter(isControllerConfig));
@@ -28,7 +28,7 @@ export async function readCluster(api: ApiServer): Promise<Sources> {
   for (const object of objects)
     for (const [setting, value] of settingsOf(object)) {
       const kind = kindNamedBy(setting);
-      const { namespace, name } = qualified(value, object.namespace);
+      const { namespace, name } = parseNamespacedRef(value, object.namespace);
       if (kind !== undefined) objects.push(...(await get(kind, namespace, name)));
     }
   return { objects, unreadable: [] };
@@ -49,7 +49,7 @@ const gatewayKinds = [
 ] as const;
 
 /** Reads what an import from Envoy Gateway needs. Of Secrets, it reads only those with API keys, for the names of their entries. */
-export async function readGateways(api: Requester): Promise<Sources> {
+export async function readGateways(api: Requester): Promise<ImportInput> {
   async function listServed(group: string, versions: string, kind: string): Promise<readonly SourceObject[]> {
     const plural = `${kind
       .toLowerCase()
@@ -90,7 +90,7 @@ function createGetter(api: Requester) {
     if (seen.has(path)) return [];
     seen.add(path);
     const response = await api.request({ method: "GET", path });
-    if (isSuccess(response)) return [sourceObject(fieldsOf(response.body), kind)];
+    if (isSuccess(response)) return [toSourceObject(fieldsOf(response.body), kind)];
     // A missing or forbidden Secret does not stop the import: the report names it, and the rules that need it return
     // 403.
     if (response.status === 404 || (kind === "Secret" && response.status === 403)) return [];
@@ -99,8 +99,8 @@ function createGetter(api: Requester) {
 }
 
 function settingsOf(object: SourceObject): ReadonlyMap<string, string> {
-  if (object.kind === "Ingress") return textsOf(dig(object.value, "metadata", "annotations"));
-  return object.kind === "ConfigMap" ? dataOf(object) : (argumentsOf(object)?.flags ?? new Map());
+  if (object.kind === "Ingress") return stringMapOf(dig(object.value, "metadata", "annotations"));
+  return object.kind === "ConfigMap" ? dataOf(object) : (controllerArguments(object)?.flags ?? new Map());
 }
 
 function kindNamedBy(setting: string): string | undefined {
@@ -114,7 +114,7 @@ async function list(api: Requester, kind: string, path: string, labelSelector?: 
   do {
     const response = await api.request({ method: "GET", path, query: { limit: 500, continue: next, labelSelector } });
     if (!isSuccess(response)) throw new ImportError(`cannot list objects of kind ${kind}: ${apiFailure(response)}`);
-    for (const item of listOf(dig(response.body, "items")).filter(isFields)) objects.push(sourceObject(item, kind));
+    for (const item of listOf(dig(response.body, "items")).filter(isFields)) objects.push(toSourceObject(item, kind));
     next = textOf(dig(response.body, "metadata", "continue")) || undefined;
   } while (next !== undefined);
   return objects;

@@ -5,7 +5,7 @@ import { createDocument, type Input, objectsInDocument } from "../../../inspect/
 import { type Fields, fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import { decode, parseDocument, splitDocuments } from "../../../cluster/source/index.ts";
 
-export type Place = { readonly file: string; readonly line: number };
+export type FileLocation = { readonly file: string; readonly line: number };
 
 /** An object from a file or a cluster. Nothing has validated it. */
 export type SourceObject = {
@@ -13,18 +13,21 @@ export type SourceObject = {
   readonly namespace: string;
   readonly name: string;
   readonly value: Fields;
-  /** Finds a field's place in its file. Undefined for objects from a cluster. */
-  readonly locate?: (path: Path) => Place;
+  /** Finds a field's position in its file. Undefined for objects from a cluster. */
+  readonly locate?: (path: Path) => FileLocation;
 };
 
-export type Unreadable = Place & {
+export type UnreadableDocument = FileLocation & {
   readonly message: string;
   /** Set if the text seems to be an object of Envoy Gateway. */
   readonly isOfEnvoyGateway?: true;
 };
-export type Sources = { readonly objects: readonly SourceObject[]; readonly unreadable: readonly Unreadable[] };
+export type ImportInput = {
+  readonly objects: readonly SourceObject[];
+  readonly unreadable: readonly UnreadableDocument[];
+};
 
-export const keyOf = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>
+export const namespacedName = ({ namespace, name }: { readonly namespace: string; readonly name: string }): string =>
   `${namespace}/${name}`;
 
 export const dig = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
@@ -32,7 +35,7 @@ export const dig = (value: unknown, ...path: readonly string[]): unknown => path
 /** The API server ignores the namespace of these kinds, and charts often write one. All their objects count as in `default`. */
 const clusterScoped = new Set(["GatewayClass", "IngressClass", "Namespace", "ClusterTrustBundle"]);
 
-export const sourceObject = (value: Fields, kind = textOf(value["kind"])): SourceObject => ({
+export const toSourceObject = (value: Fields, kind = textOf(value["kind"])): SourceObject => ({
   kind,
   namespace: (!clusterScoped.has(kind) && textOf(dig(value, "metadata", "namespace"))) || "default",
   name: textOf(dig(value, "metadata", "name")),
@@ -40,7 +43,7 @@ export const sourceObject = (value: Fields, kind = textOf(value["kind"])): Sourc
 });
 
 /** Reads annotations or data. Numbers and booleans without quotes count as text, so that no setting is lost. */
-export const textsOf = (value: unknown): ReadonlyMap<string, string> =>
+export const stringMapOf = (value: unknown): ReadonlyMap<string, string> =>
   new Map(
     Object.entries(fieldsOf(value))
       .map(([key, item]): [string, string] => [
@@ -52,29 +55,29 @@ export const textsOf = (value: unknown): ReadonlyMap<string, string> =>
 
 /** The entries of a ConfigMap or Secret. */
 export function dataOf(object: SourceObject | undefined): ReadonlyMap<string, string> {
-  const data = textsOf(object?.value["data"]);
+  const data = stringMapOf(object?.value["data"]);
   if (object?.kind !== "Secret") return data;
   const decoded = [...data].map(([key, text]): [string, string] => [key, decodeLeniently(Buffer.from(text, "base64"))]);
-  return new Map([...decoded, ...textsOf(object.value["stringData"])]);
+  return new Map([...decoded, ...stringMapOf(object.value["stringData"])]);
 }
 
-export type Lookup = (kind: string, key: string) => SourceObject | undefined;
+export type ObjectLookup = (kind: string, key: string) => SourceObject | undefined;
 
-export function createLookup(objects: readonly SourceObject[]): Lookup {
-  const byKey = new Map(objects.map((object) => [`${object.kind} ${keyOf(object)}`, object]));
+export function createObjectLookup(objects: readonly SourceObject[]): ObjectLookup {
+  const byKey = new Map(objects.map((object) => [`${object.kind} ${namespacedName(object)}`, object]));
   return (kind, key) => byKey.get(`${kind} ${key}`);
 }
 
 const templateAction = /\{\{-?\s*(?:\.[A-Z]|\$|(?:if|range|with|include|template|toYaml|end)\b)/;
 const renderFirst = "this is a chart template: render first, with helm template";
 
-const originOf = (text: string): Pick<Unreadable, "isOfEnvoyGateway"> =>
+const originOf = (text: string): Pick<UnreadableDocument, "isOfEnvoyGateway"> =>
   /apiVersion\W+gateway\.envoyproxy\.io/.test(text) ? { isOfEnvoyGateway: true } : {};
 
 /** Parses the input's documents. One that cannot be parsed does not affect the others. */
-export function parseInputs(inputs: readonly Input[]): Sources {
+export function parseInputs(inputs: readonly Input[]): ImportInput {
   const objects: SourceObject[] = [];
-  const unreadable: Unreadable[] = [];
+  const unreadable: UnreadableDocument[] = [];
   for (const input of inputs) {
     const file = input.name;
     if ("message" in input) unreadable.push({ file, line: 1, message: input.message });
@@ -94,7 +97,7 @@ export function parseInputs(inputs: readonly Input[]): Sources {
       for (const { value, path } of objectsInDocument(parsed.value)) {
         const locate = (field: Path) => ({ file, line: document.locate([...path, ...field]).line });
         if (isTemplate(value)) unreadable.push({ ...locate([]), message: renderFirst });
-        else if (isFields(value) && !isNamesake(value)) objects.push({ ...sourceObject(value), locate });
+        else if (isFields(value) && !isNamesake(value)) objects.push({ ...toSourceObject(value), locate });
       }
     }
   }

@@ -1,10 +1,10 @@
 import { compareText, listOf, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
-import { dataOf, dig, keyOf, type Lookup, type SourceObject, textsOf } from "../input/objects.ts";
-import { isLabel, parseFlag, parseList, parseRange } from "./values.ts";
+import { dataOf, dig, namespacedName, type ObjectLookup, type SourceObject, stringMapOf } from "../input/objects.ts";
+import { isLabel, normalizeCidr, parseFlag, parseList } from "./values.ts";
 
 /** An installation of ingress-nginx, for one IngressClass. */
-export type Controller = {
+export type NginxController = {
   readonly className: string;
   /** The class names by which Ingresses select the controller. */
   readonly classNames: readonly string[];
@@ -20,20 +20,20 @@ export type Controller = {
   /** The minor version of ingress-nginx: 12 for v1.12.3, and 0 for any version before v1. */
   readonly minor: number;
   readonly streams: Readonly<Record<"TCP" | "UDP", SourceObject | undefined>>;
-  readonly lookup: Lookup;
+  readonly lookup: ObjectLookup;
 };
 
-type Arguments = {
+type ControllerArguments = {
   readonly workload: SourceObject;
   readonly flags: ReadonlyMap<string, string>;
   readonly minor: number;
 };
 
-const usualController = "k8s.io/ingress-nginx";
+const defaultControllerName = "k8s.io/ingress-nginx";
 const lastMinor = 15;
 
 /** The command line of the controller in a workload. Undefined if the workload does not run it. */
-export function argumentsOf(workload: SourceObject): Arguments | undefined {
+export function controllerArguments(workload: SourceObject): ControllerArguments | undefined {
   for (const container of listOf(dig(workload.value, "spec", "template", "spec", "containers"))) {
     const words = [...listOf(dig(container, "command")), ...listOf(dig(container, "args"))].map(textOf);
     const image = textOf(dig(container, "image"));
@@ -61,17 +61,18 @@ export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
 /** Finds the controllers of ingress-nginx. If the input has no IngressClasses, the class is `wanted` or `nginx`. */
 export function findControllers(
   objects: readonly SourceObject[],
-  lookup: Lookup,
+  lookup: ObjectLookup,
   wanted: string | undefined,
-): readonly Controller[] {
+): readonly NginxController[] {
   const running = objects.flatMap((object) =>
-    /^(?:Deployment|DaemonSet)$/.test(object.kind) ? (argumentsOf(object) ?? []) : [],
+    /^(?:Deployment|DaemonSet)$/.test(object.kind) ? (controllerArguments(object) ?? []) : [],
   );
   const classes = new Map(objects.filter(({ kind }) => kind === "IngressClass").map((each) => [each.name, each]));
   const controllerOf = (name: string) => textOf(dig(classes.get(name)?.value, "spec", "controller"));
   const runnerOf = (name: string) => {
     const fitting = running.filter(
-      ({ flags }) => !classes.has(name) || (flags.get("controller-class") ?? usualController) === controllerOf(name),
+      ({ flags }) =>
+        !classes.has(name) || (flags.get("controller-class") ?? defaultControllerName) === controllerOf(name),
     );
     return fitting.find(({ flags }) => flags.get("ingress-class") === name) ?? fitting[0];
   };
@@ -80,7 +81,7 @@ export function findControllers(
   const names = wanted === undefined && ours.length > 0 ? ours.toSorted(compareText) : [assumed];
 
   function guess(isIt: (object: SourceObject) => boolean): SourceObject | undefined {
-    const keys = [...new Set(objects.filter((each) => each.kind === "ConfigMap" && isIt(each)).map(keyOf))];
+    const keys = [...new Set(objects.filter((each) => each.kind === "ConfigMap" && isIt(each)).map(namespacedName))];
     if (keys.length <= 1) return lookup("ConfigMap", keys[0] ?? "");
     throw new ImportError(`the controller's ConfigMap may be ${keys.join(" or ")}: add its Deployment to the input`);
   }
@@ -98,7 +99,7 @@ export function findControllers(
         ({ name }) => name === `${protocol}-services` || name.endsWith(`nginx-${protocol}`),
       );
     const configMap = named("configmap", isControllerConfig);
-    const marks = textsOf(dig(classes.get(className)?.value, "metadata", "annotations"));
+    const marks = stringMapOf(dig(classes.get(className)?.value, "metadata", "annotations"));
     const oldName = flags.get("ingress-class") ?? className;
     return {
       className,
@@ -108,7 +109,7 @@ export function findControllers(
         marks.get("ingressclass.kubernetes.io/is-default-class") === "true" ||
         parseFlag(flags.get("watch-ingress-without-class")) === true,
       prefix: `${flags.get("annotations-prefix") ?? "nginx.ingress.kubernetes.io"}/`,
-      service: lookup("Service", flags.get("publish-service") ?? (configMap ? keyOf(configMap) : "")),
+      service: lookup("Service", flags.get("publish-service") ?? (configMap ? namespacedName(configMap) : "")),
       hasWorkload: workload !== undefined,
       flags,
       configMap,
@@ -120,27 +121,27 @@ export function findControllers(
   });
 }
 
-export const isOn = ({ config }: Controller, key: string, byDefault = false): boolean =>
+export const isConfigEnabled = ({ config }: NginxController, key: string, byDefault = false): boolean =>
   parseFlag(config.get(key)) ?? byDefault;
 
 /** The proxies from which nginx accepts the client's address in X-Forwarded-For. */
-export function trustedRanges(controller: Controller): readonly string[] {
+export function trustedRanges(controller: NginxController): readonly string[] {
   const isTrusting =
-    isOn(controller, "use-forwarded-headers") ||
-    (isOn(controller, "enable-real-ip") && !isOn(controller, "use-proxy-protocol"));
+    isConfigEnabled(controller, "use-forwarded-headers") ||
+    (isConfigEnabled(controller, "enable-real-ip") && !isConfigEnabled(controller, "use-proxy-protocol"));
   const ranges = isTrusting ? parseList(controller.config.get("proxy-real-ip-cidr") ?? "0.0.0.0/0") : [];
-  return ranges.flatMap((range) => parseRange(range) ?? []);
+  return ranges.flatMap((range) => normalizeCidr(range) ?? []);
 }
 
 /** The value of Strict-Transport-Security. */
-export function hstsOf(controller: Controller): string | undefined {
-  if (!isOn(controller, "hsts", true)) return undefined;
+export function hstsOf(controller: NginxController): string | undefined {
+  if (!isConfigEnabled(controller, "hsts", true)) return undefined;
   return [
     `max-age=${controller.config.get("hsts-max-age") ?? 31_536_000}`,
-    ...(isOn(controller, "hsts-include-subdomains", true) ? ["includeSubDomains"] : []),
-    ...(isOn(controller, "hsts-preload") ? ["preload"] : []),
+    ...(isConfigEnabled(controller, "hsts-include-subdomains", true) ? ["includeSubDomains"] : []),
+    ...(isConfigEnabled(controller, "hsts-preload") ? ["preload"] : []),
   ].join("; ");
 }
 
-export const redirectStatusOf = ({ config }: Controller): 301 | 302 | 307 | 308 =>
+export const redirectStatusOf = ({ config }: NginxController): 301 | 302 | 307 | 308 =>
   ([301, 302, 307] as const).find((status) => String(status) === config.get("http-redirect-code")) ?? 308;

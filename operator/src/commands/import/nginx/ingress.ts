@@ -1,14 +1,14 @@
 import { listOf, textOf } from "../../../core/lib/index.ts";
-import { dig, type SourceObject, textsOf } from "../input/objects.ts";
-import { isHostname, isLabel, isName, isReference, type Reference } from "./values.ts";
+import { dig, type SourceObject, stringMapOf } from "../input/objects.ts";
+import { isHostname, isLabel, isName, isReference, type NamespacedName } from "./values.ts";
 
 /** A port of a Service, by its number or its name. */
-export type Backend = Reference & { readonly port: number | string };
+export type IngressBackend = NamespacedName & { readonly port: number | string };
 
 export type IngressPath = {
   readonly path: string;
   readonly type: "Exact" | "Prefix" | "ImplementationSpecific";
-  readonly backend: Backend | undefined;
+  readonly backend: IngressBackend | undefined;
 };
 
 export type Ingress = SourceObject & {
@@ -18,7 +18,7 @@ export type Ingress = SourceObject & {
   readonly annotations: ReadonlyMap<string, string>;
   readonly rules: readonly { readonly host: string; readonly paths: readonly IngressPath[] }[];
   readonly tls: readonly { readonly hosts: readonly string[]; readonly secret: string }[];
-  readonly defaultBackend: Backend | undefined;
+  readonly defaultBackend: IngressBackend | undefined;
 };
 
 /** Stands for the host in Ingress rules that name none. */
@@ -30,7 +30,7 @@ export function parseIngress(object: SourceObject): Ingress | string {
   const problems: string[] = [];
   if (!isReference(object)) problems.push("metadata: the name or the namespace is invalid");
 
-  function backendOf(value: unknown, field: string): Backend | undefined {
+  function backendOf(value: unknown, field: string): IngressBackend | undefined {
     if (dig(value, "resource") !== undefined) return undefined;
     const name = textOf(dig(value, "service", "name") ?? dig(value, "serviceName"));
     const stated = dig(value, "service", "port");
@@ -66,7 +66,7 @@ export function parseIngress(object: SourceObject): Ingress | string {
   const fallback = dig(spec, "defaultBackend") ?? dig(spec, "backend") ?? undefined;
   if (fallback === undefined && rules.length === 0) problems.push("spec: needs rules or a defaultBackend");
   const defaultBackend = fallback === undefined ? undefined : backendOf(fallback, "spec.defaultBackend");
-  const annotations = textsOf(dig(metadata, "annotations"));
+  const annotations = stringMapOf(dig(metadata, "annotations"));
   const className = textOf(dig(spec, "ingressClassName")) || annotations.get("kubernetes.io/ingress.class");
   const createdAt = textOf(dig(metadata, "creationTimestamp"));
   return problems[0] ?? { ...object, createdAt, className, annotations, rules, tls, defaultBackend };

@@ -1,35 +1,41 @@
 // How nginx selects a server and a location, and what applies there.
 // https://nginx.org/en/docs/http/ngx_http_core_module.html#location
-import type { Controller } from "./controller.ts";
+import type { NginxController } from "./controller.ts";
 import { anyHost } from "./ingress.ts";
-import { search } from "./patterns.ts";
-import { type Location, type Server, type Site, usesRegex, wildcardOf } from "./servers.ts";
-import { type AddressRule, type Condition, ofKind, rewriteOf, type Statement } from "./snippet.ts";
+import { searchPattern } from "./patterns.ts";
+import { type NginxConfig, type NginxLocation, type NginxServer, usesRegex, wildcardOf } from "./servers.ts";
+import {
+  type AddressRule,
+  type NginxCondition,
+  type NginxStatement,
+  parseRewrite,
+  statementsOfKind,
+} from "./snippet.ts";
 import { parseList } from "./values.ts";
 
-export type Scheme = "http" | "https";
+export type HttpScheme = "http" | "https";
 
-export const findServer = ({ servers }: Site, host: string): Server | undefined =>
+export const findServer = ({ servers }: NginxConfig, host: string): NginxServer | undefined =>
   servers.get(host) ?? servers.get(wildcardOf(host)) ?? servers.get(anyHost);
 
-export function findLocation(server: Server, path: string): Location | undefined {
+export function findLocation(server: NginxServer, path: string): NginxLocation | undefined {
   const { locations } = server;
   if (!server.isRegex)
     return (
       locations.find((each) => each.type === "Exact" && each.path === path) ??
-      locations.find((each) => takes(server, each, path))
+      locations.find((each) => locationMatches(server, each, path))
     );
-  return locations.find((each) => takes(server, each, path));
+  return locations.find((each) => locationMatches(server, each, path));
 }
 
-export function takes(server: Server, location: Location, path: string): boolean {
-  if (server.isRegex) return search(regexOf(server, location), path) !== undefined;
+export function locationMatches(server: NginxServer, location: NginxLocation, path: string): boolean {
+  if (server.isRegex) return searchPattern(locationRegex(server, location), path) !== undefined;
   if (location.type === "ImplementationSpecific") return path.startsWith(location.path);
   return path === location.path || (location.type === "Prefix" && path.startsWith(location.path.replace(/\/?$/, "/")));
 }
 
 /** The regular expression that a location's path becomes on a host whose paths are regular expressions (`isRegex`). */
-export function regexOf({ locations }: Server, location: Location): string {
+export function locationRegex({ locations }: NginxServer, location: NginxLocation): string {
   const { path, type } = location;
   const hasExactTwin =
     type === "Prefix" &&
@@ -39,27 +45,27 @@ export function regexOf({ locations }: Server, location: Location): string {
 }
 
 /** The location to which nginx redirects a path: `/docs/` for `/docs`, unless `/docs` is a location too. */
-export const slashLocation = ({ isRegex, locations }: Server, path: string): Location | undefined =>
+export const slashLocation = ({ isRegex, locations }: NginxServer, path: string): NginxLocation | undefined =>
   isRegex || path === "" || locations.some((each) => each.path === path)
     ? undefined
     : locations.find((each) => each.path === `${path}/`);
 
-const isListed = ({ path }: Location, { config }: Controller, key: string): boolean =>
+const isListed = ({ path }: NginxLocation, { config }: NginxController, key: string): boolean =>
   parseList(config.get(key) ?? "/.well-known/acme-challenge").some((start) => path.startsWith(start));
 
-export const skipsLogin = (location: Location, controller: Controller): boolean =>
+export const skipsLogin = (location: NginxLocation, controller: NginxController): boolean =>
   isListed(location, controller, "no-auth-locations");
 
-export function redirectsToHttps({ tls }: Server, location: Location, controller: Controller): boolean {
+export function redirectsToHttps({ tls }: NginxServer, location: NginxLocation, controller: NginxController): boolean {
   const { isOn } = location.settings;
   const isWanted = isOn("force-ssl-redirect") || (tls !== undefined && isOn("ssl-redirect", true));
   return isWanted && !isListed(location, controller, "no-tls-redirect-locations");
 }
 
 /** Everything that applies to a location, in the order in which nginx runs it. */
-export function statementsAt(server: Server, { path, settings }: Location): readonly Statement[] {
+export function statementsAt(server: NginxServer, { path, settings }: NginxLocation): readonly NginxStatement[] {
   const target = settings.get("rewrite-target") ?? path;
-  const rewrite = target === path ? [] : [{ ...rewriteOf(`(?i)^${path}`, target), topic: "rewrite-target" }];
+  const rewrite = target === path ? [] : [{ ...parseRewrite(`(?i)^${path}`, target), topic: "rewrite-target" }];
   return [...server.statements, ...settings.statements, ...rewrite];
 }
 
@@ -67,16 +73,16 @@ export function statementsAt(server: Server, { path, settings }: Location): read
  * The `allow` and `deny` rules of a location, of which the first match decides. A location with rules of its own
  * inherits none from its server.
  */
-export function addressRulesAt(server: Server, { settings }: Location): readonly AddressRule[] {
-  const own = ofKind(settings.statements, "address");
-  return own.length > 0 ? own : ofKind(server.statements, "address");
+export function addressRulesAt(server: NginxServer, { settings }: NginxLocation): readonly AddressRule[] {
+  const own = statementsOfKind(settings.statements, "address");
+  return own.length > 0 ? own : statementsOfKind(server.statements, "address");
 }
 
-export const holds = ({ pattern, isNegated = false }: Condition, value: string): boolean =>
-  (search(pattern, value) === undefined) === isNegated;
+export const conditionHolds = ({ pattern, isNegated = false }: NginxCondition, value: string): boolean =>
+  (searchPattern(pattern, value) === undefined) === isNegated;
 
 /** Whether the location refuses every IPv4 client. */
-export function deniesEverybody(server: Server, location: Location): boolean {
+export function deniesEverybody(server: NginxServer, location: NginxLocation): boolean {
   const first = statementsAt(server, location).find(({ kind }) => kind === "denial" || kind === "rewrite");
   if (first?.kind === "denial" && first.when === undefined) return true;
   const rules = addressRulesAt(server, location);
@@ -84,6 +90,12 @@ export function deniesEverybody(server: Server, location: Location): boolean {
   return deciding?.allows === false && location.settings.get("satisfy") !== "any";
 }
 
-export const isGuarded = ({ server, location }: { readonly server: Server; readonly location: Location }): boolean =>
+export const isLocationGuarded = ({
+  server,
+  location,
+}: {
+  readonly server: NginxServer;
+  readonly location: NginxLocation;
+}): boolean =>
   ["auth-url", "auth-type", "configuration-snippet", "enable-modsecurity"].some(location.settings.get) ||
   addressRulesAt(server, location).length > 0;

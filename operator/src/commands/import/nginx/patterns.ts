@@ -3,8 +3,8 @@ import { RE2JS } from "re2js";
 
 export const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
-type Search = (text: string) => readonly string[] | undefined;
-const compiled = new Map<string, { readonly search: Search; readonly groups?: number }>();
+type SearchPattern = (text: string) => readonly string[] | undefined;
+const compiled = new Map<string, { readonly search: SearchPattern; readonly groups?: number }>();
 
 function compile(pattern: string) {
   const known = compiled.get(pattern) ?? compileRe2(pattern) ?? { search: compileBacktracking(pattern) };
@@ -12,11 +12,11 @@ function compile(pattern: string) {
   return known;
 }
 
-function compileRe2(pattern: string): { readonly search: Search; readonly groups: number } | undefined {
+function compileRe2(pattern: string): { readonly search: SearchPattern; readonly groups: number } | undefined {
   try {
     const regex = RE2JS.compile(pattern);
     const groups = regex.groupCount();
-    const find: Search = (text) => {
+    const find: SearchPattern = (text) => {
       const matcher = regex.matcher(text);
       return matcher.find() ? Array.from({ length: groups + 1 }, (_, group) => matcher.group(group) ?? "") : undefined;
     };
@@ -27,7 +27,7 @@ function compileRe2(pattern: string): { readonly search: Search; readonly groups
 }
 
 /** Compiles a pattern with look-arounds or back-references, which only a backtracking engine can run. */
-function compileBacktracking(pattern: string): Search {
+function compileBacktracking(pattern: string): SearchPattern {
   try {
     const regex = new RegExp(pattern.replaceAll("(?i)", ""), pattern.includes("(?i)") ? "i" : "");
     return (text) => regex.exec(text)?.map((group: string | undefined) => group ?? "");
@@ -37,7 +37,8 @@ function compileBacktracking(pattern: string): Search {
 }
 
 /** Searches a text for a pattern, and returns the match and its groups. */
-export const search = (pattern: string, text: string): readonly string[] | undefined => compile(pattern).search(text);
+export const searchPattern = (pattern: string, text: string): readonly string[] | undefined =>
+  compile(pattern).search(text);
 
 /** The number of groups; undefined if RE2, which Envoy uses, does not support the pattern. */
 export const re2Groups = (pattern: string): number | undefined => compile(pattern).groups;

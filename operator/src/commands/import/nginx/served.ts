@@ -1,12 +1,15 @@
 import { compareText } from "../../../core/lib/index.ts";
-import { keyOf } from "../input/objects.ts";
-import type { Notes, Subject } from "../report/notes.ts";
-import { type Controller, isOn } from "./controller.ts";
+import { namespacedName } from "../input/objects.ts";
+import type { ImportNotes, NoteSubject } from "../report/notes.ts";
+import { isConfigEnabled, type NginxController } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";
-import { annotationsFor, parseSettings, type Settings } from "./settings.ts";
+import { annotationsFor, type IngressSettings, parseSettings } from "./settings.ts";
 import { parseFlag, parseList } from "./values.ts";
 
-export const isFor = ({ className, namespace }: Ingress, { classNames, servesClassless, flags }: Controller): boolean =>
+export const isServedByController = (
+  { className, namespace }: Ingress,
+  { classNames, servesClassless, flags }: NginxController,
+): boolean =>
   (className === undefined ? servesClassless : classNames.includes(className)) &&
   (flags.get("watch-namespace") || namespace) === namespace;
 
@@ -20,7 +23,11 @@ const passthrough = "ssl-passthrough";
  * Decides whether an Ingress that asks for TLS passthrough gets it, which depends on a flag of the controller. If that
  * flag is unknown, the result is undefined until the user decides, because either guess could bypass a guard.
  */
-function tlsModeOf(subject: Subject, { hasWorkload, flags }: Controller, notes: Notes): string | undefined {
+function tlsModeOf(
+  subject: NoteSubject,
+  { hasWorkload, flags }: NginxController,
+  notes: ImportNotes,
+): string | undefined {
   if (!hasWorkload)
     return notes.ask(
       subject,
@@ -38,14 +45,14 @@ function tlsModeOf(subject: Subject, { hasWorkload, flags }: Controller, notes: 
 /** The Ingresses that the controller accepts, in its order: the oldest first, and those of the same age by descending name. */
 export function servedIngresses(
   ingresses: readonly Ingress[],
-  controller: Controller,
-  notes: Notes,
-): readonly Settings[] {
+  controller: NginxController,
+  notes: ImportNotes,
+): readonly IngressSettings[] {
   const { config, minor, configMap } = controller;
   const level = (config.get("annotations-risk-level") ?? (minor < 12 ? "Critical" : "High")).toLowerCase();
   const words = parseList(config.get("annotation-value-word-blocklist"));
 
-  function serve(ingress: Ingress): readonly Settings[] {
+  function serve(ingress: Ingress): readonly IngressSettings[] {
     const own = new Map(annotationsFor(ingress, controller));
     const about = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
     if (parseFlag(own.get(passthrough))) {
@@ -72,7 +79,7 @@ export function servedIngresses(
         notes.add(about(name), "not served", `the controller rejects the whole Ingress, because of its ${key}`);
         return [];
       }
-      if (!isSnippet(name) || isOn(controller, "allow-snippet-annotations", minor < 9)) continue;
+      if (!isSnippet(name) || isConfigEnabled(controller, "allow-snippet-annotations", minor < 9)) continue;
       notes.add(about(name), "no effect", "allow-snippet-annotations is off");
       own.delete(name);
     }
@@ -80,7 +87,10 @@ export function servedIngresses(
   }
 
   return ingresses
-    .filter((ingress) => isFor(ingress, controller))
-    .toSorted((left, right) => compareText(left.createdAt, right.createdAt) || compareText(keyOf(right), keyOf(left)))
+    .filter((ingress) => isServedByController(ingress, controller))
+    .toSorted(
+      (left, right) =>
+        compareText(left.createdAt, right.createdAt) || compareText(namespacedName(right), namespacedName(left)),
+    )
     .flatMap(serve);
 }

@@ -1,56 +1,62 @@
 // Merges Ingresses into hosts, as the controller does before it writes nginx.conf.
 import { compareText, listOf } from "../../../core/lib/index.ts";
-import { dig, keyOf } from "../input/objects.ts";
-import type { Notes } from "../report/notes.ts";
-import { type Controller, redirectStatusOf } from "./controller.ts";
-import { anyHost, type Backend, type Ingress, type IngressPath } from "./ingress.ts";
-import { globalStatements, parseSettings, type Settings } from "./settings.ts";
-import { parseSnippet, type Statement } from "./snippet.ts";
-import { isHostname, isReference, parseList, qualified, type Reference } from "./values.ts";
+import { dig, namespacedName } from "../input/objects.ts";
+import type { ImportNotes } from "../report/notes.ts";
+import { type NginxController, redirectStatusOf } from "./controller.ts";
+import { anyHost, type Ingress, type IngressBackend, type IngressPath } from "./ingress.ts";
+import { globalStatements, type IngressSettings, parseSettings } from "./settings.ts";
+import { type NginxStatement, parseSnippet } from "./snippet.ts";
+import { isHostname, isReference, type NamespacedName, parseList, parseNamespacedRef } from "./values.ts";
 
-export type Location = IngressPath & {
-  readonly settings: Settings;
+export type NginxLocation = IngressPath & {
+  readonly settings: IngressSettings;
   /**
    * Set for the location `/` that the controller adds if no Ingress has that path. It has the annotations of the host's
    * oldest Ingress.
    */
   readonly isFallback?: true;
-  readonly canary?: { readonly settings: Settings; readonly backend: Backend };
+  readonly canary?: { readonly settings: IngressSettings; readonly backend: IngressBackend };
 };
 
-export type Server = {
+export type NginxServer = {
   readonly host: string;
   /** The server's Ingresses except canaries, the oldest first. */
-  readonly members: readonly [Settings, ...Settings[]];
+  readonly members: readonly [IngressSettings, ...IngressSettings[]];
   /** The server's locations, with the longest path first. */
-  readonly locations: readonly Location[];
+  readonly locations: readonly NginxLocation[];
   /** Whether the paths of the host are regexes. If one path is a regex, ingress-nginx treats all as regexes. */
   readonly isRegex: boolean;
   /** The Ingress that gives the host TLS, and its Secret. Without a Secret, the host has the default certificate. */
-  readonly tls: { readonly settings: Settings; readonly secret: Reference | undefined } | undefined;
+  readonly tls: { readonly settings: IngressSettings; readonly secret: NamespacedName | undefined } | undefined;
   /** The statements that apply to all locations of the server. */
-  readonly statements: readonly Statement[];
+  readonly statements: readonly NginxStatement[];
 };
 
 /** Everything that one controller serves. */
-export type Site = { readonly controller: Controller; readonly servers: ReadonlyMap<string, Server> };
+export type NginxConfig = { readonly controller: NginxController; readonly servers: ReadonlyMap<string, NginxServer> };
 
 /** The oldest Ingress of a host that has this annotation, which decides settings for the whole host. */
-export const firstWith = ({ members }: Pick<Server, "members">, name: string): Settings | undefined =>
-  members.find(({ own }) => own.get(name));
+export const oldestWithAnnotation = (
+  { members }: Pick<NginxServer, "members">,
+  name: string,
+): IngressSettings | undefined => members.find(({ own }) => own.get(name));
 
 export const wildcardOf = (host: string): string => host.replace(/^[^.]+/, "*");
 
-export const usesRegex = ({ path, settings }: Location): boolean =>
+export const usesRegex = ({ path, settings }: NginxLocation): boolean =>
   settings.isOn("use-regex") || (settings.get("rewrite-target") ?? path) !== path;
 
-export const isPassthrough = ({ host, members }: Server): boolean =>
+export const isPassthrough = ({ host, members }: NginxServer): boolean =>
   host !== anyHost && members.some(({ isOn }) => isOn("ssl-passthrough"));
 
-export function buildSite(served: readonly Settings[], controller: Controller, notes: Notes): Site {
+export function buildNginxConfig(
+  served: readonly IngressSettings[],
+  controller: NginxController,
+  notes: ImportNotes,
+): NginxConfig {
   const shared = globalStatements(controller);
-  const claims = served.flatMap((settings) => hostsOf(settings.ingress).map((host) => ({ host, settings })));
-  const servers = new Map<string, Server>();
+  const claims = served.flatMap((settings) => ingressHosts(settings.ingress).map((host) => ({ host, settings })));
+  const servers = new Map<string, NginxServer>();
   for (const [host, all] of Map.groupBy(claims, (claim) => claim.host)) {
     const { main: [oldest, ...others] = [], canaries = [] } = Object.groupBy(
       all.map(({ settings }) => settings),
@@ -59,7 +65,10 @@ export function buildSite(served: readonly Settings[], controller: Controller, n
     const locations = mergePaths(host, oldest ? [oldest, ...others] : [], canaries, controller, notes);
     if (oldest === undefined) continue;
     const members = [oldest, ...others] as const;
-    const snippet = parseSnippet("server-snippet", firstWith({ members }, "server-snippet")?.get("server-snippet"));
+    const snippet = parseSnippet(
+      "server-snippet",
+      oldestWithAnnotation({ members }, "server-snippet")?.get("server-snippet"),
+    );
     const statements = [...shared, ...snippet, ...appRoot(locations)];
     servers.set(host, {
       host,
@@ -78,7 +87,7 @@ export function buildSite(served: readonly Settings[], controller: Controller, n
         notes.add(
           { source, topic, hosts: [server.host] },
           "not served",
-          `${other.host}: Ingress ${keyOf(owner.members[0].ingress)} has this hostname, and takes precedence`,
+          `${other.host}: Ingress ${namespacedName(owner.members[0].ingress)} has this hostname, and takes precedence`,
         );
     }
   for (const [host, server] of servers)
@@ -86,10 +95,10 @@ export function buildSite(served: readonly Settings[], controller: Controller, n
   return { controller, servers };
 }
 
-export const hostsOf = ({ rules }: Ingress): readonly string[] =>
+export const ingressHosts = ({ rules }: Ingress): readonly string[] =>
   rules.length === 0 ? [anyHost] : [...new Set(rules.map(({ host }) => host))];
 
-function pathsOf(settings: Settings, host: string, notes: Notes): readonly IngressPath[] {
+function pathsOf(settings: IngressSettings, host: string, notes: ImportNotes): readonly IngressPath[] {
   const { rules, defaultBackend } = settings.ingress;
   if (rules.length === 0) return [{ path: "/", type: "Prefix", backend: defaultBackend }];
   const isPrefix = (path: IngressPath) =>
@@ -110,12 +119,12 @@ function pathsOf(settings: Settings, host: string, notes: Notes): readonly Ingre
 
 function mergePaths(
   host: string,
-  members: readonly Settings[],
-  canaries: readonly Settings[],
-  controller: Controller,
-  notes: Notes,
-): readonly Location[] {
-  const locations = new Map<string, Location>();
+  members: readonly IngressSettings[],
+  canaries: readonly IngressSettings[],
+  controller: NginxController,
+  notes: ImportNotes,
+): readonly NginxLocation[] {
+  const locations = new Map<string, NginxLocation>();
   for (const settings of [...members, ...canaries])
     for (const path of pathsOf(settings, host, notes)) {
       const key = path.type === "Exact" ? `= ${path.path}` : path.path;
@@ -130,9 +139,9 @@ function mergePaths(
       if (backend === undefined) lose("the controller supports only Services as backends");
       else if (!settings.isOn("canary")) {
         if (winner === undefined) locations.set(key, { ...path, backend, settings });
-        else lose(`Ingress ${keyOf(winner.settings.ingress)} has the same path, and takes precedence`);
+        else lose(`Ingress ${namespacedName(winner.settings.ingress)} has the same path, and takes precedence`);
       } else if (winner === undefined) lose("a canary needs another Ingress with the same host and path");
-      else if (winner.canary) lose(`Ingress ${keyOf(winner.canary.settings.ingress)} is its canary already`);
+      else if (winner.canary) lose(`Ingress ${namespacedName(winner.canary.settings.ingress)} is its canary already`);
       else locations.set(key, { ...winner, canary: { settings, backend } });
     }
   const [oldest] = members;
@@ -142,7 +151,7 @@ function mergePaths(
   );
 }
 
-function fallback(host: string, oldest: Settings, controller: Controller): Location {
+function fallback(host: string, oldest: IngressSettings, controller: NginxController): NginxLocation {
   const { ingress } = oldest;
   const settings = host === anyHost ? parseSettings(ingress, new Map(), controller) : oldest;
   const stated = host === anyHost ? undefined : ingress.defaultBackend;
@@ -151,15 +160,21 @@ function fallback(host: string, oldest: Settings, controller: Controller): Locat
 }
 
 /** The first port of the Service that serves error pages and unknown paths. */
-export function errorBackend({ get, ingress }: Settings, { flags, lookup }: Controller): Backend | undefined {
-  const service = qualified(get("default-backend") ?? flags.get("default-backend-service") ?? "", ingress.namespace);
-  const port = dig(listOf(dig(lookup("Service", keyOf(service))?.value, "spec", "ports"))[0], "port");
+export function errorBackend(
+  { get, ingress }: IngressSettings,
+  { flags, lookup }: NginxController,
+): IngressBackend | undefined {
+  const service = parseNamespacedRef(
+    get("default-backend") ?? flags.get("default-backend-service") ?? "",
+    ingress.namespace,
+  );
+  const port = dig(listOf(dig(lookup("Service", namespacedName(service))?.value, "spec", "ports"))[0], "port");
   return isReference(service) ? { ...service, port: typeof port === "number" ? port : "first" } : undefined;
 }
 
 /** Resolves the port of a backend as the controller does: by its number, its name or its target port. */
-export function resolvePort(backend: Backend, { lookup }: Controller): Backend {
-  const ports = listOf(dig(lookup("Service", keyOf(backend))?.value, "spec", "ports"));
+export function resolvePort(backend: IngressBackend, { lookup }: NginxController): IngressBackend {
+  const ports = listOf(dig(lookup("Service", namespacedName(backend))?.value, "spec", "ports"));
   const port = dig(
     ports.find((each) => ["port", "name", "targetPort"].some((field) => dig(each, field) === backend.port)),
     "port",
@@ -167,7 +182,7 @@ export function resolvePort(backend: Backend, { lookup }: Controller): Backend {
   return typeof port === "number" ? { ...backend, port } : backend;
 }
 
-function tlsOf(host: string, members: readonly Settings[]): Server["tls"] {
+function tlsOf(host: string, members: readonly IngressSettings[]): NginxServer["tls"] {
   const settings = members.find(({ ingress }) => ingress.tls.length > 0);
   if (settings === undefined || host === anyHost) return undefined;
   const { tls, namespace } = settings.ingress;
@@ -179,7 +194,7 @@ function tlsOf(host: string, members: readonly Settings[]): Server["tls"] {
   return { settings, secret: entry?.secret ? { namespace, name: entry.secret } : undefined };
 }
 
-function appRoot(locations: readonly Location[]): readonly Statement[] {
+function appRoot(locations: readonly NginxLocation[]): readonly NginxStatement[] {
   const target = locations.map(({ settings }) => settings.get("app-root")).find((root) => root?.startsWith("/"));
   return target === undefined
     ? []
@@ -189,11 +204,11 @@ function appRoot(locations: readonly Location[]): readonly Statement[] {
 /**
  * `other` is the server for a further host name. `topic` is the annotation that asks for it, on the Ingress `source`.
  */
-type OtherName = { readonly other: Server; readonly topic: string; readonly source: Ingress | undefined };
+type OtherName = { readonly other: NginxServer; readonly topic: string; readonly source: Ingress | undefined };
 
 /** The servers for `server-alias` and `from-to-www-redirect`. */
-function otherNames(server: Server, controller: Controller, notes: Notes): readonly OtherName[] {
-  const aliasing = firstWith(server, "server-alias");
+function otherNames(server: NginxServer, controller: NginxController, notes: ImportNotes): readonly OtherName[] {
+  const aliasing = oldestWithAnnotation(server, "server-alias");
   const names = parseList(aliasing?.get("server-alias")?.toLowerCase().replaceAll(/\s+/g, ","));
   for (const name of names.filter((each) => !isHostname(each)))
     notes.confirm(
@@ -210,7 +225,7 @@ function otherNames(server: Server, controller: Controller, notes: Notes): reado
   const settings = parseSettings(redirecting.ingress, new Map([[topic, "true"]]), controller);
   const target = `$scheme://${server.host}$request_uri`;
   const tls = tlsOf(host, server.members);
-  const other: Server = {
+  const other: NginxServer = {
     host,
     members: [settings],
     locations: [{ path: "/", type: "Prefix", backend: undefined, settings }],

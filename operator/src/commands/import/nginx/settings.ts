@@ -1,14 +1,20 @@
 // What the annotations of an Ingress and the controller's ConfigMap mean for its paths.
 // https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/
-import { dataOf, keyOf } from "../input/objects.ts";
-import type { Controller } from "./controller.ts";
+import { dataOf, namespacedName } from "../input/objects.ts";
+import type { NginxController } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";
 import { escapeRegex } from "./patterns.ts";
-import { type HeaderEdit, ofKind, parseSnippet, patternOf, type Statement } from "./snippet.ts";
-import { parseBytes, parseCount, parseFlag, parseList, parseRange, qualified } from "./values.ts";
+import {
+  type NginxHeaderEdit,
+  type NginxStatement,
+  parseSnippet,
+  patternForOperator,
+  statementsOfKind,
+} from "./snippet.ts";
+import { normalizeCidr, parseBytes, parseCount, parseFlag, parseList, parseNamespacedRef } from "./values.ts";
 
 /** Returns an annotation, or its default from the ConfigMap. */
-export type Setting = (name: string) => string | undefined;
+export type SettingReader = (name: string) => string | undefined;
 
 export type RateLimit = {
   readonly topic: string;
@@ -17,14 +23,14 @@ export type RateLimit = {
   readonly burst: number;
 };
 
-export type Settings = {
+export type IngressSettings = {
   readonly ingress: Ingress;
   /** The Ingress's annotations for this controller, without the prefix. */
   readonly own: ReadonlyMap<string, string>;
-  readonly get: Setting;
+  readonly get: SettingReader;
   readonly isOn: (name: string, byDefault?: boolean) => boolean;
   /** The statements from snippets, address lists, header maps and redirects, in the order in which nginx runs them. */
-  readonly statements: readonly Statement[];
+  readonly statements: readonly NginxStatement[];
   /** 0 means no limit. */
   readonly maxBodyBytes: number;
   readonly idleSeconds: number;
@@ -37,22 +43,26 @@ export const hasGlobalDefault = (name: string): boolean =>
     name,
   );
 
-export const annotationsFor = ({ annotations }: Ingress, { prefix }: Controller): ReadonlyMap<string, string> =>
+export const annotationsFor = ({ annotations }: Ingress, { prefix }: NginxController): ReadonlyMap<string, string> =>
   new Map(
     [...annotations].flatMap(([name, value]) =>
       name.startsWith(prefix) ? [[name.slice(prefix.length), value.trim()]] : [],
     ),
   );
 
-export function parseSettings(ingress: Ingress, own: ReadonlyMap<string, string>, controller: Controller): Settings {
+export function parseSettings(
+  ingress: Ingress,
+  own: ReadonlyMap<string, string>,
+  controller: NginxController,
+): IngressSettings {
   const { config } = controller;
   const snippet = [
     ...parseSnippet("configuration-snippet", own.get("configuration-snippet")),
     ...parseSnippet("location-snippet", config.get("location-snippet")),
   ];
-  const implied = new Map(ofKind(snippet, "annotation").map(({ name, value }) => [name, value]));
+  const implied = new Map(statementsOfKind(snippet, "annotation").map(({ name, value }) => [name, value]));
   const hasGlobalAuth = !own.get("auth-url") && parseFlag(own.get("enable-global-auth")) !== false;
-  const get: Setting = (name) =>
+  const get: SettingReader = (name) =>
     implied.get(name) ||
     (hasGlobalAuth && name.startsWith("auth-") && config.get(`global-${name}`)) ||
     own.get(name) ||
@@ -61,7 +71,7 @@ export function parseSettings(ingress: Ingress, own: ReadonlyMap<string, string>
   const parsed = <T>(name: string, parse: (text?: string) => T | undefined) =>
     parse(get(name)) ?? (hasGlobalDefault(name) ? parse(config.get(name)) : undefined);
   const allowlist = own.get("allowlist-source-range") ? "allowlist-source-range" : "whitelist-source-range";
-  const zoned = ofKind(snippet, "limit").map((limit) => zoneLimit(limit, controller));
+  const zoned = statementsOfKind(snippet, "limit").map((limit) => zoneLimit(limit, controller));
   return {
     ingress,
     own,
@@ -77,7 +87,7 @@ export function parseSettings(ingress: Ingress, own: ReadonlyMap<string, string>
       ...redirect(get),
     ],
     maxBodyBytes: parsed("proxy-body-size", parseBytes) ?? 1024 ** 2,
-    idleSeconds: parseCount(get("proxy-read-timeout")) ?? usualIdleSeconds(controller),
+    idleSeconds: parseCount(get("proxy-read-timeout")) ?? defaultIdleSeconds(controller),
     limits: [
       ...limitOf("limit-rps", "1s", get),
       ...limitOf("limit-rpm", "1m", get),
@@ -87,12 +97,12 @@ export function parseSettings(ingress: Ingress, own: ReadonlyMap<string, string>
 }
 
 /** What the ConfigMap adds to every host. */
-export function globalStatements(controller: Controller): readonly Statement[] {
-  const get: Setting = (name) => controller.config.get(name) || undefined;
+export function globalStatements(controller: NginxController): readonly NginxStatement[] {
+  const get: SettingReader = (name) => controller.config.get(name) || undefined;
   const blocked = (topic: string, variable: string) =>
-    parseList(get(topic)).map((entry): Statement => {
+    parseList(get(topic)).map((entry): NginxStatement => {
       const [, operator, text = ""] = /^"?(~\*?)?(.*?)"?$/s.exec(entry) ?? [];
-      const pattern = operator === undefined ? `(?i)^${escapeRegex(text)}$` : patternOf(operator, text);
+      const pattern = operator === undefined ? `(?i)^${escapeRegex(text)}$` : patternForOperator(operator, text);
       return { kind: "denial", topic, status: 403, when: { variable, pattern } };
     });
   return [
@@ -107,9 +117,9 @@ export function globalStatements(controller: Controller): readonly Statement[] {
   ];
 }
 
-function addressList(topic: string, get: Setting, allows: boolean): readonly Statement[] {
-  const rules = parseList(get(topic)).map((text): Statement => {
-    const range = parseRange(text);
+function addressList(topic: string, get: SettingReader, allows: boolean): readonly NginxStatement[] {
+  const rules = parseList(get(topic)).map((text): NginxStatement => {
+    const range = normalizeCidr(text);
     return range === undefined
       ? { kind: "unknown", topic, text, mayGuard: true, advice: "write an IP address or a range such as 10.0.0.0/8" }
       : { kind: "address", topic, allows, range };
@@ -123,14 +133,14 @@ function addressList(topic: string, get: Setting, allows: boolean): readonly Sta
  * A statement that blocks the location, for each address list that is empty, as when a chart lacks a value.
  * ingress-nginx refuses all requests in that case.
  */
-function emptyAddressLists(own: Settings["own"]): readonly Statement[] {
+function emptyAddressLists(own: IngressSettings["own"]): readonly NginxStatement[] {
   const advice = "the list is empty, so nginx returns 503; fill it or remove the annotation";
   return ["denylist-source-range", ...(own.get("whitelist-source-range") ? [] : ["allowlist-source-range"])]
     .filter((topic) => own.get(topic) === "")
     .map((topic) => ({ kind: "unknown", topic, text: topic, mayGuard: true, advice }));
 }
 
-const edit = (topic: string, of: HeaderEdit["of"], name: string, value: string): Statement => ({
+const edit = (topic: string, of: NginxHeaderEdit["of"], name: string, value: string): NginxStatement => ({
   kind: "header",
   topic,
   of,
@@ -140,10 +150,10 @@ const edit = (topic: string, of: HeaderEdit["of"], name: string, value: string):
 
 function headerMap(
   topic: string,
-  of: HeaderEdit["of"],
+  of: NginxHeaderEdit["of"],
   key: string | undefined,
-  { lookup }: Controller,
-): readonly Statement[] {
+  { lookup }: NginxController,
+): readonly NginxStatement[] {
   if (key === undefined) return [];
   const map = lookup("ConfigMap", key);
   if (map === undefined)
@@ -151,10 +161,19 @@ function headerMap(
   return [...dataOf(map)].map(([name, value]) => edit(topic, of, name, value));
 }
 
-function customHeaders(name: string | undefined, { namespace }: Ingress, controller: Controller): readonly Statement[] {
+function customHeaders(
+  name: string | undefined,
+  { namespace }: Ingress,
+  controller: NginxController,
+): readonly NginxStatement[] {
   const allowed = parseList(controller.config.get("global-allowed-response-headers")?.toLowerCase());
   const advice = "nginx returns 503, because global-allowed-response-headers lacks this header";
-  return headerMap("custom-headers", "response", name && keyOf(qualified(name, namespace)), controller).map((each) => {
+  return headerMap(
+    "custom-headers",
+    "response",
+    name && namespacedName(parseNamespacedRef(name, namespace)),
+    controller,
+  ).map((each) => {
     if (each.kind !== "header") return each;
     if (!allowed.includes(each.name))
       return { kind: "unknown", topic: each.topic, text: each.name, mayGuard: true, advice };
@@ -163,7 +182,7 @@ function customHeaders(name: string | undefined, { namespace }: Ingress, control
   });
 }
 
-function redirect(get: Setting): readonly Statement[] {
+function redirect(get: SettingReader): readonly NginxStatement[] {
   const [topic, usual, highest] = get("temporal-redirect")
     ? ["temporal-redirect", 302, 307]
     : ["permanent-redirect", 301, 308];
@@ -173,7 +192,7 @@ function redirect(get: Setting): readonly Statement[] {
   return target === undefined ? [] : [{ kind: "rewrite", topic, pattern: "^", target, status, keepsQuery: false }];
 }
 
-function limitOf(topic: string, per: RateLimit["per"], get: Setting): readonly RateLimit[] {
+function limitOf(topic: string, per: RateLimit["per"], get: SettingReader): readonly RateLimit[] {
   const requests = parseCount(get(topic)) ?? 0;
   return requests === 0
     ? []
@@ -181,9 +200,9 @@ function limitOf(topic: string, per: RateLimit["per"], get: Setting): readonly R
 }
 
 function zoneLimit(
-  { topic, zone, burst }: Extract<Statement, { kind: "limit" }>,
-  { config }: Controller,
-): RateLimit | Statement {
+  { topic, zone, burst }: Extract<NginxStatement, { kind: "limit" }>,
+  { config }: NginxController,
+): RateLimit | NginxStatement {
   const definition = new RegExp(
     String.raw`limit_req_zone\s+\$(?:binary_)?remote_addr\s+zone=${escapeRegex(zone)}:\w+\s+rate=(\d+)r/([sm])`,
   );
@@ -193,7 +212,7 @@ function zoneLimit(
   return { kind: "unknown", topic, text: `limit_req zone=${zone}`, mayGuard: false, advice };
 }
 
-export function corsOf({ get, isOn }: Settings) {
+export function corsSettingsOf({ get, isOn }: IngressSettings) {
   if (!isOn("enable-cors")) return undefined;
   const usualHeaders =
     "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
@@ -212,7 +231,7 @@ export function corsOf({ get, isOn }: Settings) {
  * The URL of the sign-in page, with the query parameter that leads back to the requested page. It may contain variables
  * of nginx.
  */
-export function signInUrl({ get }: Settings): string | undefined {
+export function signInUrl({ get }: IngressSettings): string | undefined {
   const url = get("auth-signin");
   const parameter = get("auth-signin-redirect-param") ?? "rd";
   if (url === undefined || new URLSearchParams(url.split("?")[1]).get(parameter)) return url;
@@ -220,7 +239,7 @@ export function signInUrl({ get }: Settings): string | undefined {
 }
 
 /** The share of requests that a canary gets by weight. */
-export function canaryShare({ get }: Settings): { readonly weight: number; readonly total: number } {
+export function canaryShare({ get }: IngressSettings): { readonly weight: number; readonly total: number } {
   const total = Math.max(100, parseCount(get("canary-weight-total")) ?? 100);
   return { weight: Math.min(total, parseCount(get("canary-weight")) ?? 0), total };
 }
@@ -229,14 +248,15 @@ export function canaryShare({ get }: Settings): { readonly weight: number; reado
  * The mode of `auth-tls-verify-client`. For a value that it does not know, the controller requires a client
  * certificate.
  */
-export const verifyClient = ({ get }: Settings) =>
+export const verifyClient = ({ get }: IngressSettings) =>
   (["off", "optional", "optional_no_ca"] as const).find((mode) => mode === get("auth-tls-verify-client")) ?? "on";
 
-export const usualIdleSeconds = ({ config }: Controller): number => parseCount(config.get("proxy-read-timeout")) ?? 60;
+export const defaultIdleSeconds = ({ config }: NginxController): number =>
+  parseCount(config.get("proxy-read-timeout")) ?? 60;
 
 /**
  * The headers of the authentication server's response that are passed to the Service. Set-Cookie is left out, because
  * it goes to the client.
  */
-export const identityHeaders = ({ get }: Settings): readonly string[] =>
+export const identityHeaders = ({ get }: IngressSettings): readonly string[] =>
   parseList(get("auth-response-headers")?.toLowerCase()).filter((name) => name !== "set-cookie");

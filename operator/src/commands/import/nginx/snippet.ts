@@ -2,14 +2,14 @@
 import { isFraming, isToken } from "../../../core/lib/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
 import { escapeRegex, re2Groups } from "./patterns.ts";
-import { headerOf, hostVariables, parseBytes, parseCount, parseRange, schemeVariables } from "./values.ts";
+import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";
 
 /**
  * A test of an nginx variable: `uri`, `request_uri`, `request_method`, `host`, `scheme`, or `http_NAME` for a header.
  */
-export type Condition = { readonly variable: string; readonly pattern: string; readonly isNegated?: boolean };
+export type NginxCondition = { readonly variable: string; readonly pattern: string; readonly isNegated?: boolean };
 
-export type HeaderEdit = {
+export type NginxHeaderEdit = {
   readonly kind: "header";
   readonly of: "request" | "response";
   readonly name: string;
@@ -18,9 +18,9 @@ export type HeaderEdit = {
   readonly isAdded?: boolean;
 };
 export type AddressRule = { readonly kind: "address"; readonly allows: boolean; readonly range: string };
-export type Denial = { readonly kind: "denial"; readonly status: number; readonly when?: Condition };
+export type NginxDenial = { readonly kind: "denial"; readonly status: number; readonly when?: NginxCondition };
 /** A redirect if it has a status, else a rewrite. `pattern` selects paths, and has the groups for `target`. */
-export type Rewrite = {
+export type NginxRewrite = {
   readonly kind: "rewrite";
   readonly pattern: string;
   readonly target: string;
@@ -28,14 +28,14 @@ export type Rewrite = {
   readonly status?: number;
   /** Set for a status of 2xx, which returns a body instead of a redirect. */
   readonly content?: { readonly body: string; readonly contentType: string };
-  readonly when?: Condition;
+  readonly when?: NginxCondition;
 };
 
-type Meaning =
-  | HeaderEdit
+type ParsedDirective =
+  | NginxHeaderEdit
   | AddressRule
-  | Denial
-  | Rewrite
+  | NginxDenial
+  | NginxRewrite
   | { readonly kind: "annotation"; readonly name: string; readonly value: string }
   | { readonly kind: "cache"; readonly name: string; readonly args: readonly string[] }
   | { readonly kind: "limit"; readonly zone: string; readonly burst: number }
@@ -45,26 +45,26 @@ type Meaning =
  * One thing that nginx is configured to do. `topic` is the annotation or the ConfigMap key that the statement comes
  * from.
  */
-export type Statement = Meaning & { readonly topic: string };
+export type NginxStatement = ParsedDirective & { readonly topic: string };
 
-export const ofKind = <K extends Statement["kind"]>(statements: readonly Statement[], kind: K) =>
-  statements.filter((each): each is Extract<Statement, { kind: K }> => each.kind === kind);
+export const statementsOfKind = <K extends NginxStatement["kind"]>(statements: readonly NginxStatement[], kind: K) =>
+  statements.filter((each): each is Extract<NginxStatement, { kind: K }> => each.kind === kind);
 
-export function parseSnippet(topic: string, text: string | undefined): readonly Statement[] {
+export function parseSnippet(topic: string, text: string | undefined): readonly NginxStatement[] {
   if (text === undefined) return [];
   const directives = parseDirectives(text) ?? [{ name: "", args: [], text }];
-  const answer = /^(?:configuration|server)-/.test(topic) ? answerOf(directives) : undefined;
-  if (answer !== undefined) return [{ ...answer, topic }];
+  const fixedResponse = /^(?:configuration|server)-/.test(topic) ? parseFixedResponse(directives) : undefined;
+  if (fixedResponse !== undefined) return [{ ...fixedResponse, topic }];
   // Whether a directive such as `proxy_set_header` has no effect because it is in a server or http snippet. nginx
   // inherits these only into locations that have none, and ingress-nginx gives some to every location.
   const isOverridden = ({ name }: Directive) => /^(?:server|http)-/.test(topic) && name.endsWith("_set_header");
   return directives
     .filter((each) => !isOverridden(each))
     .flatMap((each) => recognize(each) ?? [unknown(each)])
-    .map((meaning) => ({ ...meaning, topic }));
+    .map((parsed) => ({ ...parsed, topic }));
 }
 
-type Meanings = readonly Meaning[] | undefined;
+type ParsedDirectives = readonly ParsedDirective[] | undefined;
 
 const needless =
   /^(?:proxy_(?:http_version|(?:request_)?buffer\w*|busy\w+|max_temp\w+|cache_bypass)|client_\w+_buffer_size|server_tokens|log_not_found|access_log|chunked_transfer_encoding|keepalive_\w+|tcp_no\w+|limit_req_zone)$/;
@@ -77,7 +77,7 @@ const isAboutCache = ({ name, args }: Directive): boolean =>
   /^proxy_(?:cache(?:_\w+)?|no_cache)$/.test(name) &&
   !(name === "proxy_cache_bypass" && args.every((arg) => /^\$http_(?:upgrade|pragma|cache_control)$/.test(arg)));
 
-function recognize(directive: Directive): Meanings {
+function recognize(directive: Directive): ParsedDirectives {
   const { name, args, block } = directive;
   if (block === undefined && isAboutCache(directive)) return [{ kind: "cache", name, args }];
   if (block === undefined) return needless.test(name) ? [] : simple.get(name)?.(args);
@@ -86,51 +86,56 @@ function recognize(directive: Directive): Meanings {
   if (when === undefined || re2Groups(when.pattern) === undefined) return undefined;
   if (when.variable === "request_method" && when.pattern === "^OPTIONS$" && !when.isNegated && inner === undefined)
     return preflight(block);
-  const answer = name === "location" ? answerOf(block, args.at(-1)) : undefined;
-  if (answer !== undefined) return conditional(answer, when);
+  const fixedResponse = name === "location" ? parseFixedResponse(block, args.at(-1)) : undefined;
+  if (fixedResponse !== undefined) return conditional(fixedResponse, when);
   // An empty location has no backend, so nginx looks for a file and returns 404.
   if (name === "location" && inner?.length === 0) return [{ kind: "denial", status: 404, when }];
-  return inner && all(inner.map((meaning) => conditional(meaning, when)));
+  return inner && all(inner.map((parsed) => conditional(parsed, when)));
 }
 
-const all = (parts: readonly Meanings[]): Meanings =>
+const all = (parts: readonly ParsedDirectives[]): ParsedDirectives =>
   parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 
-function conditional(meaning: Meaning, when: Condition): Meanings {
-  if ("when" in meaning) return undefined;
-  if (meaning.kind === "denial") return [{ ...meaning, when }];
-  if (meaning.kind === "address" && !meaning.allows && meaning.range === "all")
+function conditional(parsed: ParsedDirective, when: NginxCondition): ParsedDirectives {
+  if ("when" in parsed) return undefined;
+  if (parsed.kind === "denial") return [{ ...parsed, when }];
+  if (parsed.kind === "address" && !parsed.allows && parsed.range === "all")
     return [{ kind: "denial", status: 403, when }];
-  if (meaning.kind !== "rewrite" || meaning.status === undefined) return undefined;
-  if (when.variable === "http_x_forwarded_proto") return [{ ...meaning, when: { ...when, variable: "scheme" } }];
-  if (when.variable === "host" || when.variable === "scheme") return [{ ...meaning, when }];
-  return when.variable === "uri" && !when.isNegated && meaning.pattern === "^"
-    ? [{ ...meaning, pattern: when.pattern }]
+  if (parsed.kind !== "rewrite" || parsed.status === undefined) return undefined;
+  if (when.variable === "http_x_forwarded_proto") return [{ ...parsed, when: { ...when, variable: "scheme" } }];
+  if (when.variable === "host" || when.variable === "scheme") return [{ ...parsed, when }];
+  return when.variable === "uri" && !when.isNegated && parsed.pattern === "^"
+    ? [{ ...parsed, pattern: when.pattern }]
     : undefined;
 }
 
-function ifCondition(args: readonly string[]): Condition | undefined {
+function ifCondition(args: readonly string[]): NginxCondition | undefined {
   const [, name = "", operator = "", operand = ""] =
     /^\(\n?\$(\w+)\n(!?(?:=|~\*?))\n(.*?)\n?\)$/.exec(args.join("\n")) ?? [];
   const variable = hostVariables.includes(name) ? "host" : schemeVariables.includes(name) ? "scheme" : name;
-  if (!/^(?:uri|request_uri|request_method|host|scheme)$/.test(variable) && !headerOf(variable)) return undefined;
+  if (!/^(?:uri|request_uri|request_method|host|scheme)$/.test(variable) && !headerOfVariable(variable))
+    return undefined;
   if (operator.endsWith("=") && operand.includes("$")) return undefined;
-  return { variable, pattern: patternOf(operator.replace("!", ""), operand), isNegated: operator.startsWith("!") };
+  return {
+    variable,
+    pattern: patternForOperator(operator.replace("!", ""), operand),
+    isNegated: operator.startsWith("!"),
+  };
 }
 
-function locationCondition(args: readonly string[]): Condition | undefined {
+function locationCondition(args: readonly string[]): NginxCondition | undefined {
   const [, operator = "", path] = /^(=|~\*?|\^~)?\n?([^@\n].*)$/.exec(args.join("\n")) ?? [];
-  return path === undefined ? undefined : { variable: "uri", pattern: patternOf(operator, path) };
+  return path === undefined ? undefined : { variable: "uri", pattern: patternForOperator(operator, path) };
 }
 
 /** The pattern for an operator of `if`, `location` or `map`. */
-export function patternOf(operator: string, operand: string): string {
+export function patternForOperator(operator: string, operand: string): string {
   if (operator.startsWith("~")) return operator === "~*" ? `(?i)${operand}` : operand;
   return `^${escapeRegex(operand)}${operator === "=" ? "$" : ""}`;
 }
 
 /** Reads a block that answers CORS preflights, which means the same as the annotations for CORS. */
-function preflight(block: readonly Directive[]): Meanings {
+function preflight(block: readonly Directive[]): ParsedDirectives {
   const edits = all(block.slice(0, -1).map(recognize));
   if (!/^return\s+20[04]\b/.test(block.at(-1)?.text ?? "") || edits?.every(({ kind }) => kind === "header") !== true)
     return undefined;
@@ -146,7 +151,7 @@ function preflight(block: readonly Directive[]): Meanings {
 
 const annotation = (name: string, value: string) => ({ kind: "annotation", name, value }) as const;
 
-function header(of: HeaderEdit["of"], stated = "", value = "", isAdded = false): Meanings {
+function header(of: NginxHeaderEdit["of"], stated = "", value = "", isAdded = false): ParsedDirectives {
   const name = stated.toLowerCase();
   if (!isToken(name) || /^-|\*/.test(name)) return undefined;
   // Envoy handles upgrades and framing itself.
@@ -155,7 +160,7 @@ function header(of: HeaderEdit["of"], stated = "", value = "", isAdded = false):
   return [{ kind: "header", of, name, value, isAdded }];
 }
 
-const headerLines = (of: HeaderEdit["of"]) => (args: readonly string[]) =>
+const headerLines = (of: NginxHeaderEdit["of"]) => (args: readonly string[]) =>
   all(
     args.map((line) =>
       header(
@@ -171,21 +176,21 @@ const headerLines = (of: HeaderEdit["of"]) => (args: readonly string[]) =>
 
 const address =
   (allows: boolean) =>
-  ([text = ""]: readonly string[]): Meanings => {
-    const range = text === "all" ? text : parseRange(text);
+  ([text = ""]: readonly string[]): ParsedDirectives => {
+    const range = text === "all" ? text : normalizeCidr(text);
     return range === undefined ? undefined : [{ kind: "address", allows, range }];
   };
 
 const timeout =
   (name: string) =>
-  ([text = ""]: readonly string[]): Meanings => {
+  ([text = ""]: readonly string[]): ParsedDirectives => {
     const [, count, unit = ""] = /^(\d+)([smhd]?)$/.exec(text) ?? [];
     return count === undefined
       ? undefined
       : [annotation(name, String(Number(count) * ({ m: 60, h: 3600, d: 86_400 }[unit] ?? 1)))];
   };
 
-function returned([code, target]: readonly string[]): Meanings {
+function parseReturn([code, target]: readonly string[]): ParsedDirectives {
   const status = parseCount(code) ?? 0;
   if (status >= 400) return [{ kind: "denial", status }];
   return status > 300 && target !== undefined
@@ -202,7 +207,7 @@ const typesByExtension = new Map([
 ]);
 
 /** Reads directives that do nothing but return 2xx with a fixed body. Returns undefined for any others. */
-function answerOf(directives: readonly Directive[], path = ""): Rewrite | undefined {
+function parseFixedResponse(directives: readonly Directive[], path = ""): NginxRewrite | undefined {
   const [last, second] = directives.filter(({ name }) => name === "return");
   const [code, body = ""] = last?.args ?? [];
   const status = parseCount(code) ?? 0;
@@ -216,7 +221,7 @@ function answerOf(directives: readonly Directive[], path = ""): Rewrite | undefi
 }
 
 /** Reads the directive `rewrite`: https://nginx.org/en/docs/http/ngx_http_rewrite_module.html#rewrite */
-export function rewriteOf(pattern: string, target: string, flag = "break"): Rewrite {
+export function parseRewrite(pattern: string, target: string, flag = "break"): NginxRewrite {
   const isRedirect = flag === "permanent" || flag === "redirect" || /^(?:https?:\/\/|\$scheme)/.test(target);
   return {
     kind: "rewrite",
@@ -227,18 +232,18 @@ export function rewriteOf(pattern: string, target: string, flag = "break"): Rewr
   };
 }
 
-function rewritten([pattern = "", target = "", flag = "last"]: readonly string[]): Meanings {
-  const rewrite = rewriteOf(pattern, target, flag);
+function parseRewriteDirective([pattern = "", target = "", flag = "last"]: readonly string[]): ParsedDirectives {
+  const rewrite = parseRewrite(pattern, target, flag);
   // A rewrite that is not a redirect is supported only with `break`: after `last`, nginx selects a location again.
   return re2Groups(pattern) !== undefined && (rewrite.status !== undefined || flag === "break") ? [rewrite] : undefined;
 }
 
-function limited(args: readonly string[]): Meanings {
+function parseLimitReq(args: readonly string[]): ParsedDirectives {
   const option = (name: string) => args.find((arg) => arg.startsWith(`${name}=`))?.slice(name.length + 1);
   return [{ kind: "limit", zone: option("zone") ?? "", burst: parseCount(option("burst")) ?? 0 }];
 }
 
-const simple = new Map<string, (args: readonly string[]) => Meanings>([
+const simple = new Map<string, (args: readonly string[]) => ParsedDirectives>([
   ["more_set_headers", headerLines("response")],
   ["more_clear_headers", headerLines("response")],
   ["proxy_hide_header", headerLines("response")],
@@ -249,10 +254,10 @@ const simple = new Map<string, (args: readonly string[]) => Meanings>([
   ["grpc_set_header", ([name, value]) => header("request", name, value)],
   ["allow", address(true)],
   ["deny", address(false)],
-  ["return", returned],
+  ["return", parseReturn],
   ["internal", () => [{ kind: "denial", status: 404 }]],
-  ["rewrite", rewritten],
-  ["limit_req", limited],
+  ["rewrite", parseRewriteDirective],
+  ["limit_req", parseLimitReq],
   [
     "client_max_body_size",
     ([size = ""]) => (parseBytes(size) === undefined ? undefined : [annotation("proxy-body-size", size)]),
@@ -282,7 +287,7 @@ const advices: readonly (readonly [RegExp, string])[] = [
   [/modsecurity/, "put a WAF in front of the Gateway"],
 ];
 
-const unknown = (directive: Directive): Meaning => ({
+const unknown = (directive: Directive): ParsedDirective => ({
   kind: "unknown",
   text: directive.text.replaceAll(/\s+/g, " ").trim(),
   mayGuard: mayGuard(directive),

@@ -1,10 +1,10 @@
 // The syntax of values in annotations and in the controller's ConfigMap.
 import { isIP } from "node:net";
 
-export type Reference = { readonly namespace: string; readonly name: string };
+export type NamespacedName = { readonly namespace: string; readonly name: string };
 
 /** Parses `name` or `namespace/name`. */
-export function qualified(text: string, namespace: string): Reference {
+export function parseNamespacedRef(text: string, namespace: string): NamespacedName {
   const slash = text.indexOf("/");
   return slash === -1 ? { namespace, name: text } : { namespace: text.slice(0, slash), name: text.slice(slash + 1) };
 }
@@ -13,7 +13,7 @@ export const isLabel = (text: string): boolean => /^[a-z0-9](?:[-a-z0-9]{0,61}[a
 export const isName = (text: string): boolean =>
   text.length <= 253 && text.split(".").every((part) => /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/.test(part));
 export const isHostname = (text: string): boolean => isName(text.replace(/^\*\./, "")) && isIP(text) === 0;
-export const isReference = ({ namespace, name }: Reference): boolean => isLabel(namespace) && isName(name);
+export const isReference = ({ namespace, name }: NamespacedName): boolean => isLabel(namespace) && isName(name);
 
 /** Parses a boolean as does Go's `strconv.ParseBool`. */
 export function parseFlag(text = ""): boolean | undefined {
@@ -34,7 +34,7 @@ export const parseList = (text = ""): readonly string[] => [
 ];
 
 /** Returns an address or a range in CIDR notation. */
-export function parseRange(text: string): string | undefined {
+export function normalizeCidr(text: string): string | undefined {
   const [address = "", length, ...rest] = text.split("/");
   const maxBits = isIP(address) === 4 ? 32 : 128;
   const bits = length === undefined ? maxBits : parseCount(length);
@@ -43,7 +43,7 @@ export function parseRange(text: string): string | undefined {
 }
 
 /** Replaces the variables `$name`, `${name}` and `$1`. Those without a value stay. */
-export const expand = (text: string, valueOf: (name: string) => string | undefined): string =>
+export const expandVariables = (text: string, valueOf: (name: string) => string | undefined): string =>
   text.replaceAll(
     /\$(?:(\d|[a-z_]\w*)|\{(\w+)\})/gi,
     (whole, plain?: string, braced?: string) => valueOf(plain ?? braced ?? "") ?? whole,
@@ -53,5 +53,5 @@ export const hostVariables: readonly string[] = ["host", "http_host", "best_http
 export const schemeVariables: readonly string[] = ["scheme", "pass_access_scheme"];
 
 /** The request header that a variable such as `http_user_agent` stands for. */
-export const headerOf = (variable: string): string | undefined =>
+export const headerOfVariable = (variable: string): string | undefined =>
   variable.startsWith("http_") ? variable.slice("http_".length).replaceAll("_", "-").toLowerCase() : undefined;

@@ -1,8 +1,15 @@
 // Turns access logs of the controller into probes. https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/log-format/
-import type { Backend } from "../nginx/ingress.ts";
+import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
+import { pipeline, Readable } from "node:stream";
+import { createGunzip } from "node:zlib";
+import { encodingOf } from "@gatewright/crd-types/text";
+import { fieldOf, messageOf, parseJson, textOf } from "../../../core/lib/index.ts";
+import { ImportError } from "../import-error.ts";
+import type { IngressBackend } from "../nginx/ingress.ts";
 import { findLocation } from "../nginx/locations.ts";
-import { type Location, resolvePort, type Server, type Site } from "../nginx/servers.ts";
-import { formatBackend, normalizedPath, predict } from "./model.ts";
+import { type NginxConfig, type NginxLocation, type NginxServer, resolvePort } from "../nginx/servers.ts";
+import { formatBackend, normalizedPath, predictNginx } from "./model.ts";
 import { admittedProbe } from "./probes.ts";
 import type { Expectation, Probe } from "./proof.ts";
 
@@ -19,7 +26,7 @@ export type LogEntry = {
 const format =
   /\] "([A-Z]+) (\/[!#->@-~]*)(?:\?[^\s"]*)? HTTP\/[\d.]+" (\d{3}) \d+ "[^"]*" "[^"]*" \d+ [\d.]+ \[([^\]\s]*)\] (?:\[[^\]\s]*\] )?(\S+)/;
 
-export function parseLogLine(line: string): LogEntry | undefined {
+export function parseNginxLogLine(line: string): LogEntry | undefined {
   const [, method, path = "", status = "", upstream = "", endpoint] = format.exec(line) ?? [];
   return method === undefined ? undefined : { method, path, status, upstream, wasForwarded: endpoint !== "-" };
 }
@@ -27,13 +34,16 @@ export function parseLogLine(line: string): LogEntry | undefined {
 export type LoggedCase = {
   readonly probe: Probe;
   readonly expected: Expectation;
-  readonly server: Server;
-  readonly location: Location;
+  readonly server: NginxServer;
+  readonly location: NginxLocation;
 };
 
 /** Returns a function that gives the probe for an entry, or why there is none. */
-export function createReplay(site: Site, servers: readonly Server[]): (entry: LogEntry) => LoggedCase | string {
-  const nameOf = ({ namespace, name, port }: Backend) => `${namespace}-${name}-${port}`;
+export function createLogReplay(
+  nginx: NginxConfig,
+  servers: readonly NginxServer[],
+): (entry: LogEntry) => LoggedCase | string {
+  const nameOf = ({ namespace, name, port }: IngressBackend) => `${namespace}-${name}-${port}`;
   const uses = servers.flatMap((server) =>
     server.members
       .flatMap(({ ingress }) => [
@@ -41,7 +51,9 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
         ...ingress.rules.flatMap(({ paths }) => paths.map(({ backend }) => backend)),
       ])
       .flatMap((backend) =>
-        backend ? { server, name: nameOf(backend), service: formatBackend(resolvePort(backend, site.controller)) } : [],
+        backend
+          ? { server, name: nameOf(backend), service: formatBackend(resolvePort(backend, nginx.controller)) }
+          : [],
       ),
   );
   const byUpstream = Map.groupBy(uses, ({ name }) => name);
@@ -63,8 +75,9 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
     candidates[0] ??
     {};
     if (server === undefined || location === undefined) return "no imported host has their upstream";
-    const probe = { ...admittedProbe(site, server, location, path), method };
-    if (!entry.wasForwarded) return ownAnswer(site, { server, location, probe, expected: { status: entry.status } });
+    const probe = { ...admittedProbe(nginx, server, location, path), method };
+    if (!entry.wasForwarded)
+      return probeForLocalReply(nginx, { server, location, probe, expected: { status: entry.status } });
     const services = [service, ...(location.canary ? [formatBackend(location.canary.backend)] : [])];
     return {
       server,
@@ -77,10 +90,10 @@ export function createReplay(site: Site, servers: readonly Server[]): (entry: Lo
 }
 
 /**
- * Chooses the probe for a logged request that nginx answered itself. The log has neither the scheme nor the
- * credentials, so this takes the variant of the probe for which `predict` gives the logged status.
+ * Chooses the probe for a logged request that nginx did not forward. The log has neither the scheme nor the
+ * credentials, so this takes the variant of the probe for which `predictNginx` gives the logged status.
  */
-function ownAnswer(site: Site, logged: LoggedCase): LoggedCase | string {
+function probeForLocalReply(nginx: NginxConfig, logged: LoggedCase): LoggedCase | string {
   const { probe, expected } = logged;
   const variants: readonly Probe[] = [
     probe,
@@ -88,8 +101,29 @@ function ownAnswer(site: Site, logged: LoggedCase): LoggedCase | string {
     { ...probe, headers: {} },
     { ...probe, address: "203.0.113.9" },
   ];
-  const fitting = variants.find((variant) => predict(site, variant).expected["status"] === expected["status"]);
+  const fitting = variants.find((variant) => predictNginx(nginx, variant).expected["status"] === expected["status"]);
   if (fitting === undefined && !/^(?:30.|401)$/.test(String(expected["status"])))
     return "their status depends on load or on headers";
   return { ...logged, probe: fitting ?? probe };
+}
+
+/** Streams the lines of a log as a shell, logrotate or Docker has saved it. */
+export async function* logLines(file: string): AsyncGenerator<string> {
+  const stored = createReadStream(file);
+  // The callback can ignore errors, because `pipeline` also passes them to the loop below.
+  const bytes = file.endsWith(".gz") ? pipeline(stored, createGunzip(), () => undefined) : stored;
+  try {
+    for await (const line of createInterface({ input: Readable.from(decoded(bytes)), crlfDelay: Infinity }))
+      yield line.startsWith('{"log":') ? textOf(fieldOf(parseJson(line), "log")) : line;
+  } catch (error) {
+    throw new ImportError(`cannot read ${file}: ${messageOf(error)}`);
+  }
+}
+
+async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  for await (const chunk of chunks) {
+    decoder ??= new TextDecoder(encodingOf(chunk));
+    yield decoder.decode(chunk, { stream: true });
+  }
 }

@@ -2,30 +2,30 @@ import { Agent, type IncomingMessage, request } from "node:http";
 import { connect, isIPv6 } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { fieldsOf, textOf } from "../../../core/lib/index.ts";
-import { textsOf } from "../input/objects.ts";
-import type { Credentials } from "./echo.ts";
-import type { Outcome, Probe } from "./proof.ts";
+import { stringMapOf } from "../input/objects.ts";
+import type { KeyAndCertificate } from "./echo.ts";
+import type { Probe, ProbeOutcome } from "./proof.ts";
 
-export type Target = {
+export type ProbeTarget = {
   readonly address: string;
   /** The port to which a probe is sent. Undefined if nothing listens for it. */
   readonly portOf: (probe: Probe) => number | undefined;
   readonly usesProxyProtocol: boolean;
-  readonly credentials?: Credentials;
+  readonly credentials?: KeyAndCertificate;
 };
 
-export const noAnswer = "no answer";
+export const noResponse = "no answer";
 const timeoutMs = 30_000;
 const maxTextLength = 200;
 const maxBurstMs = 20_000;
 
 /** Sends the probes over a few connections, and returns their outcomes in the same order. */
-export async function sendAll(
-  target: Target,
+export async function sendProbes(
+  target: ProbeTarget,
   probes: readonly Probe[],
   onSent: () => void = () => undefined,
-): Promise<readonly Outcome[]> {
-  const outcomes: Outcome[] = [];
+): Promise<readonly ProbeOutcome[]> {
+  const outcomes: ProbeOutcome[] = [];
   const queue = probes.entries();
 
   async function work(): Promise<void> {
@@ -40,7 +40,7 @@ export async function sendAll(
           kept?.agent.destroy();
           kept = { key, agent: createAgent(target, port ?? 0, probe) };
         }
-        outcomes[index] = port === undefined ? { status: noAnswer } : await sendRepeatedly(kept.agent, probe);
+        outcomes[index] = port === undefined ? { status: noResponse } : await sendRepeatedly(kept.agent, probe);
         onSent();
       }
     } finally {
@@ -52,7 +52,7 @@ export async function sendAll(
   return outcomes;
 }
 
-function createAgent(target: Target, port: number, { scheme, host, address, hasCertificate }: Probe): Agent {
+function createAgent(target: ProbeTarget, port: number, { scheme, host, address, hasCertificate }: Probe): Agent {
   const agent = new Agent({ keepAlive: true });
   // https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt
   const ends = isIPv6(address) ? `TCP6 ${address} ::1` : `TCP4 ${address} 127.0.0.1`;
@@ -74,7 +74,7 @@ function createAgent(target: Target, port: number, { scheme, host, address, hasC
   return agent;
 }
 
-async function sendInSession(agent: Agent, probe: Probe): Promise<Outcome> {
+async function sendInSession(agent: Agent, probe: Probe): Promise<ProbeOutcome> {
   const first = await send(agent, probe);
   const cookie = [probe.headers["cookie"], first["set-cookie"]?.split(";", 1)[0]].filter(Boolean).join("; ");
   const pods = new Set([first["pod"]]);
@@ -83,7 +83,7 @@ async function sendInSession(agent: Agent, probe: Probe): Promise<Outcome> {
   return { ...first, pods: String(pods.size) };
 }
 
-async function sendRepeatedly(agent: Agent, probe: Probe): Promise<Outcome> {
+async function sendRepeatedly(agent: Agent, probe: Probe): Promise<ProbeOutcome> {
   const { burst } = probe;
   if (burst === undefined) return probe.session ? sendInSession(agent, probe) : send(agent, probe);
   const start = performance.now();
@@ -96,26 +96,26 @@ async function sendRepeatedly(agent: Agent, probe: Probe): Promise<Outcome> {
   }
 }
 
-const send = (agent: Agent, probe: Probe): Promise<Outcome> =>
+const send = (agent: Agent, probe: Probe): Promise<ProbeOutcome> =>
   new Promise((resolve) => {
     const { method, path, host, headers, bodyBytes } = probe;
-    let isAnswered = false;
+    let hasResponse = false;
     const signal = AbortSignal.timeout(timeoutMs);
     request({ agent, method, path, headers: { host, ...headers }, maxHeaderSize: 256 * 1024, signal }, (response) => {
-      isAnswered = true;
+      hasResponse = true;
       let text = "";
       response.setEncoding("latin1").on("data", (chunk: string) => (text = (text + chunk).slice(0, maxTextLength)));
       response.on("close", () => resolve({ ...outcomeOf(probe, response), text }));
     })
-      .on("error", () => isAnswered || resolve({ status: noAnswer }))
+      .on("error", () => hasResponse || resolve({ status: noResponse }))
       .end(bodyBytes === undefined ? undefined : Buffer.alloc(bodyBytes));
   });
 
-function outcomeOf({ scheme, host }: Probe, { statusCode, headers, complete }: IncomingMessage): Outcome {
+function outcomeOf({ scheme, host }: Probe, { statusCode, headers, complete }: IncomingMessage): ProbeOutcome {
   const encoded = headers["content-type"]?.split("; seen=")[1] ?? textOf(headers["x-probe-seen"]);
   const { headers: forwarded, ...seen } = fieldsOf(JSON.parse(Buffer.from(encoded, "base64url").toString() || "{}"));
   const prefixed = (prefix: string, all: unknown) =>
-    [...textsOf(all)].map(([name, value]) => [prefix + name, value] as const);
+    [...stringMapOf(all)].map(([name, value]) => [prefix + name, value] as const);
   const { location, "set-cookie": cookies = [], "access-control-allow-origin": origin = "*" } = headers;
   return {
     ...Object.fromEntries([

@@ -1,30 +1,32 @@
 // For each known difference from nginx, a test of whether it explains an unexpected result of `--prove`. The tests are
 // narrow, so that a known difference does not hide a mistake.
-import { findLocation, isGuarded, redirectsToHttps } from "../nginx/locations.ts";
+import { findLocation, isLocationGuarded, redirectsToHttps } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
-import type { Site } from "../nginx/servers.ts";
-import type { Difference, Note } from "../report/notes.ts";
-import { noAnswer } from "./client.ts";
+import type { NginxConfig } from "../nginx/servers.ts";
+import type { KnownDifference, Note } from "../report/notes.ts";
+import { noResponse } from "./client.ts";
 import { normalizedPath, type Prediction } from "./model.ts";
-import type { Outcome, Probe } from "./proof.ts";
+import type { Probe, ProbeOutcome } from "./proof.ts";
 
-export type Observation = Prediction & {
-  readonly site: Site;
+export type ProbeObservation = Prediction & {
+  readonly nginx: NginxConfig;
   readonly probe: Probe;
-  readonly got: Outcome;
+  readonly got: ProbeOutcome;
   readonly aspect: string;
 };
 
-type Test = (seen: Observation & { readonly before: string; readonly after: string; readonly note: Note }) => boolean;
+type DifferenceTest = (
+  seen: ProbeObservation & { readonly before: string; readonly after: string; readonly note: Note },
+) => boolean;
 
 const isPathLike = (aspect: string): boolean => /^(?:path|location|request .*)$/.test(aspect);
 const decoded = (text: string): string => text.split("?").map(normalizedPath).join("?");
 
-const tests: Readonly<Record<Difference, Test>> = {
+const tests: Readonly<Record<KnownDifference, DifferenceTest>> = {
   blocked: ({ got }) => got["status"] === "403",
   "default-certificate": ({ probe, after, server }) =>
-    probe.scheme === "https" && !server?.tls?.secret && [noAnswer, "404"].includes(after),
-  "client-certificate": ({ probe, after }) => probe.scheme === "https" && !probe.hasCertificate && after === noAnswer,
+    probe.scheme === "https" && !server?.tls?.secret && [noResponse, "404"].includes(after),
+  "client-certificate": ({ probe, after }) => probe.scheme === "https" && !probe.hasCertificate && after === noResponse,
   "escaped-slashes": ({ probe, got, note, server, location }) =>
     /^[^?]*%(?:2f|5c)/i.test(probe.path) &&
     (got["status"] === "307" ||
@@ -41,11 +43,11 @@ const tests: Readonly<Record<Difference, Test>> = {
     isPathLike(aspect) && encodesMore(before, after) && decoded(before) === decoded(after),
   "sign-in-encoding": ({ aspect, before, after }) =>
     aspect === "location" && decoded(decoded(before)) === decoded(decoded(after)),
-  "https-redirect": ({ probe, expected, got, site, server, location }) =>
+  "https-redirect": ({ probe, expected, got, nginx, server, location }) =>
     probe.scheme === "http" &&
     server !== undefined &&
     location !== undefined &&
-    redirectsToHttps(server, location, site.controller) &&
+    redirectsToHttps(server, location, nginx.controller) &&
     expected["status"] !== "200" &&
     (expected["status"] === got["status"] || !String(expected["location"]).startsWith("https:")) &&
     decoded(got["location"] ?? "") === decoded(`https://${probe.host}${probe.path}`),
@@ -88,16 +90,19 @@ function meetsGuardInOtherCase({
   server,
   location: asSent,
   got,
-}: Omit<Observation, "aspect">): boolean {
+}: Omit<ProbeObservation, "aspect">): boolean {
   if (server === undefined || path !== path.toUpperCase() || path === path.toLowerCase()) return false;
   const location = findLocation(server, path.toLowerCase());
-  return got["status"] === "403" || (location !== undefined && location !== asSent && isGuarded({ server, location }));
+  return (
+    got["status"] === "403" ||
+    (location !== undefined && location !== asSent && isLocationGuarded({ server, location }))
+  );
 }
 
 const encodesMore = (before: string, after: string): boolean => after.split("%").length > before.split("%").length;
 
 /** The reported difference that explains the observation. */
-export function explain(seen: Observation, notes: readonly Note[]): Difference | undefined {
+export function findKnownDifference(seen: ProbeObservation, notes: readonly Note[]): KnownDifference | undefined {
   const [before, after] = [String(seen.expected[seen.aspect] ?? ""), seen.got[seen.aspect] ?? ""];
   return notes.find((note) => note.difference !== undefined && tests[note.difference]({ ...seen, before, after, note }))
     ?.difference;

@@ -11,35 +11,35 @@ import { createServer, type Server, type Socket } from "node:net";
 import type { Writable } from "node:stream";
 import { isToken } from "../../../core/lib/index.ts";
 import { parseList } from "../nginx/values.ts";
-import { login } from "./proof.ts";
+import { testLogin } from "./proof.ts";
 
 export const loopback = "127.0.0.1";
-export type Credentials = { readonly cert: string; readonly key: string };
+export type KeyAndCertificate = { readonly cert: string; readonly key: string };
 
-export type Echoes = {
+export type EchoServers = {
   /** The port of the server for a Service, which starts on first use. */
   readonly portOf: (service: string, pod?: number) => Promise<number>;
   readonly close: () => void;
 };
 
-type Request = IncomingMessage | Http2ServerRequest;
-type Response = ServerResponse | Http2ServerResponse;
+type EchoRequest = IncomingMessage | Http2ServerRequest;
+type EchoResponse = ServerResponse | Http2ServerResponse;
 
 const tlsHandshake = 0x16;
 
-export async function listen(server: Server): Promise<number> {
+export async function listenOnLoopback(server: Server): Promise<number> {
   await once(server.listen(0, loopback), "listening");
   const address = server.address();
   return typeof address === "object" && address !== null ? address.port : 0;
 }
 
 /** Creates the echo servers that stand in for Services. Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
-export function createEchoes(credentials: Credentials): Echoes {
+export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
   const ports = new Map<string, Promise<number>>();
   const services = new Map<number | undefined, string>();
   const servers: Server[] = [];
   const sockets = new Set<Socket>();
-  const handle = (request: Request, response: Response) =>
+  const handle = (request: EchoRequest, response: EchoResponse) =>
     void request.resume().once("end", () => respond(services.get(request.socket.localPort) ?? "", request, response));
   const http1 = createHttpServer(handle);
   const http2 = createHttp2Server(handle);
@@ -62,7 +62,7 @@ export function createEchoes(credentials: Credentials): Echoes {
   async function open(service: string): Promise<number> {
     const server = createServer({ noDelay: true }, accept);
     servers.push(server);
-    const port = await listen(server);
+    const port = await listenOnLoopback(server);
     services.set(port, service);
     return port;
   }
@@ -80,7 +80,7 @@ export function createEchoes(credentials: Credentials): Echoes {
   };
 }
 
-function respond(service: string, request: Request, response: Response): void {
+function respond(service: string, request: EchoRequest, response: EchoResponse): void {
   const { "x-large": _, ...headers } = request.headers;
   if (headers["x-sent-from"] !== undefined) return authorize(request, response);
   const [plain, secure] = request.httpVersionMajor === 2 ? ["h2c", "h2"] : ["http", "https"];
@@ -114,14 +114,14 @@ function respond(service: string, request: Request, response: Response): void {
 }
 
 /**
- * Answers an authentication request, as oauth2-proxy does. The probe's login cookie says at which path the request must
- * arrive, and which identity headers to return.
+ * Responds to an authentication request, as oauth2-proxy does. The probe's login cookie says at which path the request
+ * must arrive, and which identity headers to return.
  */
-function authorize({ headers, url = "" }: Request, response: Response): void {
-  const cookie = new RegExp(`${login.cookie}=([^;]*)`).exec(headers.cookie ?? "")?.[1];
+function authorize({ headers, url = "" }: EchoRequest, response: EchoResponse): void {
+  const cookie = new RegExp(`${testLogin.cookie}=([^;]*)`).exec(headers.cookie ?? "")?.[1];
   const ticket = new URLSearchParams(cookie);
   const isAtPath = ["", url.split("?")[0]].includes(ticket.get("path") ?? "");
   response.statusCode = cookie === undefined ? 401 : isAtPath ? 202 : 404;
-  for (const name of parseList(ticket.get("headers") ?? "").filter(isToken)) response.setHeader(name, login.user);
+  for (const name of parseList(ticket.get("headers") ?? "").filter(isToken)) response.setHeader(name, testLogin.user);
   response.end();
 }

@@ -1,38 +1,49 @@
-// Predicts what ingress-nginx answers to a probe (a test request) if its Services are echo servers. This model uses
+// Predicts how ingress-nginx responds to a probe (a test request) if its Services are echo servers. This model uses
 // only the Ingresses, never the converted objects.
 import { BlockList, isIP } from "node:net";
 import { posix } from "node:path";
-import { keyOf } from "../input/objects.ts";
-import { type Controller, hstsOf, isOn, redirectStatusOf, trustedRanges } from "../nginx/controller.ts";
-import type { Backend } from "../nginx/ingress.ts";
+import { namespacedName } from "../input/objects.ts";
+import { hstsOf, isConfigEnabled, type NginxController, redirectStatusOf, trustedRanges } from "../nginx/controller.ts";
+import type { IngressBackend } from "../nginx/ingress.ts";
 import {
   addressRulesAt,
+  conditionHolds,
   findLocation,
   findServer,
-  holds,
   redirectsToHttps,
   skipsLogin,
   slashLocation,
   statementsAt,
 } from "../nginx/locations.ts";
-import { escapeRegex, search } from "../nginx/patterns.ts";
-import { errorBackend, firstWith, isPassthrough, type Location, type Server, type Site } from "../nginx/servers.ts";
-import { canaryShare, corsOf, identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
-import { type AddressRule, type HeaderEdit, ofKind } from "../nginx/snippet.ts";
-import { expand, headerOf, hostVariables, parseList } from "../nginx/values.ts";
-import { type Expectation, login, type Probe } from "./proof.ts";
+import { escapeRegex, searchPattern } from "../nginx/patterns.ts";
+import {
+  errorBackend,
+  isPassthrough,
+  type NginxConfig,
+  type NginxLocation,
+  type NginxServer,
+  oldestWithAnnotation,
+} from "../nginx/servers.ts";
+import { canaryShare, corsSettingsOf, identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
+import { type AddressRule, type NginxHeaderEdit, statementsOfKind } from "../nginx/snippet.ts";
+import { expandVariables, headerOfVariable, hostVariables, parseList } from "../nginx/values.ts";
+import { type Expectation, type Probe, testLogin } from "./proof.ts";
 
-export type Prediction = { readonly expected: Expectation; readonly server?: Server; readonly location?: Location };
+export type Prediction = {
+  readonly expected: Expectation;
+  readonly server?: NginxServer;
+  readonly location?: NginxLocation;
+};
 
-type Visit = {
+type RequestAtLocation = {
   readonly probe: Probe;
-  readonly controller: Controller;
-  readonly server: Server;
-  readonly location: Location;
+  readonly controller: NginxController;
+  readonly server: NginxServer;
+  readonly location: NginxLocation;
   readonly variable: (name: string) => string | undefined;
 };
 
-export const formatBackend = (backend: Backend): string => `${keyOf(backend)}:${backend.port}`;
+export const formatBackend = (backend: IngressBackend): string => `${namespacedName(backend)}:${backend.port}`;
 
 /** The path by which nginx selects a location: decoded, and without dot segments and double slashes. */
 export const normalizedPath = (path: string): string =>
@@ -42,9 +53,9 @@ export const normalizedPath = (path: string): string =>
       .replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
   );
 
-export function predict(site: Site, probe: Probe): Prediction {
-  const { controller } = site;
-  const server = findServer(site, probe.host);
+export function predictNginx(nginx: NginxConfig, probe: Probe): Prediction {
+  const { controller } = nginx;
+  const server = findServer(nginx, probe.host);
   const uri = normalizedPath(probe.path);
   const location = server && findLocation(server, uri);
   if (server === undefined || location === undefined) return { expected: { status: "404" } };
@@ -52,13 +63,13 @@ export function predict(site: Site, probe: Probe): Prediction {
   if (probe.scheme === "https" && isPassthrough(server) && root?.backend)
     return { server, location: root, expected: { service: formatBackend(root.backend) } };
   const visit = { probe, controller, server, location, variable: variablesOf(probe, uri, controller) };
-  return { server, location, expected: rejectEarly(visit) ?? answer(visit, uri) };
+  return { server, location, expected: rejectEarly(visit) ?? respond(visit, uri) };
 }
 
-function variablesOf(probe: Probe, uri: string, controller: Controller): Visit["variable"] {
+function variablesOf(probe: Probe, uri: string, controller: NginxController): RequestAtLocation["variable"] {
   const { headers, path, scheme, host } = probe;
   const forwarded = (name: string) =>
-    isOn(controller, "use-forwarded-headers") ? headers[`x-forwarded-${name}`] : undefined;
+    isConfigEnabled(controller, "use-forwarded-headers") ? headers[`x-forwarded-${name}`] : undefined;
   const trusted = trustedRanges(controller);
   const hops = [...parseList(headers["x-forwarded-for"]), probe.address];
   const query = /\?(.*)/s.exec(path)?.[1] ?? "";
@@ -77,7 +88,7 @@ function variablesOf(probe: Probe, uri: string, controller: Controller): Visit["
       is_args: query && "?",
     }),
   );
-  return (name) => values.get(name) ?? headers[headerOf(name) ?? ""];
+  return (name) => values.get(name) ?? headers[headerOfVariable(name) ?? ""];
 }
 
 function isInRange(address: string, range: string): boolean {
@@ -89,11 +100,11 @@ function isInRange(address: string, range: string): boolean {
   return family(address) === family(network) && list.check(address, family(address));
 }
 
-export const isAllowed = (rules: readonly AddressRule[], address: string): boolean =>
+export const isAddressAllowed = (rules: readonly AddressRule[], address: string): boolean =>
   rules.find(({ range }) => isInRange(address, range))?.allows ?? true;
 
-function rejectEarly({ probe, server, location, controller }: Visit): Expectation | undefined {
-  const verifying = firstWith(server, "auth-tls-secret");
+function rejectEarly({ probe, server, location, controller }: RequestAtLocation): Expectation | undefined {
+  const verifying = oldestWithAnnotation(server, "auth-tls-secret");
   const needsCertificate = verifying !== undefined && verifyClient(verifying) === "on";
   if (needsCertificate && probe.scheme === "https" && !probe.hasCertificate) return { status: "400" };
   const isLarge = Object.values(probe.headers).some((value) => value.length > 8192);
@@ -101,9 +112,9 @@ function rejectEarly({ probe, server, location, controller }: Visit): Expectatio
   return (probe.bodyBytes ?? 0) > (location.settings.maxBodyBytes || Infinity) ? { status: "413" } : undefined;
 }
 
-function answer(visit: Visit, uri: string): Expectation {
+function respond(visit: RequestAtLocation, uri: string): Expectation {
   const { probe, server, location, controller, variable } = visit;
-  if (slashLocation(server, uri)) return redirect(301, `${uri}/${expand("$is_args$args", variable)}`, visit);
+  if (slashLocation(server, uri)) return redirect(301, `${uri}/${expandVariables("$is_args$args", variable)}`, visit);
   const cors = corsHeaders(visit);
   if (probe.method === "OPTIONS" && cors["response access-control-allow-origin"])
     return { status: "204", service: "", ...cors };
@@ -116,26 +127,26 @@ function answer(visit: Visit, uri: string): Expectation {
   return deny(visit) ?? forward(visit, rewritten);
 }
 
-const redirect = (status: number, url: string, { probe, variable }: Visit): Expectation => ({
+const redirect = (status: number, url: string, { probe, variable }: RequestAtLocation): Expectation => ({
   status: String(status),
   location: URL.parse(url, `${variable("scheme")}://${probe.host}`)?.href ?? url,
 });
 
 /**
- * Runs the location's `return` and `rewrite` statements. Returns nginx's own answer if one of them gives it, and
+ * Runs the location's `return` and `rewrite` statements. Returns nginx's own response if one of them gives it, and
  * otherwise the path that the Service gets.
  */
-function rewrite(visit: Visit, uri: string): Expectation | string {
+function rewrite(visit: RequestAtLocation, uri: string): Expectation | string {
   const { server, location, variable, probe } = visit;
   for (const statement of statementsAt(server, location)) {
     if (statement.kind !== "denial" && statement.kind !== "rewrite") continue;
     const { when, status } = statement;
-    if (when && !holds(when, variable(when.variable) ?? "")) continue;
+    if (when && !conditionHolds(when, variable(when.variable) ?? "")) continue;
     if (statement.kind === "denial") return { status: String(status) };
-    const groups = search(statement.pattern, uri);
+    const groups = searchPattern(statement.pattern, uri);
     if (groups === undefined) continue;
     if (statement.content !== undefined) return { status: String(status), service: "" };
-    const target = expand(statement.target, (name) =>
+    const target = expandVariables(statement.target, (name) =>
       /^\d$/.test(name) ? encodePath(groups[Number(name)] ?? "") : variable(name),
     );
     const query = statement.keepsQuery ? variable("args") : "";
@@ -148,24 +159,24 @@ function rewrite(visit: Visit, uri: string): Expectation | string {
 const encodePath = (path: string): string =>
   path.replaceAll(/[^!-~]|[#%?]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
-function deny(visit: Visit): Expectation | undefined {
+function deny(visit: RequestAtLocation): Expectation | undefined {
   const { probe, server, location, controller, variable } = visit;
   const { get } = location.settings;
   const rules = addressRulesAt(server, location);
   const signIn = signInUrl(location.settings);
   const guards: [boolean, Expectation][] = [];
-  if (rules.length > 0) guards.push([isAllowed(rules, variable("remote_addr") ?? ""), { status: "403" }]);
+  if (rules.length > 0) guards.push([isAddressAllowed(rules, variable("remote_addr") ?? ""), { status: "403" }]);
   if (get("auth-type") && !skipsLogin(location, controller)) {
     const realm = get("auth-realm");
     guards.push([
-      probe.headers["authorization"] === login.authorization,
+      probe.headers["authorization"] === testLogin.authorization,
       { status: "401", ...(realm && { "response www-authenticate": `Basic realm="${realm}"` }) },
     ]);
   }
   if (get("auth-url") && !skipsLogin(location, controller))
     guards.push([
-      cookieOf(probe, login.cookie) !== undefined,
-      signIn ? redirect(302, expand(signIn, variable), visit) : { status: "401" },
+      cookieOf(probe, testLogin.cookie) !== undefined,
+      signIn ? redirect(302, expandVariables(signIn, variable), visit) : { status: "401" },
     ]);
   if (get("satisfy") !== "any") return guards.find(([passes]) => !passes)?.[1];
   return guards.some(([passes]) => passes) ? undefined : guards.at(-1)?.[1];
@@ -174,12 +185,12 @@ function deny(visit: Visit): Expectation | undefined {
 const cookieOf = ({ headers }: Probe, name: string): string | undefined =>
   new RegExp(`(?:^|; *)${escapeRegex(name)}=([^;]*)`).exec(headers["cookie"] ?? "")?.[1];
 
-function corsHeaders({ probe, location }: Visit): Expectation {
+function corsHeaders({ probe, location }: RequestAtLocation): Expectation {
   const { origin } = probe.headers;
   if (origin === undefined) return {};
-  const { allowOrigins = [], allowCredentials = false } = corsOf(location.settings) ?? {};
+  const { allowOrigins = [], allowCredentials = false } = corsSettingsOf(location.settings) ?? {};
   const isListed = allowOrigins.some((each) =>
-    search(`(?i)${escapeRegex(each).replace("\\*", "[a-z0-9-]+")}$`, origin),
+    searchPattern(`(?i)${escapeRegex(each).replace("\\*", "[a-z0-9-]+")}$`, origin),
   );
   const allowed = allowOrigins.includes("*") ? "*" : isListed ? origin : "";
   // Credentials count as allowed only if the response names the origin, because browsers do not accept them with `*`.
@@ -189,8 +200,8 @@ function corsHeaders({ probe, location }: Visit): Expectation {
   };
 }
 
-/** The answer if the Service fails, or the rate limit applies. */
-function fail({ probe, location: { settings }, controller }: Visit): Expectation | undefined {
+/** The response if the Service fails, or the rate limit applies. */
+function fail({ probe, location: { settings }, controller }: RequestAtLocation): Expectation | undefined {
   if (probe.burst) return { status: controller.config.get("limit-req-status-code") ?? "503", burst: "limited" };
   if (probe.outage?.isTotal) return { status: "502" };
   if (Number(probe.headers["x-probe-silence-ms"]) > settings.idleSeconds * 1000) return { status: "504" };
@@ -201,7 +212,7 @@ function fail({ probe, location: { settings }, controller }: Visit): Expectation
     : { status, ...(pages && { service: formatBackend(pages), "request x-code": status }) };
 }
 
-function forward(visit: Visit, path: string): Expectation {
+function forward(visit: RequestAtLocation, path: string): Expectation {
   const { probe, location, controller } = visit;
   const { backend, settings } = location;
   if (backend === undefined) return { status: "404" };
@@ -222,34 +233,37 @@ function forward(visit: Visit, path: string): Expectation {
       ...corsHeaders(visit),
       ...edited(visit, "response", {
         "strict-transport-security": hsts ?? "",
-        server: isOn(controller, "allow-backend-server-header") ? "echo" : "",
+        server: isConfigEnabled(controller, "allow-backend-server-header") ? "echo" : "",
       }),
       ...(hsts && { "response strict-transport-security": hsts }),
     }
   );
 }
 
-function protocolOf({ probe, location }: Visit): string {
+function protocolOf({ probe, location }: RequestAtLocation): string {
   const stated = location.settings.get("backend-protocol")?.toUpperCase() ?? "";
   return { HTTPS: "https", GRPC: "h2c", GRPCS: "h2", AUTO_HTTP: probe.scheme }[stated] ?? "http";
 }
 
-function chooseBackends({ probe, location: { canary } }: Visit, main: Backend): readonly Backend[] {
+function chooseBackends(
+  { probe, location: { canary } }: RequestAtLocation,
+  main: IngressBackend,
+): readonly IngressBackend[] {
   if (canary === undefined) return [main];
   const { get } = canary.settings;
   const header = probe.headers[get("canary-by-header")?.toLowerCase() ?? ""];
   const [value, pattern] = [get("canary-by-header-value"), get("canary-by-header-pattern")];
-  if (header !== undefined && (value === undefined ? pattern && search(pattern, header) : value === header))
+  if (header !== undefined && (value === undefined ? pattern && searchPattern(pattern, header) : value === header))
     return [canary.backend];
-  const wish = [value || pattern ? undefined : header, cookieOf(probe, get("canary-by-cookie") ?? "")].find(
+  const requested = [value || pattern ? undefined : header, cookieOf(probe, get("canary-by-cookie") ?? "")].find(
     (each) => each === "always" || each === "never",
   );
-  if (wish !== undefined) return [wish === "always" ? canary.backend : main];
+  if (requested !== undefined) return [requested === "always" ? canary.backend : main];
   const { weight, total } = canaryShare(canary.settings);
   return [...(weight < total ? [main] : []), ...(weight > 0 ? [canary.backend] : [])];
 }
 
-function requestHeaders(visit: Visit): Expectation {
+function requestHeaders(visit: RequestAtLocation): Expectation {
   const {
     probe: { headers, address },
     location,
@@ -258,7 +272,8 @@ function requestHeaders(visit: Visit): Expectation {
   } = visit;
   const { get } = location.settings;
   const hasLogin = !skipsLogin(location, controller);
-  const isChained = isOn(controller, "use-forwarded-headers") && isOn(controller, "compute-full-forwarded-for");
+  const isChained =
+    isConfigEnabled(controller, "use-forwarded-headers") && isConfigEnabled(controller, "compute-full-forwarded-for");
   const fromServer = hasLogin && get("auth-url") ? identityHeaders(location.settings) : [];
   return edited(visit, "request", {
     host: get("upstream-vhost") ?? "$best_http_host",
@@ -271,26 +286,26 @@ function requestHeaders(visit: Visit): Expectation {
       (get("rewrite-target") ?? location.path) === location.path ? undefined : get("x-forwarded-prefix"),
     "x-request-id": headers["x-request-id"],
     proxy: "",
-    x_user: isOn(controller, "enable-underscores-in-headers") ? headers["x_user"] : "",
+    x_user: isConfigEnabled(controller, "enable-underscores-in-headers") ? headers["x_user"] : "",
     authorization: hasLogin && get("auth-type") ? "" : headers["authorization"],
-    ...Object.fromEntries(fromServer.map((name) => [name, login.user])),
+    ...Object.fromEntries(fromServer.map((name) => [name, testLogin.user])),
   });
 }
 
 /** Applies the header statements. Values with variables that the model lacks are not compared. */
 function edited(
-  { server, location, variable }: Visit,
-  of: HeaderEdit["of"],
+  { server, location, variable }: RequestAtLocation,
+  of: NginxHeaderEdit["of"],
   usual: Readonly<Record<string, string | undefined>>,
 ): Expectation {
   const headers = new Map(Object.entries(usual));
   const isOfCors = (name: string) => name.startsWith("access-control-") && location.settings.isOn("enable-cors");
-  for (const { name, value, isAdded } of ofKind(statementsAt(server, location), "header").filter(
+  for (const { name, value, isAdded } of statementsOfKind(statementsAt(server, location), "header").filter(
     (edit) => edit.of === of,
   ))
     if (!isOfCors(name)) headers.set(name, isAdded && headers.get(name) ? undefined : value);
   const expanded = [...headers].map(
-    ([name, value = "$unknown"]) => [`${of} ${name}`, expand(value, variable)] as const,
+    ([name, value = "$unknown"]) => [`${of} ${name}`, expandVariables(value, variable)] as const,
   );
   return Object.fromEntries(expanded.filter(([, value]) => !value.includes("$")));
 }

@@ -1,15 +1,15 @@
 // Derives the probes (test requests) of `--prove` from the Ingresses, never from the result of the import.
 import { isToken } from "../../../core/lib/index.ts";
-import { isOn } from "../nginx/controller.ts";
+import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
 import { addressRulesAt, findLocation, redirectsToHttps, statementsAt } from "../nginx/locations.ts";
-import { firstWith, type Location, type Server, type Site } from "../nginx/servers.ts";
-import { corsOf, identityHeaders, type Settings } from "../nginx/settings.ts";
-import { ofKind } from "../nginx/snippet.ts";
-import { headerOf, parseList } from "../nginx/values.ts";
-import { formatBackend, isAllowed, predict } from "./model.ts";
-import { login, type Probe, usualAddress } from "./proof.ts";
-import { samplesOf } from "./samples.ts";
+import { type NginxConfig, type NginxLocation, type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
+import { corsSettingsOf, identityHeaders, type IngressSettings } from "../nginx/settings.ts";
+import { statementsOfKind } from "../nginx/snippet.ts";
+import { headerOfVariable, parseList } from "../nginx/values.ts";
+import { formatBackend, isAddressAllowed, predictNginx } from "./model.ts";
+import { defaultClientAddress, type Probe, testLogin } from "./proof.ts";
+import { sampleMatches } from "./samples.ts";
 
 const maxBodyBytes = 32 * 1024 ** 2;
 const maxIdleSeconds = 5;
@@ -22,12 +22,19 @@ const firstOf = (range: string): string => range.replace(/\/.*/, "");
 const offloaded = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
 
 /** A request that passes the guards of its location. */
-export function admittedProbe({ controller }: Site, server: Server, location: Location, path: string): Probe {
+export function admittedProbe(
+  { controller }: NginxConfig,
+  server: NginxServer,
+  location: NginxLocation,
+  path: string,
+): Probe {
   const { get } = location.settings;
   const rules = addressRulesAt(server, location);
-  const candidates = [usualAddress, ...rules.flatMap(({ range }) => (range === "all" ? [] : firstOf(range)))];
+  const candidates = [defaultClientAddress, ...rules.flatMap(({ range }) => (range === "all" ? [] : firstOf(range)))];
   const isOffloaded =
-    !server.tls && isOn(controller, "use-forwarded-headers") && redirectsToHttps(server, location, controller);
+    !server.tls &&
+    isConfigEnabled(controller, "use-forwarded-headers") &&
+    redirectsToHttps(server, location, controller);
   const url = get("auth-url");
   const ticket = {
     path: /\/\/[^/]*(\/[^?$]*)(?:$|\?)/.exec(url ?? "")?.[1] ?? "",
@@ -38,13 +45,13 @@ export function admittedProbe({ controller }: Site, server: Server, location: Lo
     host: server.host === anyHost ? "unknown.invalid" : server.host.replace("*", "any"),
     method: "GET",
     path,
-    address: candidates.find((address) => isAllowed(rules, address)) ?? usualAddress,
+    address: candidates.find((address) => isAddressAllowed(rules, address)) ?? defaultClientAddress,
     headers: {
       ...(isOffloaded && offloaded),
-      ...(get("auth-type") && { authorization: login.authorization }),
-      ...(url && { cookie: `${login.cookie}=${new URLSearchParams(ticket).toString()}` }),
+      ...(get("auth-type") && { authorization: testLogin.authorization }),
+      ...(url && { cookie: `${testLogin.cookie}=${new URLSearchParams(ticket).toString()}` }),
     },
-    ...(firstWith(server, "auth-tls-secret") && { hasCertificate: true }),
+    ...(oldestWithAnnotation(server, "auth-tls-secret") && { hasCertificate: true }),
   };
 }
 
@@ -52,15 +59,18 @@ export function admittedProbe({ controller }: Site, server: Server, location: Lo
  * Keeps rate limits from affecting other probes: each probe gets its own address, and the probes that need a specific
  * address stay within the burst.
  */
-export function withinLimits<T extends { readonly probe: Probe }>(site: Site, testCases: readonly T[]): readonly T[] {
-  const counts = new Map<Settings, number>();
+export function withinLimits<T extends { readonly probe: Probe }>(
+  nginx: NginxConfig,
+  testCases: readonly T[],
+): readonly T[] {
+  const counts = new Map<IngressSettings, number>();
   return testCases.flatMap((testCase, index) => {
     const { probe } = testCase;
-    const { server, location } = predict(site, probe);
+    const { server, location } = predictNginx(nginx, probe);
     if (server === undefined || location === undefined || location.settings.limits.length === 0) return testCase;
     const { settings } = location;
     const address = ownAddress(index);
-    if (probe.address === usualAddress && isAllowed(addressRulesAt(server, location), address))
+    if (probe.address === defaultClientAddress && isAddressAllowed(addressRulesAt(server, location), address))
       return { ...testCase, probe: { ...probe, address } };
     const count = counts.get(settings) ?? 0;
     counts.set(settings, count + 1);
@@ -70,14 +80,14 @@ export function withinLimits<T extends { readonly probe: Probe }>(site: Site, te
 
 const isSendable = (path: string): boolean => /^\/(?:[\w./~!$&'()*+,;=:@?-]|%[\da-f]{2})*$/i.test(path);
 
-export function probesOf(site: Site, server: Server): readonly Probe[] {
-  const seen = new Set<Settings>();
+export function deriveProbes(nginx: NginxConfig, server: NginxServer): readonly Probe[] {
+  const seen = new Set<IngressSettings>();
   const probes = server.locations.flatMap((location) => {
-    const samples = (server.isRegex ? samplesOf(location.path) : [location.path]).filter(isSendable);
+    const samples = (server.isRegex ? sampleMatches(location.path) : [location.path]).filter(isSendable);
     const paths = [...samples.flatMap(variantsOf), ...statementPaths(server, location)].filter(isSendable);
-    const byPath = paths.map((path) => admittedProbe(site, server, findLocation(server, path) ?? location, path));
-    const own = byPath.filter((probe) => predict(site, probe).location === location);
-    const served = own.find((probe) => predict(site, probe).expected["status"] === "200");
+    const byPath = paths.map((path) => admittedProbe(nginx, server, findLocation(server, path) ?? location, path));
+    const own = byPath.filter((probe) => predictNginx(nginx, probe).location === location);
+    const served = own.find((probe) => predictNginx(nginx, probe).expected["status"] === "200");
     const base = served ?? own[0];
     if (base === undefined) return byPath;
     const isFirst = served !== undefined && !seen.has(location.settings);
@@ -89,7 +99,7 @@ export function probesOf(site: Site, server: Server): readonly Probe[] {
       ...[base.path, base.path.replace(/\/?$/, "/x/")].map(
         (path) => ({ ...base, path, scheme: base.scheme === "http" ? "https" : "http" }) as const,
       ),
-      ...(isOn(site.controller, "use-forwarded-headers")
+      ...(isConfigEnabled(nginx.controller, "use-forwarded-headers")
         ? [{ ...withHeaders(base, offloaded), scheme: "http" } as const]
         : []),
       ...(served ? [...headerProbes(location, base), ...canaryProbes(location, base)] : []),
@@ -111,7 +121,7 @@ function variantsOf(path: string): readonly string[] {
   ];
 }
 
-const statementPaths = (server: Server, location: Location): readonly string[] =>
+const statementPaths = (server: NginxServer, location: NginxLocation): readonly string[] =>
   statementsAt(server, location)
     .flatMap((each) =>
       each.kind === "rewrite"
@@ -120,7 +130,7 @@ const statementPaths = (server: Server, location: Location): readonly string[] =
           ? each.when.pattern
           : [],
     )
-    .flatMap(samplesOf)
+    .flatMap(sampleMatches)
     .map((path) => path.replace(/^\/?/, "/"));
 
 const withHeaders = (probe: Probe, headers: Probe["headers"]): Probe => ({
@@ -131,11 +141,11 @@ const withHeaders = (probe: Probe, headers: Probe["headers"]): Probe => ({
   },
 });
 
-function guardProbes(server: Server, location: Location, base: Probe): readonly Probe[] {
+function guardProbes(server: NginxServer, location: NginxLocation, base: Probe): readonly Probe[] {
   const ranges = addressRulesAt(server, location).map(({ range }) =>
     range === "all" ? "203.0.113.9" : firstOf(range),
   );
-  const conditions = ofKind(statementsAt(server, location), "denial").flatMap(({ when }) => when ?? []);
+  const conditions = statementsOfKind(statementsAt(server, location), "denial").flatMap(({ when }) => when ?? []);
   return [
     { ...base, headers: {} },
     ...(base.hasCertificate ? [{ ...base, hasCertificate: false }] : []),
@@ -149,13 +159,13 @@ function guardProbes(server: Server, location: Location, base: Probe): readonly 
     ...conditions.flatMap(({ variable, pattern }) =>
       variable === "request_method"
         ? ["POST", "PUT", "DELETE", "PATCH"].map((method) => ({ ...base, method }))
-        : samplesOf(pattern).map((value) => withHeaders(base, { [headerOf(variable) ?? ""]: value })),
+        : sampleMatches(pattern).map((value) => withHeaders(base, { [headerOfVariable(variable) ?? ""]: value })),
     ),
   ];
 }
 
-function headerProbes({ settings }: Location, base: Probe): readonly Probe[] {
-  const listed = corsOf(settings)?.allowOrigins.filter((origin) => origin !== "*") ?? [];
+function headerProbes({ settings }: NginxLocation, base: Probe): readonly Probe[] {
+  const listed = corsSettingsOf(settings)?.allowOrigins.filter((origin) => origin !== "*") ?? [];
   const origins = ["https://stranger.invalid", ...listed.slice(0, 4).map((origin) => origin.replace("*", "any"))];
   const identity = Object.fromEntries(identityHeaders(settings).map((name) => [name, "forged"]));
   return [
@@ -172,14 +182,14 @@ function headerProbes({ settings }: Location, base: Probe): readonly Probe[] {
   ];
 }
 
-function canaryProbes({ canary }: Location, base: Probe): readonly Probe[] {
+function canaryProbes({ canary }: NginxLocation, base: Probe): readonly Probe[] {
   if (canary === undefined) return [];
   const { get } = canary.settings;
   const values = [
     "always",
     "never",
     get("canary-by-header-value") ?? "yes",
-    ...samplesOf(get("canary-by-header-pattern") ?? "yes"),
+    ...sampleMatches(get("canary-by-header-pattern") ?? "yes"),
   ];
   return values.flatMap((value) =>
     ["always", "never", "yes"].map((wish) =>
@@ -191,7 +201,7 @@ function canaryProbes({ canary }: Location, base: Probe): readonly Probe[] {
   );
 }
 
-function limitProbes(settings: Settings, base: Probe): readonly Probe[] {
+function limitProbes(settings: IngressSettings, base: Probe): readonly Probe[] {
   const { idleSeconds, limits, get, maxBodyBytes: limit } = settings;
   const sizes = limit > 0 && limit <= maxBodyBytes ? [limit, limit + 1] : [3 * 1024 ** 2];
   const isExempt = parseList(get("limit-allowlist") ?? get("limit-whitelist")).includes("0.0.0.0/0");
@@ -216,7 +226,7 @@ function limitProbes(settings: Settings, base: Probe): readonly Probe[] {
   ];
 }
 
-const sessionProbes = ({ settings, backend }: Location, base: Probe): readonly Probe[] =>
+const sessionProbes = ({ settings, backend }: NginxLocation, base: Probe): readonly Probe[] =>
   backend &&
   settings.get("affinity") === "cookie" &&
   settings.limits.length === 0 &&
@@ -225,12 +235,16 @@ const sessionProbes = ({ settings, backend }: Location, base: Probe): readonly P
     : [];
 
 /** The probes that test an outage of one Service: eight while one of its pods is down, and one while all are. */
-export function outageProbes(site: Site, probes: readonly Probe[], closed: ReadonlySet<Location>): readonly Probe[] {
+export function outageProbes(
+  nginx: NginxConfig,
+  probes: readonly Probe[],
+  closed: ReadonlySet<NginxLocation>,
+): readonly Probe[] {
   for (const probe of probes) {
-    const { expected, location } = predict(site, probe);
+    const { expected, location } = predictNginx(nginx, probe);
     if (expected["status"] !== "200" || location?.backend === undefined || location.canary || closed.has(location))
       continue;
-    if (probe.scheme === "https" && !predict(site, probe).server?.tls?.secret) continue;
+    if (probe.scheme === "https" && !predictNginx(nginx, probe).server?.tls?.secret) continue;
     if (
       ["auth-url", "custom-http-errors", "proxy-next-upstream", "proxy-next-upstream-tries", "upstream-hash-by"].some(
         location.settings.get,

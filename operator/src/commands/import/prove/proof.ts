@@ -1,8 +1,8 @@
-import type { Scheme } from "../nginx/locations.ts";
-import type { Difference } from "../report/notes.ts";
+import type { HttpScheme } from "../nginx/locations.ts";
+import type { KnownDifference } from "../report/notes.ts";
 
 export type Probe = {
-  readonly scheme: Scheme;
+  readonly scheme: HttpScheme;
   readonly host: string;
   readonly method: string;
   /** The path and the query. */
@@ -18,7 +18,7 @@ export type Probe = {
   readonly burst?: { readonly size: number; readonly perSecond: number };
   /**
    * Tests a session: the Service named here gets a second pod, and the request is repeated with the cookie of the first
-   * answer.
+   * response.
    */
   readonly session?: string;
   /**
@@ -32,12 +32,12 @@ export type Probe = {
  * What a probe observes, by aspect: `status`, `service`, `path`, `location`, `cookie`, `text` for the start of the body, `request NAME` for a header that the Service
  * gets, and `response NAME` for one that the client gets.
  */
-export type Outcome = Readonly<Record<string, string>>;
+export type ProbeOutcome = Readonly<Record<string, string>>;
 
 /** The aspects that matter, each with its value or its possible values. An empty value means that it is absent. */
 export type Expectation = Readonly<Record<string, string | readonly string[]>>;
 
-export type Mismatch = {
+export type ProofMismatch = {
   readonly host: string;
   readonly rule: string;
   readonly request: string;
@@ -48,8 +48,12 @@ export type Mismatch = {
 export type Proof = {
   readonly requests: number;
   readonly same: number;
-  readonly named: readonly { readonly difference: Difference; readonly count: number; readonly example: Mismatch }[];
-  readonly mismatches: readonly Mismatch[];
+  readonly named: readonly {
+    readonly difference: KnownDifference;
+    readonly count: number;
+    readonly example: ProofMismatch;
+  }[];
+  readonly mismatches: readonly ProofMismatch[];
   /** What Gatewright or Envoy rejects in the objects. */
   readonly problems: readonly string[];
   readonly skippedLines: Readonly<Record<string, number>>;
@@ -57,10 +61,10 @@ export type Proof = {
 };
 
 /** The client address that probes claim by default. Nothing connects to it. */
-export const usualAddress = "192.0.2.1";
+export const defaultClientAddress = "192.0.2.1";
 
 /** The only credentials that the proof's fake Secrets and authentication servers accept. */
-export const login = {
+export const testLogin = {
   user: "probe",
   password: "probe",
   authorization: `Basic ${btoa("probe:probe")}`,
@@ -71,7 +75,7 @@ export const login = {
  * The aspects in which an outcome differs from the expected one. If the status or the Service differs, the others are
  * left out.
  */
-export function differingAspects(expected: Expectation, got: Outcome): readonly string[] {
+export function differingAspects(expected: Expectation, got: ProbeOutcome): readonly string[] {
   const all = Object.keys(expected).filter((aspect) => ![expected[aspect]].flat().includes(got[aspect] ?? ""));
   const main = ["status", "service"].find((aspect) => all.includes(aspect));
   return main === undefined ? all : [main];
@@ -90,7 +94,7 @@ export function formatProbe({
   outage,
 }: Probe): string {
   const details = [
-    ...(address === usualAddress ? [] : [`from ${address}`]),
+    ...(address === defaultClientAddress ? [] : [`from ${address}`]),
     ...Object.entries(headers).map(
       ([name, value]) => `${name}: ${value.length > 60 ? `${value.length} bytes` : value}`,
     ),

@@ -1,17 +1,17 @@
 import { ImportError } from "../import-error.ts";
 import type { SourceObject } from "../input/objects.ts";
-import { noAnswer, sendAll } from "./client.ts";
+import { noResponse, sendProbes } from "./client.ts";
 import {
+  defaultClientAddress,
   differingAspects,
   formatAspects,
   formatProbe,
-  type Mismatch,
-  type Outcome,
+  type ProbeOutcome,
   type Proof,
-  usualAddress,
+  type ProofMismatch,
 } from "./proof.ts";
 import { type RigOptions, withRig } from "./rig.ts";
-import type { Plan, TestCase } from "./plan.ts";
+import type { ProofPlan, TestCase } from "./plan.ts";
 
 export type ProveOptions = Omit<RigOptions, "ports"> & {
   /** Addresses of the old controller: at most one for each scheme. */
@@ -19,18 +19,18 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
   readonly onProgress: (sent: number, total: number) => void;
 };
 
-type Result = { readonly testCase: TestCase; readonly got: Outcome };
+type ProbeResult = { readonly testCase: TestCase; readonly got: ProbeOutcome };
 
 /**
- * Sends the plan's probes through an Envoy, and compares the answers with the expected ones. `kept` are the test cases to
- * save for later runs: where the report names a difference from nginx, they expect Envoy's answer.
+ * Sends the plan's probes through an Envoy, and compares the responses with the expected ones. `kept` are the test
+ * cases to save for later runs: where the report names a difference from nginx, they expect Envoy's response.
  */
 export async function prove(
   objects: readonly SourceObject[],
-  plan: Plan,
+  plan: ProofPlan,
   options: ProveOptions,
 ): Promise<{ readonly proof: Proof; readonly kept: readonly TestCase[] }> {
-  const results: Result[] = [];
+  const results: ProbeResult[] = [];
   let sent = 0;
   const problems = await withRig(objects, { ...options, ports: plan.ports }, async (rig) => {
     for (const [gateway, testCases] of Map.groupBy(plan.testCases, (testCase) => testCase.gateway)) {
@@ -43,7 +43,7 @@ export async function prove(
     }
     return rig.problems;
   });
-  const old = await askOldController(results, options.against);
+  const old = await probeOldController(results, options.against);
   const judged = results.map((result) => {
     const { testCase, got } = result;
     const aspects = differingAspects(testCase.expected, got);
@@ -53,11 +53,11 @@ export async function prove(
       wrong.length > 0
         ? mismatchOf(result, wrong)
         : aspects.length === 0
-          ? againstOld(result, old.get(testCase))
+          ? compareWithOld(result, old.get(testCase))
           : undefined;
     return { ...result, aspects, mismatch, difference: mismatch ? undefined : differences[0] };
   });
-  const brief = (outcome: Outcome) => [outcome["status"], outcome["location"]].filter(Boolean).join(" ");
+  const brief = (outcome: ProbeOutcome) => [outcome["status"], outcome["location"]].filter(Boolean).join(" ");
   const proof: Proof = {
     requests: judged.length,
     same: judged.filter(({ aspects, mismatch }) => aspects.length === 0 && !mismatch).length,
@@ -91,9 +91,9 @@ export async function prove(
 }
 
 const mismatchOf = (
-  { testCase: { host, rule, probe, expected }, got }: Result,
+  { testCase: { host, rule, probe, expected }, got }: ProbeResult,
   aspects: readonly string[],
-): Mismatch => ({
+): ProofMismatch => ({
   host,
   rule,
   request: formatProbe(probe),
@@ -109,14 +109,14 @@ const isHarmless = ({ probe, isFromLog }: TestCase): boolean =>
   !isFromLog &&
   ["GET", "HEAD"].includes(probe.method) &&
   Object.keys(probe.headers).length === 0 &&
-  probe.address === usualAddress &&
+  probe.address === defaultClientAddress &&
   !(probe.burst ?? probe.session ?? probe.outage ?? probe.port ?? probe.hasCertificate);
 
-async function askOldController(
-  results: readonly Result[],
+async function probeOldController(
+  results: readonly ProbeResult[],
   urls: readonly URL[],
-): Promise<ReadonlyMap<TestCase, Outcome | undefined>> {
-  const answers = new Map<TestCase, Outcome | undefined>();
+): Promise<ReadonlyMap<TestCase, ProbeOutcome | undefined>> {
+  const responses = new Map<TestCase, ProbeOutcome | undefined>();
   for (const { protocol, hostname, port, origin } of urls) {
     const testCases = results
       .map(({ testCase }) => testCase)
@@ -126,22 +126,22 @@ async function askOldController(
       portOf: () => Number(port || (protocol === "https:" ? 443 : 80)),
       usesProxyProtocol: false,
     };
-    const outcomes = await sendAll(
+    const outcomes = await sendProbes(
       target,
       testCases.map(({ probe }) => probe),
     );
-    if (outcomes.length > 0 && outcomes.every(({ status }) => status === noAnswer))
+    if (outcomes.length > 0 && outcomes.every(({ status }) => status === noResponse))
       throw new ImportError(`--against ${origin}: no answer`);
-    for (const [index, testCase] of testCases.entries()) answers.set(testCase, outcomes[index]);
+    for (const [index, testCase] of testCases.entries()) responses.set(testCase, outcomes[index]);
   }
-  return answers;
+  return responses;
 }
 
 /**
- * Compares an outcome with the old controller's. An application may answer anything, so a forwarded request is a
+ * Compares an outcome with the old controller's. An application may return anything, so a forwarded request is a
  * mismatch only if the old controller denies it.
  */
-function againstOld({ testCase, got }: Result, old: Outcome | undefined): Mismatch | undefined {
+function compareWithOld({ testCase, got }: ProbeResult, old: ProbeOutcome | undefined): ProofMismatch | undefined {
   if (old === undefined || (got["service"] && !["401", "403"].includes(old["status"] ?? ""))) return undefined;
   const expected = { status: old["status"] ?? "", location: old["location"] ?? "" };
   const aspects = differingAspects(expected, got);

@@ -7,19 +7,19 @@ import { loadText } from "../../../cluster/source/index.ts";
 import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../../standalone/index.ts";
 import { ImportError } from "../import-error.ts";
 import type { SourceObject } from "../input/objects.ts";
-import { sendAll } from "./client.ts";
-import { createEchoes, loopback } from "./echo.ts";
-import type { Outcome, Probe } from "./proof.ts";
+import { sendProbes } from "./client.ts";
+import { createEchoServers, loopback } from "./echo.ts";
+import type { Probe, ProbeOutcome } from "./proof.ts";
 import {
-  createCertificates,
-  endpointSlice,
+  createTestCertificates,
   freePorts,
-  localized,
-  secrets,
+  gatewayPortKey,
+  gatewayPortKeys,
   servicePorts,
-  services,
-  socketOf,
-  socketsOf,
+  standInEndpointSlice,
+  standInSecrets,
+  standInServices,
+  toLocalObject,
 } from "./stand-ins.ts";
 
 export type RigOptions = {
@@ -33,7 +33,7 @@ export type RigOptions = {
 
 export type Rig = {
   readonly problems: readonly string[];
-  readonly send: (gateway: string, probes: readonly Probe[], onSent?: () => void) => Promise<readonly Outcome[]>;
+  readonly send: (gateway: string, probes: readonly Probe[], onSent?: () => void) => Promise<readonly ProbeOutcome[]>;
 };
 
 const maxWaitMs = 120_000;
@@ -44,8 +44,8 @@ export async function withRig<T>(
   options: RigOptions,
   use: (rig: Rig) => Promise<T>,
 ): Promise<T> {
-  const certificates = await createCertificates();
-  const echoes = createEchoes(certificates.server);
+  const certificates = await createTestCertificates();
+  const echoes = createEchoServers(certificates.server);
   const folder = await createRunFolder(options.env);
   const guard = createWatchdog(folder);
   const session = await startSession({
@@ -76,7 +76,7 @@ export async function withRig<T>(
 
   const memberOf = (gateway: string) => [...session.members()].find(([key]) => key === gateway)?.[1];
 
-  async function askEnvoy(gateway: string, path: string): Promise<string | undefined> {
+  async function getFromAdmin(gateway: string, path: string): Promise<string | undefined> {
     const socketPath = memberOf(gateway)?.adminSocketPath;
     return socketPath && (await askAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
   }
@@ -87,8 +87,8 @@ export async function withRig<T>(
     for (;;) {
       const member = memberOf(gateway);
       if (member === undefined) return;
-      const answer = await askEnvoy(gateway, path);
-      if (answer !== undefined && isApplied(answer)) return;
+      const response = await getFromAdmin(gateway, path);
+      if (response !== undefined && isApplied(response)) return;
       if (member.restarts > 0 || Date.now() > deadline)
         throw new ImportError(`Envoy did not apply the configuration of Gateway ${gateway}`);
       await pause(20);
@@ -98,21 +98,21 @@ export async function withRig<T>(
   try {
     const backends = servicePorts(objects, (id) => options.ports[id]);
     const slices = await Promise.all(
-      backends.map(async (backend) => endpointSlice(backend, 0, await echoes.portOf(backend.id))),
+      backends.map(async (backend) => standInEndpointSlice(backend, 0, await echoes.portOf(backend.id))),
     );
-    const sockets = socketsOf(objects);
+    const sockets = gatewayPortKeys(objects);
     const [closedPort, ...free] = await freePorts(sockets.length + 1);
     const ports = new Map(sockets.map((socket, index) => [socket, free[index]]));
     const problems = await apply([
-      ...objects.flatMap((object) => localized(object, ports)),
-      ...services(backends),
+      ...objects.flatMap((object) => toLocalObject(object, ports)),
+      ...standInServices(backends),
       ...slices,
-      ...secrets(objects, certificates),
+      ...standInSecrets(objects, certificates),
     ]);
 
     async function setPods(gateway: string, service: string, live: number, hasDead: boolean): Promise<void> {
       const backend = backends.find(({ id }) => id === service);
-      const clusters = await askEnvoy(gateway, "/clusters");
+      const clusters = await getFromAdmin(gateway, "/clusters");
       // If no working rule leads to the Service, there is nothing to change. The results of the probes will show that.
       if (backend === undefined || !clusters?.includes(`${backend.namespace}/${backend.name}`)) return;
       const pods = [
@@ -120,20 +120,21 @@ export async function withRig<T>(
         [await echoes.portOf(service, 1), live > 1],
         [closedPort, hasDead],
       ] as const;
-      await apply(pods.map(([port, exists], pod) => endpointSlice(backend, pod, exists ? port : undefined)));
+      await apply(pods.map(([port, exists], pod) => standInEndpointSlice(backend, pod, exists ? port : undefined)));
       await untilEnvoyShows(gateway, "/clusters", (text) =>
         pods.every(([port, exists]) => text.includes(`${loopback}:${port}::`) === exists),
       );
     }
 
     const send: Rig["send"] = async (gateway, probes, onSent) => {
-      const portOf = ({ port, scheme }: Probe) => ports.get(socketOf(gateway, port ?? (scheme === "https" ? 443 : 80)));
+      const portOf = ({ port, scheme }: Probe) =>
+        ports.get(gatewayPortKey(gateway, port ?? (scheme === "https" ? 443 : 80)));
       const target = { address: loopback, portOf, usesProxyProtocol: true, credentials: certificates.client };
       const served = session.reconciler.ir.proxies;
       const wanted = [...served.keys()].flatMap((key) => (key === gateway ? (served.get(key)?.ports ?? []) : []));
       await untilEnvoyShows(gateway, "/listeners", (text) => wanted.every(({ port }) => text.includes(`:${port}\n`)));
       await untilEnvoyShows(gateway, "/stats?filter=workers_started", (text) => text.includes(": 1"));
-      const outcomes: Outcome[] = [];
+      const outcomes: ProbeOutcome[] = [];
       for (const group of Map.groupBy(
         probes.entries(),
         ([, probe]) => probe.session ?? JSON.stringify(probe.outage),
@@ -141,7 +142,7 @@ export async function withRig<T>(
         const { outage, session: service = outage?.service } = group[0]?.[1] ?? {};
         if (service !== undefined)
           await setPods(gateway, service, outage ? Number(!outage.isTotal) : 2, outage !== undefined);
-        const got = await sendAll(
+        const got = await sendProbes(
           target,
           group.map(([, probe]) => probe),
           onSent,

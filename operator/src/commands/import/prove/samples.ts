@@ -2,7 +2,7 @@ const maxSamples = 6;
 const part = /\(\?i\)|\(\?<?[!=]|\(\?P?<\w+>|\(\?:|\\.|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|[*+?]\??|./gs;
 
 /** A few texts that a regular expression is likely to match. A wrong guess is still a useful probe. */
-export function samplesOf(pattern: string): readonly string[] {
+export function sampleMatches(pattern: string): readonly string[] {
   const parts = pattern.slice(0, 1024).match(part) ?? [];
   let at = 0;
 

@@ -3,17 +3,21 @@ import { hash } from "node:crypto";
 import { createServer } from "node:net";
 import { createAuthority, issueCertificate, lifetimeFrom } from "../../../cluster/identity/index.ts";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
-import { manifest } from "../convert/output.ts";
-import { dig, keyOf, type SourceObject } from "../input/objects.ts";
-import { qualified, type Reference } from "../nginx/values.ts";
-import { type Credentials, listen, loopback } from "./echo.ts";
-import { login } from "./proof.ts";
+import { createManifest } from "../convert/output.ts";
+import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
+import { type NamespacedName, parseNamespacedRef } from "../nginx/values.ts";
+import { type KeyAndCertificate, listenOnLoopback, loopback } from "./echo.ts";
+import { testLogin } from "./proof.ts";
 
 const standInName = "stand-in.invalid";
 
-export type Certificates = { readonly authority: string; readonly server: Credentials; readonly client: Credentials };
+export type TestCertificates = {
+  readonly authority: string;
+  readonly server: KeyAndCertificate;
+  readonly client: KeyAndCertificate;
+};
 
-export async function createCertificates(): Promise<Certificates> {
+export async function createTestCertificates(): Promise<TestCertificates> {
   const lifetime = lifetimeFrom(Date.now(), 90 * 86_400_000);
   const authority = await createAuthority(lifetime);
   const issue = async (use: "server" | "client") => {
@@ -29,7 +33,7 @@ export async function createCertificates(): Promise<Certificates> {
 
 export async function freePorts(count: number): Promise<readonly number[]> {
   const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(servers.map(listen));
+  const ports = await Promise.all(servers.map(listenOnLoopback));
   await Promise.all(servers.map((server) => server[Symbol.asyncDispose]()));
   return ports;
 }
@@ -42,13 +46,13 @@ function valuesOf(value: unknown, names: readonly string[]): readonly unknown[] 
   );
 }
 
-const referenceOf = (value: unknown, { namespace }: SourceObject): Reference =>
+const referenceOf = (value: unknown, { namespace }: SourceObject): NamespacedName =>
   typeof value === "string"
-    ? qualified(value.replace(/^\w+\//, ""), namespace)
+    ? parseNamespacedRef(value.replace(/^\w+\//, ""), namespace)
     : { namespace: textOf(dig(value, "namespace")) || namespace, name: textOf(dig(value, "name")) };
 
 /** `id` is `namespace/name:port`. */
-export type ServicePort = Reference & { readonly id: string; readonly port: number; readonly fields: Fields };
+export type ServicePort = NamespacedName & { readonly id: string; readonly port: number; readonly fields: Fields };
 
 /**
  * The Service ports that the objects refer to. `known` returns the fields of the real port: its appProtocol, and its
@@ -61,7 +65,7 @@ export function servicePorts(
   const ports = objects.flatMap((object) =>
     valuesOf(object.value["spec"], ["backendRef", "backendRefs"]).map((value): ServicePort => {
       const [service, port] = [referenceOf(value, object), Number(dig(value, "port"))];
-      const id = `${keyOf(service)}:${port}`;
+      const id = `${namespacedName(service)}:${port}`;
       return {
         ...service,
         id,
@@ -76,12 +80,14 @@ export function servicePorts(
   return [...new Map(ports.map((each) => [`${each.id} ${textOf(each.fields["protocol"])}`, each])).values()];
 }
 
-export const services = (ports: readonly ServicePort[]): readonly Fields[] =>
-  [...Map.groupBy(ports, keyOf)].map(([key, all]) =>
-    manifest("Service", qualified(key, ""), { ports: all.map(({ port, fields }) => ({ port, ...fields })) }),
+export const standInServices = (ports: readonly ServicePort[]): readonly Fields[] =>
+  [...Map.groupBy(ports, namespacedName)].map(([key, all]) =>
+    createManifest("Service", parseNamespacedRef(key, ""), {
+      ports: all.map(({ port, fields }) => ({ port, ...fields })),
+    }),
   );
 
-export const endpointSlice = (
+export const standInEndpointSlice = (
   { namespace, name, fields }: ServicePort,
   pod: number,
   port: number | undefined,
@@ -98,8 +104,11 @@ export const endpointSlice = (
   endpoints: port === undefined ? [] : [{ addresses: [loopback] }],
 });
 
-export function secrets(objects: readonly SourceObject[], { authority, server }: Certificates): readonly Fields[] {
-  const users = `${login.user}:{SHA}${hash("sha1", login.password, "base64")}\n`;
+export function standInSecrets(
+  objects: readonly SourceObject[],
+  { authority, server }: TestCertificates,
+): readonly Fields[] {
+  const users = `${testLogin.user}:{SHA}${hash("sha1", testLogin.password, "base64")}\n`;
   const stringData = {
     "tls.crt": server.cert,
     "tls.key": server.key,
@@ -117,28 +126,32 @@ export function secrets(objects: readonly SourceObject[], { authority, server }:
           "gatewright.dev/client-ca",
         ]).map((value) => referenceOf(value, object)),
   );
-  return [...new Set(references.map(keyOf))].map((key) => ({
-    ...manifest("Secret", qualified(key, "")),
+  return [...new Set(references.map(namespacedName))].map((key) => ({
+    ...createManifest("Secret", parseNamespacedRef(key, "")),
     type: "kubernetes.io/tls",
     stringData,
   }));
 }
 
 /** Names a port of a Gateway. */
-export const socketOf = (gateway: string, port: unknown): string => `${gateway}:${String(port)}`;
+export const gatewayPortKey = (gateway: string, port: unknown): string => `${gateway}:${String(port)}`;
 
 function gatewayOf(object: SourceObject): string {
-  return keyOf(object.kind === "Gateway" ? object : referenceOf(dig(object.value, "spec", "parentRef"), object));
+  return namespacedName(
+    object.kind === "Gateway" ? object : referenceOf(dig(object.value, "spec", "parentRef"), object),
+  );
 }
 
 const listenersOf = ({ value }: SourceObject) => listOf(dig(value, "spec", "listeners")).filter(isFields);
 
-export const socketsOf = (objects: readonly SourceObject[]): readonly string[] => [
-  ...new Set(objects.flatMap((object) => listenersOf(object).map(({ port }) => socketOf(gatewayOf(object), port)))),
+export const gatewayPortKeys = (objects: readonly SourceObject[]): readonly string[] => [
+  ...new Set(
+    objects.flatMap((object) => listenersOf(object).map(({ port }) => gatewayPortKey(gatewayOf(object), port))),
+  ),
 ];
 
 /** The object as the proof serves it. Kinds that could lead traffic off this machine are left out. */
-export function localized(object: SourceObject, ports: ReadonlyMap<string, number | undefined>): readonly Fields[] {
+export function toLocalObject(object: SourceObject, ports: ReadonlyMap<string, number | undefined>): readonly Fields[] {
   const { addresses: _, telemetry: __, ...spec } = fieldsOf(object.value["spec"]);
   const changed = (fields: Fields) => [{ ...object.value, spec: { ...spec, ...fields } }];
   switch (object.kind) {
@@ -147,7 +160,7 @@ export function localized(object: SourceObject, ports: ReadonlyMap<string, numbe
       return changed({
         listeners: listenersOf(object).map((each) => ({
           ...each,
-          port: ports.get(socketOf(gatewayOf(object), each["port"])),
+          port: ports.get(gatewayPortKey(gatewayOf(object), each["port"])),
         })),
       });
     case "MeshConfig":

@@ -1,18 +1,18 @@
 // The verdict for each annotation and key for which the conversion has made no more specific note.
-import type { Controller } from "../nginx/controller.ts";
-import { hostsOf, type Site } from "../nginx/servers.ts";
-import { hasGlobalDefault, type Settings } from "../nginx/settings.ts";
+import type { NginxController } from "../nginx/controller.ts";
+import { ingressHosts, type NginxConfig } from "../nginx/servers.ts";
+import { hasGlobalDefault, type IngressSettings } from "../nginx/settings.ts";
 import { parseBytes, parseCount, parseFlag } from "../nginx/values.ts";
-import type { Notes, Subject } from "./notes.ts";
+import type { ImportNotes, NoteSubject } from "./notes.ts";
 
-type Ruling = readonly [verdict: "same" | "differs" | "no effect" | "decide", message: string];
-type Table = readonly (readonly [RegExp, ...Ruling])[];
+type SettingVerdict = readonly [verdict: "same" | "differs" | "no effect" | "decide", message: string];
+type VerdictTable = readonly (readonly [RegExp, ...SettingVerdict])[];
 
-/** Builds a table of rulings. The first row whose pattern matches a setting's name, or `name=value`, applies. */
-const table = (rows: readonly (readonly [string, ...Ruling])[]): Table =>
-  rows.map(([names, ...ruling]) => [new RegExp(`^(?:${names})$`, "s"), ...ruling]);
+/** Builds a table of verdicts. The first row whose pattern matches a setting's name, or `name=value`, applies. */
+const table = (rows: readonly (readonly [string, ...SettingVerdict])[]): VerdictTable =>
+  rows.map(([names, ...settingVerdict]) => [new RegExp(`^(?:${names})$`, "s"), ...settingVerdict]);
 
-function lookUp(rows: Table, name: string, value = ""): Ruling | undefined {
+function lookUp(rows: VerdictTable, name: string, value = ""): SettingVerdict | undefined {
   const row = rows.find(([names]) => names.test(name) || names.test(`${name}=${value}`));
   return row && [row[1], row[2]];
 }
@@ -20,7 +20,7 @@ function lookUp(rows: Table, name: string, value = ""): Ruling | undefined {
 const off = "(0|f|F|false|False|FALSE)";
 const withoutPage = (status: string) => `${status} lacks the HTML page of nginx`;
 
-/** The row for snippets that have `add_header`, or a statement that can make nginx answer a request itself. */
+/** The row for snippets that have `add_header`, or a statement that can make nginx respond to a request itself. */
 const snippetRow = (names: string) =>
   [
     String.raw`(${names})-snippet=.*\b(add_header|return|rewrite|deny|internal|location|limit_req|client_max_body_size|\w+_timeout)\b.*`,
@@ -254,7 +254,7 @@ function whyInvalid(name: string, value: string): string | undefined {
     : undefined;
 }
 
-function whyIgnored(name: string, settings: Settings, { servers }: Site): string | undefined {
+function whyIgnored(name: string, settings: IngressSettings, { servers }: NginxConfig): string | undefined {
   const { get, isOn, ingress } = settings;
   if (isOn("canary") && !name.startsWith("canary")) return "a canary has the settings of its main Ingress";
   const needed = prerequisites.find(([names]) => names.test(name))?.[1];
@@ -265,14 +265,20 @@ function whyIgnored(name: string, settings: Settings, { servers }: Site): string
   if (name.startsWith("proxy-ssl-") && !/^(?:HTTP|GRPC)S$/i.test(get("backend-protocol") ?? ""))
     return "backend-protocol is not HTTPS or GRPCS";
   const isOutranked = (host: string) => servers.get(host)?.members.find(({ own }) => own.has(name)) !== settings;
-  return /^(?:server-|auth-tls-|ssl-ciphers)/.test(name) && hostsOf(ingress).every(isOutranked)
+  return /^(?:server-|auth-tls-|ssl-ciphers)/.test(name) && ingressHosts(ingress).every(isOutranked)
     ? "an older Ingress of the host sets it"
     : undefined;
 }
 
-function rule(notes: Notes, subject: Subject, value: string, ruling: Ruling | undefined, ignored?: string): void {
-  const [verdict, message] = ruling ?? ["no effect", "ingress-nginx has no such setting"];
-  const why = ruling && (whyInvalid(subject.topic, value) ?? ignored);
+function rule(
+  notes: ImportNotes,
+  subject: NoteSubject,
+  value: string,
+  settingVerdict: SettingVerdict | undefined,
+  ignored?: string,
+): void {
+  const [verdict, message] = settingVerdict ?? ["no effect", "ingress-nginx has no such setting"];
+  const why = settingVerdict && (whyInvalid(subject.topic, value) ?? ignored);
   const quote =
     subject.topic.endsWith("-snippet") && verdict !== "same" && !message.startsWith("imported")
       ? `"${value.replaceAll(/\s+/g, " ")}": `
@@ -282,10 +288,10 @@ function rule(notes: Notes, subject: Subject, value: string, ruling: Ruling | un
   else notes.add(subject, verdict, quote + message);
 }
 
-export function noteAnnotations(settings: Settings, site: Site, notes: Notes): void {
+export function noteAnnotations(settings: IngressSettings, nginx: NginxConfig, notes: ImportNotes): void {
   const { ingress: source, own } = settings;
-  const { prefix, hasWorkload } = site.controller;
-  const hosts = hostsOf(source);
+  const { prefix, hasWorkload } = nginx.controller;
+  const hosts = ingressHosts(source);
   for (const [topic, value] of own)
     if (!notes.has(source, topic))
       rule(
@@ -293,7 +299,7 @@ export function noteAnnotations(settings: Settings, site: Site, notes: Notes): v
         { source, topic, hosts },
         value,
         lookUp(annotations, topic, value),
-        whyIgnored(topic, settings, site),
+        whyIgnored(topic, settings, nginx),
       );
   for (const topic of source.annotations.keys().filter((each) => !each.startsWith(prefix))) {
     const name = topic.replace(/.*\//, "");
@@ -305,7 +311,7 @@ export function noteAnnotations(settings: Settings, site: Site, notes: Notes): v
   }
 }
 
-export function noteGlobalKeys({ config, configMap: source }: Controller, notes: Notes): void {
+export function noteGlobalKeys({ config, configMap: source }: NginxController, notes: ImportNotes): void {
   for (const [topic, value] of config) {
     if (source === undefined || notes.has(source, topic)) continue;
     const isShared =

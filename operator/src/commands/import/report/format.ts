@@ -1,28 +1,28 @@
 import { printable } from "../../../core/lib/index.ts";
 import type { Proof } from "../prove/proof.ts";
-import type { Entry, HostState, Report } from "./report.ts";
+import type { HostState, ImportReport, ReportEntry } from "./report.ts";
 
 export type ReportFormat = "text" | "json" | "markdown";
 
 /** A section of the report: a table if it has `columns`, and otherwise a list. */
-type Section = {
+type ReportSection = {
   readonly title: string;
   readonly columns?: readonly string[];
   readonly rows: readonly (readonly string[])[];
 };
 
-type Row = { readonly host: string; readonly state: HostState | "differs" };
+type HostRow = { readonly host: string; readonly state: HostState | "differs" };
 
-export function formatReport(report: Report, format: ReportFormat, isVerbose: boolean): string {
+export function formatImportReport(report: ImportReport, format: ReportFormat, isVerbose: boolean): string {
   if (format === "json") return `${JSON.stringify(report, undefined, 2)}\n`;
   const notes = report.notes.filter(({ difference }) => isVerbose || difference !== "large-headers");
   const { objects } = report;
   const states =
-    objects?.map(({ object, state, differs }): Row => ({ host: object, state: differs ? "differs" : state })) ??
+    objects?.map(({ object, state, differs }): HostRow => ({ host: object, state: differs ? "differs" : state })) ??
     report.hosts;
   const unit = objects ? "object" : "host";
   const known = new Set(states.map(({ host }) => host));
-  const unitsOf = ({ object = "", hosts }: Entry) => (objects ? [object] : hosts);
+  const unitsOf = ({ object = "", hosts }: ReportEntry) => (objects ? [object] : hosts);
   const rest = notes.filter((note) => !unitsOf(note).some((each) => known.has(each)));
   // An object has a note for each field, and its row already has its name.
   const ofUnits = objects
@@ -30,7 +30,7 @@ export function formatReport(report: Report, format: ReportFormat, isVerbose: bo
         isVerbose || note.verdict !== "same" ? { ...note, hosts: [object] } : [],
       )
     : notes;
-  const sections: readonly Section[] = [
+  const sections: readonly ReportSection[] = [
     ...[
       stateSection(unit, states, ofUnits),
       list(
@@ -51,20 +51,20 @@ export function formatReport(report: Report, format: ReportFormat, isVerbose: bo
   return sections.map(format === "text" ? asText : asMarkdown).join("\n");
 }
 
-const list = (title: string, items: readonly string[]): Section => ({ title, rows: items.map((item) => [item]) });
+const list = (title: string, items: readonly string[]): ReportSection => ({ title, rows: items.map((item) => [item]) });
 
-function describe({ topic, verdict, message, object, file, line }: Entry): string {
-  const place = [object, file && `${file}:${line}`].filter(Boolean).join(", ");
-  return `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${place && ` (${place})`}`;
+function describe({ topic, verdict, message, object, file, line }: ReportEntry): string {
+  const location = [object, file && `${file}:${line}`].filter(Boolean).join(", ");
+  return `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${location && ` (${location})`}`;
 }
 
-const openQuestion = ({ verdict, question }: Entry): readonly string[] =>
+const openQuestion = ({ verdict, question }: ReportEntry): readonly string[] =>
   question === undefined || verdict === "decided"
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function stateSection(unit: string, hosts: readonly Row[], notes: readonly Entry[]): Section {
-  const count = (wanted: Row["state"]) => hosts.filter(({ state }) => state === wanted).length;
+function stateSection(unit: string, hosts: readonly HostRow[], notes: readonly ReportEntry[]): ReportSection {
+  const count = (wanted: HostRow["state"]) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
     notes.flatMap((note) => note.hosts.map((host) => ({ host, note }))),
@@ -95,7 +95,7 @@ function stateSection(unit: string, hosts: readonly Row[], notes: readonly Entry
   };
 }
 
-function fileSection({ files }: Report): Section {
+function fileSection({ files }: ImportReport): ReportSection {
   const words = {
     edited: "kept, because it was edited; delete it to import it again",
     outdated: "out of date",
@@ -118,7 +118,7 @@ function proofSections({
   problems,
   skippedLines,
   sideBySide,
-}: Proof): readonly Section[] {
+}: Proof): readonly ReportSection[] {
   const failures = [...Map.groupBy(mismatches, ({ rule }) => rule)].map(([rule, all]) =>
     list(
       `${rule}: ${all.length} ${all.length === 1 ? "mismatch" : "mismatches"}`,
@@ -152,7 +152,7 @@ function proofSections({
   ];
 }
 
-function asText({ title, columns, rows }: Section): string {
+function asText({ title, columns, rows }: ReportSection): string {
   const widths = (columns ?? [])
     .slice(0, -1)
     .map((_, at) => rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), 0));
@@ -164,7 +164,7 @@ function asText({ title, columns, rows }: Section): string {
 
 const escape = (text: string): string => printable(text).replaceAll(/[\\`*_[\]<>|$&~]/g, "\\$&");
 
-function asMarkdown({ title, columns, rows }: Section): string {
+function asMarkdown({ title, columns, rows }: ReportSection): string {
   const lines = columns
     ? [columns, columns.map(() => "---"), ...rows].map((row) => `| ${row.map(escape).join(" | ")} |`)
     : rows.map(([item = ""]) => escape(item).replace(/^ */, "$&- "));

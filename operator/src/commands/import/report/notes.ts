@@ -1,14 +1,14 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
-import { keyOf, type SourceObject } from "../input/objects.ts";
+import { namespacedName, type SourceObject } from "../input/objects.ts";
 
 /** The verdicts of notes, the most urgent first. */
 export const verdicts = ["blocked", "decide", "not served", "differs", "no effect", "decided", "same"] as const;
-export type Verdict = (typeof verdicts)[number];
+export type NoteVerdict = (typeof verdicts)[number];
 
 /** A difference from nginx that a proof can observe. The proof accepts it only where a note names it. */
-export type Difference =
+export type KnownDifference =
   | "blocked"
   | "left-out"
   | "tidy"
@@ -31,16 +31,16 @@ export type Difference =
   | "no-session"
   | "sign-in-encoding";
 
-export type Subject = {
+export type NoteSubject = {
   /** The object that the note is about. Undefined if it is about the whole import. */
   readonly source?: SourceObject | undefined;
   /** An annotation without its prefix, a key of the ConfigMap, or a field of the spec. */
   readonly topic: string;
-  /** The path of the field in the object, if the topic does not tell it. */
+  /** The path of the field in the object, if the topic does not show it. */
   readonly path?: Path;
   /** The hosts that the note is about. Empty or undefined if it is about all. */
   readonly hosts?: readonly string[];
-  readonly difference?: Difference;
+  readonly difference?: KnownDifference;
 };
 
 /**
@@ -53,29 +53,29 @@ export const denial: Choices = { deny: "keep answering 403" };
 /** The answers for a guard that cannot be imported. */
 export const blockedChoices: Choices = { ...denial, open: "serve the requests without it" };
 
-export type Note = Subject & {
-  readonly verdict: Verdict;
+export type Note = NoteSubject & {
+  readonly verdict: NoteVerdict;
   readonly message: string;
   readonly question?: { readonly id: string; readonly choices: Choices };
   /** The user's answer to the question. */
   readonly answer?: string;
 };
 
-export type Notes = {
-  readonly add: (subject: Subject, verdict: Verdict, message: string) => void;
+export type ImportNotes = {
+  readonly add: (subject: NoteSubject, verdict: NoteVerdict, message: string) => void;
   /**
    * Adds a question to the report, and returns the user's answer. While there is none, the note's verdict is the
    * argument `open`, by default "decide".
    */
   readonly ask: (
-    subject: Subject,
+    subject: NoteSubject,
     message: string,
     choices: Choices,
     open?: "decide" | "blocked",
   ) => string | undefined;
   /** Asks the user to accept what the import does anyway. */
-  readonly confirm: (subject: Subject, message: string) => void;
-  readonly isAnswered: (subject: Subject) => boolean;
+  readonly confirm: (subject: NoteSubject, message: string) => void;
+  readonly isAnswered: (subject: NoteSubject) => boolean;
   readonly has: (source: SourceObject, topic: string) => boolean;
   readonly all: () => readonly Note[];
 };
@@ -94,25 +94,25 @@ const isChoice = (answer: string, choices: Choices): boolean =>
   Object.keys(choices).some((choice) => placeholders.get(choice)?.test(answer) ?? choice === answer);
 
 /** Policies of several kinds often share a name, so their ids have the kind. */
-function idOf({ source, topic }: Subject): string {
+function questionId({ source, topic }: NoteSubject): string {
   if (source === undefined) return topic;
   const kind = textOf(source.value["apiVersion"]).startsWith("gateway.") ? `${source.kind}/` : "";
-  return `${kind}${keyOf(source)}/${topic}`;
+  return `${kind}${namespacedName(source)}/${topic}`;
 }
 
-export function createNotes(decisions: Decisions): Notes {
+export function createImportNotes(decisions: Decisions): ImportNotes {
   const notes = new Map<string, Map<string, { readonly note: Note; readonly hosts: Set<string> }>>();
 
   function put(note: Note): void {
-    const id = idOf(note);
+    const id = questionId(note);
     const byMessage = notes.get(id) ?? new Map<string, { readonly note: Note; readonly hosts: Set<string> }>();
     const entry = byMessage.get(note.message) ?? { note, hosts: new Set<string>() };
     for (const host of note.hosts ?? []) entry.hosts.add(host);
     notes.set(id, byMessage.set(note.message, entry));
   }
 
-  const ask: Notes["ask"] = (subject, message, choices, open = "decide") => {
-    const id = idOf(subject);
+  const ask: ImportNotes["ask"] = (subject, message, choices, open = "decide") => {
+    const id = questionId(subject);
     const [answer, other] = decisions.get(id)?.filter((each) => isChoice(each, choices)) ?? [];
     if (other !== undefined) throw new ImportError(`the decision ${id} is both ${answer} and ${other}`);
     const question = { id, choices };
@@ -128,8 +128,8 @@ export function createNotes(decisions: Decisions): Notes {
     add: (subject, verdict, message) => put({ ...subject, verdict, message }),
     ask,
     confirm: (subject, message) => void ask(subject, message, { accept: "keep the result as it is" }),
-    isAnswered: (subject) => decisions.has(idOf(subject)),
-    has: (source, topic) => notes.has(idOf({ source, topic })),
+    isAnswered: (subject) => decisions.has(questionId(subject)),
+    has: (source, topic) => notes.has(questionId({ source, topic })),
     all: () =>
       [...notes.values()].flatMap((each) =>
         [...each.values()].map(({ note, hosts }) => ({ ...note, hosts: [...hosts] })),

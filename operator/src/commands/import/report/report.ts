@@ -1,5 +1,5 @@
 import { compareText } from "../../../core/lib/index.ts";
-import { dig, keyOf, type Place, textsOf, type Unreadable } from "../input/objects.ts";
+import { dig, type FileLocation, namespacedName, stringMapOf, type UnreadableDocument } from "../input/objects.ts";
 import type { Proof } from "../prove/proof.ts";
 import { type Note, verdicts } from "./notes.ts";
 
@@ -10,34 +10,34 @@ export type HostState = "ready" | "decide" | "blocked";
  */
 export type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
 
-export type Entry = Omit<Note, "source" | "hosts" | "path"> &
-  Partial<Place> & { readonly object?: string; readonly hosts: readonly string[] };
+export type ReportEntry = Omit<Note, "source" | "hosts" | "path"> &
+  Partial<FileLocation> & { readonly object?: string; readonly hosts: readonly string[] };
 
 /** `outdated`: the file is not as an import would leave it. */
 export type FileChange = { readonly file: string; readonly change: "written" | "removed" | "edited" | "outdated" };
 
-export type Report = {
+export type ImportReport = {
   readonly hosts: readonly { readonly host: string; readonly state: HostState }[];
   /** An import from Envoy Gateway has these in place of hosts. */
   readonly objects?: readonly ObjectState[];
-  readonly notes: readonly Entry[];
-  readonly unreadable: readonly Unreadable[];
+  readonly notes: readonly ReportEntry[];
+  readonly unreadable: readonly UnreadableDocument[];
   readonly files: readonly FileChange[];
   readonly proof?: Proof;
   readonly nextSteps: readonly string[];
 };
 
-export function entriesOf(notes: readonly Note[]): readonly Entry[] {
+export function toReportEntries(notes: readonly Note[]): readonly ReportEntry[] {
   // The notes are grouped by object, because finding a line in another object parses its document again.
   return [...Map.groupBy(notes, ({ source }) => source).values()]
     .flat()
-    .map((note): Entry => {
+    .map((note): ReportEntry => {
       const { source, hosts = [], path: _, ...rest } = note;
       return {
         ...rest,
         hosts: hosts.toSorted(compareText),
-        ...(source && { object: `${source.kind} ${keyOf(source)}` }),
-        ...placeOf(note),
+        ...(source && { object: `${source.kind} ${namespacedName(source)}` }),
+        ...locateNote(note),
       };
     })
     .toSorted(
@@ -48,10 +48,10 @@ export function entriesOf(notes: readonly Note[]): readonly Entry[] {
     );
 }
 
-function placeOf({ source, topic, path }: Note): Place | undefined {
+function locateNote({ source, topic, path }: Note): FileLocation | undefined {
   if (path !== undefined) return source?.locate?.(path);
   if (source?.kind === "ConfigMap") return source.locate?.(["data", topic]);
-  const annotation = textsOf(dig(source?.value, "metadata", "annotations"))
+  const annotation = stringMapOf(dig(source?.value, "metadata", "annotations"))
     .keys()
     .find((name) => name === topic || name.endsWith(`/${topic}`));
   return source?.locate?.(annotation === undefined ? ["spec", topic] : ["metadata", "annotations", annotation]);
@@ -62,9 +62,9 @@ function placeOf({ source, topic, path }: Note): Place | undefined {
  */
 export function hostStates(
   hosts: readonly string[],
-  notes: readonly Entry[],
+  notes: readonly ReportEntry[],
   broken: readonly string[],
-): Report["hosts"] {
+): ImportReport["hosts"] {
   const having = (state: HostState) => notes.flatMap((note) => (note.verdict === state ? note.hosts : []));
   const blocked = new Set([...having("blocked"), ...broken]);
   const undecided = new Set(having("decide"));
@@ -76,14 +76,14 @@ export function hostStates(
 /** The answers that preserve an object's behaviour in Envoy Gateway. Any other answer changes it. */
 const faithful = new Set(["except", "grant", "older", "apply"]);
 
-const differs = ({ verdict, answer }: Entry): boolean =>
+const differs = ({ verdict, answer }: ReportEntry): boolean =>
   verdict === "differs" || (answer !== undefined && !faithful.has(answer));
 
 /**
  * The state of each object that has notes. An object that still fails closed or behaves differently is not ready, even
  * if its questions are answered.
  */
-export function objectStates(notes: readonly Entry[]): NonNullable<Report["objects"]> {
+export function objectStates(notes: readonly ReportEntry[]): NonNullable<ImportReport["objects"]> {
   const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
   const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));
   const closed = asHosts.flatMap(({ hosts, answer }) => (answer === "deny" ? hosts : []));
@@ -95,7 +95,7 @@ export function objectStates(notes: readonly Entry[]): NonNullable<Report["objec
   }));
 }
 
-export const needsAttention = ({ notes, unreadable, files, proof }: Report): boolean =>
+export const needsAttention = ({ notes, unreadable, files, proof }: ImportReport): boolean =>
   notes.some(({ verdict }) => verdict === "blocked" || verdict === "decide") ||
   files.some(({ change }) => change === "outdated") ||
   unreadable.length > 0 ||

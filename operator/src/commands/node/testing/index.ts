@@ -1,8 +1,8 @@
 export {
   canMakeNetworks,
-  needNetworks,
   createNodeNetwork,
+  needNetworks,
   type NodeNetwork,
-  type Pod,
-  type PodAnswer,
+  type PodResponse,
+  type TestPod,
 } from "./node-network.ts";

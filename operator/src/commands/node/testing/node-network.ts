@@ -12,22 +12,22 @@ export type PodRequest = {
   readonly timeoutMs?: number;
 };
 
-export type PodAnswer =
+export type PodResponse =
   | { readonly kind: "response"; readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string }
   | { readonly kind: "failed"; readonly message: string };
 
-export type Pod = {
+export type TestPod = {
   readonly address: string;
   readonly address6: string;
   /** The name of its network namespace. */
   readonly namespace: string;
-  readonly send: (request: PodRequest | string) => Promise<PodAnswer>;
+  readonly send: (request: PodRequest | string) => Promise<PodResponse>;
 };
 
 /** A node with pods, each in a network namespace of its own. */
 export type NodeNetwork = {
   readonly addresses: readonly [string, string];
-  readonly pod: (name: string) => Pod;
+  readonly pod: (name: string) => TestPod;
   /**
    * Installs rules like kube-proxy's, which send connections for a Service's address and port to a pod. They replace
    * all earlier ones.
@@ -97,7 +97,7 @@ export async function createNodeNetwork(names: readonly string[], isBridged = fa
       ip("-n", node, "link", "add", "pods", "address", gatewayMac, "up", "type", "bridge");
       ip("-n", node, "address", "add", "10.1.0.1/24", "dev", "pods");
     }
-    const pods = new Map<string, Pod>();
+    const pods = new Map<string, TestPod>();
     for (const [index, name] of names.entries()) {
       const namespace = `${prefix}-${name}`;
       const [address, address6, link] = [`10.1.0.${11 + index}`, `fd00:1::${11 + index}`, `pod${index}`];
@@ -151,20 +151,20 @@ export async function createNodeNetwork(names: readonly string[], isBridged = fa
   }
 }
 
-type Message =
-  { readonly kind: "ready" } | { readonly kind: "answer"; readonly id: number; readonly answer: PodAnswer };
+type PodMessage =
+  { readonly kind: "ready" } | { readonly kind: "answer"; readonly id: number; readonly answer: PodResponse };
 
-async function startPod(namespace: string, name: string, children: ChildProcess[]): Promise<Pod["send"]> {
+async function startPod(namespace: string, name: string, children: ChildProcess[]): Promise<TestPod["send"]> {
   const program = fileURLToPath(new URL("pod.ts", import.meta.url));
   const child = spawn("ip", ["netns", "exec", namespace, process.execPath, program, name], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });
   children.push(child);
-  const waiting = new Map<number, (answer: PodAnswer) => void>();
+  const waiting = new Map<number, (answer: PodResponse) => void>();
   let last = 0;
   await new Promise<void>((resolve, reject) => {
     child.once("exit", () => reject(new Error(`the pod ${name} has ended`)));
-    child.on("message", (message: Message) => {
+    child.on("message", (message: PodMessage) => {
       if (message.kind === "ready") return resolve();
       waiting.get(message.id)?.(message.answer);
       waiting.delete(message.id);

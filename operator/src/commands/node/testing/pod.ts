@@ -1,6 +1,7 @@
-// A pod for tests: answers requests on port 8080, and sends those that its parent asks for. Started by `createNodeNetwork`.
+// A pod for tests: serves requests on port 8080, and sends those that its parent asks for. Started by
+// `createNodeNetwork`.
 import { Agent, createServer, request } from "node:http";
-import type { PodAnswer, PodRequest } from "./node-network.ts";
+import type { PodRequest, PodResponse } from "./node-network.ts";
 
 const [name = ""] = process.argv.slice(2);
 
@@ -31,7 +32,7 @@ createServer({ keepAliveTimeout: 60_000, joinDuplicateHeaders: true }, (incoming
 // The delay is long, because keep-alive probes would make an idle connection look busy.
 const kept = new Agent({ keepAlive: true, keepAliveMsecs: 60_000, maxSockets: 1 });
 
-const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodRequest): Promise<PodAnswer> =>
+const send = ({ url, headers, keepAlive, timeoutMs = 4_000 }: PodRequest): Promise<PodResponse> =>
   new Promise((resolve) => {
     const agent = keepAlive === true ? kept : false;
     const asked = request(url, { headers: { ...headers }, agent, timeout: timeoutMs }, (response) => {

@@ -1,6 +1,6 @@
 import type { DesiredStatus } from "../../../gatewayapi/index.ts";
 import type { RowContext } from "../../../inspect/overview/index.ts";
-import type { Member } from "../fleet.ts";
+import type { FleetMember } from "../fleet.ts";
 
 const condition = (type: string, status: string, reason: string, message = "") => ({ type, status, reason, message });
 const good = ["Accepted", "ResolvedRefs"].map((type) => condition(type, "True", type));
@@ -51,7 +51,7 @@ export const listenerSetStatus: DesiredStatus = {
 };
 
 /** A ListenerSet that the Gateway does not allow. */
-export const strangerStatus: DesiredStatus = {
+export const disallowedSetStatus: DesiredStatus = {
   kind: "ListenerSet",
   key: "apps/stranger",
   generation: 1,
@@ -84,7 +84,7 @@ export const routeStatus = (name: string, problem?: string): DesiredStatus => ({
   },
 });
 
-export const ready: Member = {
+export const ready: FleetMember = {
   spot: {
     kind: "placed",
     address: "127.0.0.1",
@@ -100,7 +100,7 @@ export const ready: Member = {
   restarts: 0,
 };
 
-export const context = (member: Member | undefined = ready): RowContext => ({
+export const context = (member: FleetMember | undefined = ready): RowContext => ({
   member: () => member,
   listeners: () => ({
     gateway: "demo/web",

@@ -1,12 +1,12 @@
 import { backend, envoyProxy, httpRouteFilter } from "./others.ts";
-import type { Catalog } from "./rulings.ts";
+import type { FieldCatalog } from "./rows.ts";
 import { envoyExtensionPolicy, securityPolicy } from "./security.ts";
 import { backendTrafficPolicy, clientTrafficPolicy } from "./traffic.ts";
 
-export { type Catalog, fieldsIn, type Ruling, settingsOf } from "./rulings.ts";
+export { type CatalogRow, convertPlainSettings, type FieldCatalog, fieldsOfRow } from "./rows.ts";
 
 /** The kinds of Envoy Gateway 1.10 that are converted. */
-export const catalogs: ReadonlyMap<string, Catalog> = new Map([
+export const catalogs: ReadonlyMap<string, FieldCatalog> = new Map([
   ["SecurityPolicy", securityPolicy],
   ["BackendTrafficPolicy", backendTrafficPolicy],
   ["ClientTrafficPolicy", clientTrafficPolicy],

@@ -1,7 +1,17 @@
 import { listOf, parseDurationMs } from "../../../../core/lib/index.ts";
 import { dig } from "../../input/objects.ts";
-import type { Field } from "../field.ts";
-import { asking, createCatalog, differs, leftOut, noEffect, oneOf, refused, same, setting } from "./rulings.ts";
+import type { SpecField } from "../field.ts";
+import {
+  createFieldCatalog,
+  differs,
+  leftOut,
+  needsConfirmation,
+  noEffect,
+  oneOf,
+  refused,
+  same,
+  setting,
+} from "./rows.ts";
 import { reference } from "./security.ts";
 
 const kubernetes = "provider.kubernetes";
@@ -9,7 +19,7 @@ const workload = `${kubernetes}.{envoyDeployment,envoyDaemonSet}`;
 const service = `${kubernetes}.envoyService`;
 const tracing = "telemetry.tracing";
 
-function utilization({ value }: Field): unknown {
+function utilization({ value }: SpecField): unknown {
   const of = (name: string) =>
     dig(
       listOf(value).find((metric) => dig(metric, "resource", "name") === name),
@@ -21,7 +31,7 @@ function utilization({ value }: Field): unknown {
 }
 
 /** `provider` counts as a guard, since its fields can keep the load balancer private. */
-export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
+export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
   same("mergeType=Replace|StrategicMerge|JSONMerge provider.type=Kubernetes", "the Gateway's MeshConfig"),
   noEffect("provider.{type=Host,host.*}", "gatewright standalone runs Envoy without a cluster"),
   setting(`${kubernetes}.envoyDeployment.replicas concurrency`, "proxy."),
@@ -150,14 +160,14 @@ export const envoyProxy = createCatalog(/^(provider|preserveRouteOrder|filterOrd
   differs("routingType=Service", "routeTo: ClusterIP, for the Services of the routes in the input"),
 ]);
 
-export const httpRouteFilter = createCatalog(/^/, [
+export const httpRouteFilter = createFieldCatalog(/^/, [
   same("directResponse.{statusCode,contentType,header.{set,add}[].{name,value}}", "directResponse"),
   differs(
     "directResponse.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
     "directResponse; commands such as %REQ()% stay text",
   ),
   same("urlRewrite.path.{type=ReplaceRegexMatch,replaceRegexMatch.substitution}", "pathRewrite"),
-  asking(
+  needsConfirmation(
     differs("urlRewrite.path.replaceRegexMatch.pattern", "pathRewrite; only the first match in a path is replaced"),
     ({ text = "" }) => !text.startsWith("^") || text.includes("|"),
   ),
@@ -174,7 +184,7 @@ export const httpRouteFilter = createCatalog(/^/, [
   leftOut("backendPriority", "name the standby in failover of a ServicePolicy"),
 ]);
 
-export const backend = createCatalog(/^/, [
+export const backend = createFieldCatalog(/^/, [
   same(
     "type=Endpoints|KubernetesService kubernetesService.{name,port} endpoints[].{ip.{address,port},fqdn.{hostname,port}}",
     "a Service",

@@ -1,19 +1,19 @@
 import {
-  asking,
-  createCatalog,
+  type CatalogRow,
+  createFieldCatalog,
   differs,
   leftOut,
+  needsConfirmation,
   noEffect,
   refused,
-  type Ruling,
   same,
-  targetRulings,
-} from "./rulings.ts";
+  targetRows,
+} from "./rows.ts";
 
 export const reference = "{group,kind,name,namespace}";
 
 /** The rows for the fields below `parent` that name a server. */
-export const serverRulings = (parent: string): readonly Ruling[] => [
+export const serverRows = (parent: string): readonly CatalogRow[] => [
   same(`${parent}.{backendRef,backendRefs[]}.{group,kind,name,namespace,port}`, "backendRef"),
   noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter can call only one server"),
   leftOut(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),
@@ -21,8 +21,8 @@ export const serverRulings = (parent: string): readonly Ruling[] => [
 
 const [provider, rule] = ["jwt.providers[]", "authorization.rules[]"];
 
-export const securityPolicy = createCatalog(/^(?!cors$)/, [
-  ...targetRulings,
+export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
+  ...targetRows,
   differs(
     "cors.{allowOrigins[],allowOriginRegexes[]}",
     "cors; responses get Vary: Origin, and lose the backend's Access-Control-Allow-Credentials unless allowCredentials is set",
@@ -41,7 +41,7 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   differs(`${provider}.remoteJWKS.uri`, "keysURL; the operator fetches the keys, so it must reach the provider"),
   same(`${provider}.remoteJWKS.cacheDuration`, "refreshInterval"),
   noEffect(`${provider}.remoteJWKS.failedRefetchDuration`, "a failed fetch is repeated within 10 s"),
-  ...serverRulings(`${provider}.remoteJWKS`),
+  ...serverRows(`${provider}.remoteJWKS`),
   leftOut("jwt.failOpen", "requests without a valid token get 401; with optional, those without any token pass"),
   refused(
     `${provider}.recomputeRoute extAuth.recomputeRoute`,
@@ -53,7 +53,7 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
     "oidc; users must log in once more. Only browsers get 302; other clients get 401. Set-Cookie has different names and comes with Cache-Control, and the login's cookies are removed from the Cookie header for backends",
   ),
   same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
-  ...serverRulings("oidc.provider"),
+  ...serverRows("oidc.provider"),
   same(
     `oidc.{clientID,{clientIDRef,clientSecret}.${reference},scopes[],cookieDomain,forwardAccessToken,refreshToken}`,
     "oidc",
@@ -78,7 +78,7 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   same("extAuth.{headersToExtAuth[],failOpen,timeout,statusOnError,http.{path,pathOverride}}", "ext_authz"),
   same("extAuth.bodyToExtAuth.{maxRequestBytes,packAsBytes}", "ext_authz"),
   differs("extAuth.http.headersToBackend[]", "ext_authz; the backend never gets the client's own value"),
-  ...serverRulings("extAuth.{http,grpc}"),
+  ...serverRows("extAuth.{http,grpc}"),
   noEffect(
     "extAuth.contextExtensions.*",
     "an HTTP server never gets it; a gRPC server can get it only as metadata of the call, if you agree",
@@ -100,16 +100,16 @@ export const securityPolicy = createCatalog(/^(?!cors$)/, [
   ),
 ]);
 
-export const envoyExtensionPolicy = createCatalog(/^/, [
-  ...targetRulings,
+export const envoyExtensionPolicy = createFieldCatalog(/^/, [
+  ...targetRows,
   same("lua[].{type=Inline|ValueRef,valueRef.{group,kind},filterContext.*}", "lua"),
-  asking(
+  needsConfirmation(
     differs(
       "lua[].{inline,valueRef.name}",
       "lua; the script is copied, runs in a sandbox after all guards, and returns 500 if it raises an error",
     ),
   ),
-  ...serverRulings("extProc[]"),
+  ...serverRows("extProc[]"),
   same(
     "extProc[].{failOpen,messageTimeout,shadowMode,statusOnError,metadata.{accessible,writable}Namespaces[]}",
     "ext_proc",
@@ -118,7 +118,7 @@ export const envoyExtensionPolicy = createCatalog(/^/, [
     "extProc[].processingMode.{allowModeOverride,{request,response}.{attributes[],body=Streamed|Buffered|FullDuplexStreamed}}",
     "ext_proc",
   ),
-  asking(
+  needsConfirmation(
     differs(
       "wasm[].code.{http,image}.url",
       "a TrafficExtension, which runs for all routes of the Gateway, also for those with a policy of their own",

@@ -1,20 +1,20 @@
 import { parseDurationMs, parseQuantity } from "../../../../core/lib/index.ts";
-import { type Field, specOf } from "../field.ts";
+import { type SpecField, specFieldOf } from "../field.ts";
 import {
-  asking,
-  createCatalog,
+  createFieldCatalog,
   differs,
   leftOut,
+  needsConfirmation,
   noEffect,
   oneOf,
   refused,
   same,
   setting,
-  targetRulings,
-} from "./rulings.ts";
+  targetRows,
+} from "./rows.ts";
 import { reference } from "./security.ts";
 
-const pings = (keepalive: Field): unknown =>
+const pings = (keepalive: SpecField): unknown =>
   parseDurationMs(keepalive.at("interval").text ?? "")
     ? { pingInterval: keepalive.at("interval").text, pingTimeout: keepalive.at("timeout").text }
     : undefined;
@@ -32,8 +32,8 @@ const http2 = (parent: string) => [
   leftOut("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
 ];
 
-function hashBy(hash: Field): unknown {
-  const named = (type: string, ...fields: readonly Field[]) =>
+function hashBy(hash: SpecField): unknown {
+  const named = (type: string, ...fields: readonly SpecField[]) =>
     fields.filter(({ isSet }) => isSet).map((field) => ({ type, name: field.at("name").text }));
   if (hash.at("type").text === "SourceIP") return [{ type: "ClientAddress" }];
   return [
@@ -46,11 +46,11 @@ function hashBy(hash: Field): unknown {
 const limit = "rateLimit.{local,global}.rules[]";
 const [active, passive] = ["healthCheck.active", "healthCheck.passive"];
 const override = "responseOverride[]";
-const isLongCheck = ({ text = "" }: Field): boolean => (parseDurationMs(text) ?? 0) > 5_000;
+const isLongCheck = ({ text = "" }: SpecField): boolean => (parseDurationMs(text) ?? 0) > 5_000;
 const noPanic = "unhealthy endpoints get no requests, even if all are unhealthy";
 
-export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/, [
-  ...targetRulings,
+export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffer)$/, [
+  ...targetRows,
   same(
     `rateLimit.type=Local|Global ${limit}.{shadowMode,limit.unit=Second|Minute|Hour|Day|Week|Month|Year}`,
     "a rate limit",
@@ -117,12 +117,12 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     "retry.{numRetries,retryOn.httpStatusCodes[],perRetry.{timeout,backOff.baseInterval}}",
     "routeDefaults of the Gateway",
   ),
-  asking(
+  needsConfirmation(
     differs("retry.retryOn.triggers[]", "failed connections are always retried, and resets only for safe methods"),
     ({ text = "" }) => !/^(connect-failure|refused-stream|retriable-(status-codes|4xx))$/.test(text),
   ),
   differs("retry.{perRetry.backOff.maxInterval,numAttemptsPerPriority}", "Envoy's default applies"),
-  asking(
+  needsConfirmation(
     differs("httpUpgrade[].type", "clients.upgrades, for all routes of the Gateway; WebSocket is always allowed"),
     ({ text = "" }) => text.toLowerCase() !== "websocket",
   ),
@@ -159,17 +159,17 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
   setting("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
   setting("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
-  asking(
+  needsConfirmation(
     differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
     ({ value }) => value !== 1024,
   ),
   leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
   leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
-  asking(
+  needsConfirmation(
     setting(`${active}.type=HTTP|TCP|GRPC`, "healthCheck", oneOf({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }), noPanic),
   ),
   setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
-  asking(
+  needsConfirmation(
     setting(
       `${active}.timeout`,
       "healthCheck.",
@@ -178,9 +178,9 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     ),
     isLongCheck,
   ),
-  asking(
+  needsConfirmation(
     setting(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
-    ({ source }) => !specOf(source).at(`${active}.http.expectedStatuses`).isSet,
+    ({ source }) => !specFieldOf(source).at(`${active}.http.expectedStatuses`).isSet,
   ),
   setting(`${active}.http.hostname`, "healthCheck.http.host"),
   setting(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
@@ -194,7 +194,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
   setting(`${passive}.consecutive5XxErrors`, "outlierDetection.consecutiveErrors"),
   setting(`${passive}.baseEjectionTime`, "outlierDetection.ejectionTime"),
   setting(`${passive}.maxEjectionPercent`, "outlierDetection."),
-  asking(
+  needsConfirmation(
     setting(
       `${passive}.{interval,consecutiveGatewayErrors,consecutiveLocalOriginFailures,failurePercentageThreshold,splitExternalLocalOriginErrors,alwaysEjectOneEndpoint}`,
       "outlierDetection",
@@ -203,7 +203,7 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
     ),
     ({ path, value }) => path.at(-1) !== "interval" && Boolean(value),
   ),
-  asking(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
+  needsConfirmation(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
   leftOut("admissionControl()", "write loadShedding in a ServicePolicy"),
   setting("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
   setting("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
@@ -231,10 +231,10 @@ export const backendTrafficPolicy = createCatalog(/^(rateLimit|requestBuffer)$/,
 
 const validation = "tls.clientValidation";
 const [early, late] = ["headers.earlyRequestHeaders", "headers.lateResponseHeaders"];
-const kibibytes = ({ text = "" }: Field) => Math.ceil((parseQuantity(text) ?? 0) / 1024);
+const kibibytes = ({ text = "" }: SpecField) => Math.ceil((parseQuantity(text) ?? 0) / 1024);
 
-export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
-  ...targetRulings,
+export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
+  ...targetRows,
   setting("clientIPDetection.xForwardedFor.trustedCIDRs.*", "clients.trustedProxies.addresses"),
   // Envoy Gateway treats 0 as 1.
   setting("clientIPDetection.xForwardedFor.numTrustedHops", "clients.trustedProxies.hops", ({ value }) => value || 1),
@@ -255,7 +255,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   ),
 
   same("tls.{minVersion,maxVersion,alpnProtocols[]}", "options of the listener"),
-  asking(differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers")),
+  needsConfirmation(differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers")),
   same(
     `${validation}.{caCertificateRefs[].${reference},optional,mode=RequireAndVerify|VerifyIfGiven}`,
     "the option client-ca",
@@ -283,7 +283,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
   setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
   setting("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
-  asking(differs("path.escapedSlashesAction", "the client is redirected to the path with /")),
+  needsConfirmation(differs("path.escapedSlashesAction", "the client is redirected to the path with /")),
   setting(
     "headers.withUnderscoresAction",
     "clients.headersWithUnderscores",
@@ -315,7 +315,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
     "header_mutation; responses that the Gateway's guards generate lack these changes",
   ),
   leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
-  asking(differs("headers.host.*", "a dot at the end of the host is always removed")),
+  needsConfirmation(differs("headers.host.*", "a dot at the end of the host is always removed")),
   differs("headers.enableEnvoyHeaders", "Gatewright's default applies"),
   differs(
     "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
@@ -336,7 +336,7 @@ export const clientTrafficPolicy = createCatalog(/^(tls|clientIPDetection|proxyP
   ...http2("clients."),
   setting("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
   setting("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
-  asking(
+  needsConfirmation(
     differs(
       "timeout.{http.{requestReceivedTimeout,requestHeadersReceivedTimeout},tcp.{tlsHandshakeTimeout,connectionInspectionTimeout}}",
       "a handshake may take 10 s and headers 60 s; only the idle timeout limits a body",

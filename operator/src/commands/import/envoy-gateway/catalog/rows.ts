@@ -1,8 +1,8 @@
 // The rows of the tables that give each field of Envoy Gateway's kinds a verdict.
 import { type Fields, fieldsOf, isFields } from "../../../../core/lib/index.ts";
-import { type Field, merged, nested } from "../field.ts";
+import { deepMerge, nestUnder, type SpecField } from "../field.ts";
 
-export type Ruling = {
+export type CatalogRow = {
   /**
    * The fields, separated by spaces. `a.{b,c}` is short for `a.b a.c`, `a[]` is each item of a list, `a.*` is `a` with
    * all that it has, `a()` is `a` without fields, and `a=x|y` is `a` with one of these values.
@@ -19,18 +19,18 @@ export type Ruling = {
    * For a field that behaves differently: whether the difference can refuse, admit or reroute a request, so that the
    * user must confirm it.
    */
-  readonly isRisky?: (field: Field) => boolean;
+  readonly isRisky?: (field: SpecField) => boolean;
   /**
    * For a plain setting: the path that it gets in the converted spec. After a trailing dot, the field's own name is
    * appended.
    */
   readonly to?: string;
-  readonly convert?: (field: Field) => unknown;
+  readonly convert?: (field: SpecField) => unknown;
 };
 
 const row =
-  (verdict: Ruling["verdict"]) =>
-  (fields: string, message: string): Ruling => ({ fields, verdict, message });
+  (verdict: CatalogRow["verdict"]) =>
+  (fields: string, message: string): CatalogRow => ({ fields, verdict, message });
 
 export const same = row("same");
 export const differs = row("differs");
@@ -39,10 +39,13 @@ export const leftOut = row("left out");
 export const refused = row("refused");
 
 /** Turns a difference into a question for the user: for all values, or only for those that `isRisky` selects. */
-export const asking = (ruling: Ruling, isRisky: Ruling["isRisky"] = () => true): Ruling => ({ ...ruling, isRisky });
+export const needsConfirmation = (ruling: CatalogRow, isRisky: CatalogRow["isRisky"] = () => true): CatalogRow => ({
+  ...ruling,
+  isRisky,
+});
 
 /** A row for plain settings, which become fields of a MeshConfig or a ServicePolicy. */
-export function setting(fields: string, to: string, convert?: Ruling["convert"], difference?: string): Ruling {
+export function setting(fields: string, to: string, convert?: CatalogRow["convert"], difference?: string): CatalogRow {
   const message = [to.replace(/\.$/, ""), difference ?? []].flat().join("; ");
   return { fields, verdict: difference === undefined ? "same" : "differs", message, to, ...(convert && { convert }) };
 }
@@ -50,10 +53,10 @@ export function setting(fields: string, to: string, convert?: Ruling["convert"],
 /** Converts a value by a table. */
 export const oneOf =
   (values: Fields) =>
-  ({ text = "" }: Field): unknown =>
+  ({ text = "" }: SpecField): unknown =>
     Object.hasOwn(values, text) ? values[text] : undefined;
 
-export const targetRulings: readonly Ruling[] = [
+export const targetRows: readonly CatalogRow[] = [
   same("{targetRef,targetRefs[]}.{group,kind,name,sectionName}", "targetRefs"),
   same(
     "targetSelectors[].{group,kind,matchLabels.*,matchExpressions[].{key,operator,values[]}}",
@@ -66,12 +69,12 @@ export const targetRulings: readonly Ruling[] = [
   same("mergeType=StrategicMerge|JSONMerge", "the routes in the input get the result of the merge"),
 ];
 
-export type Catalog = {
-  readonly rulings: readonly Ruling[];
+export type FieldCatalog = {
+  readonly rulings: readonly CatalogRow[];
   /** Matches the names of the features that are guards. */
   readonly guards: RegExp;
-  /** Each field that is set, with its ruling. The ruling is undefined if the catalog lacks the field. */
-  readonly judge: (field: Field) => readonly { readonly field: Field; readonly ruling?: Ruling }[];
+  /** Each field that is set, with its row. The row is undefined if the catalog lacks the field. */
+  readonly judge: (field: SpecField) => readonly { readonly field: SpecField; readonly ruling?: CatalogRow }[];
 };
 
 function expand(pattern: string): readonly string[] {
@@ -80,11 +83,11 @@ function expand(pattern: string): readonly string[] {
   return [...new Set(choices.split(",").flatMap((choice) => expand(pattern.replace(whole, choice))))];
 }
 
-export const fieldsIn = ({ fields }: Ruling): readonly string[] => fields.split(" ").flatMap(expand);
+export const fieldsOfRow = ({ fields }: CatalogRow): readonly string[] => fields.split(" ").flatMap(expand);
 
-export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catalog {
+export function createFieldCatalog(guards: RegExp, rulings: readonly CatalogRow[]): FieldCatalog {
   const entries = rulings.flatMap((ruling) =>
-    fieldsIn(ruling).map((pattern) => {
+    fieldsOfRow(ruling).map((pattern) => {
       const [topic = "", values] = pattern.split("=");
       return { topic, values: values?.split("|"), ruling };
     }),
@@ -95,7 +98,7 @@ export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catal
     entries.flatMap(({ topic }) => [...topic.matchAll(/[.[]/g)].map(({ index }) => topic.slice(0, index + 1))),
   );
 
-  const judge: Catalog["judge"] = (field) => {
+  const judge: FieldCatalog["judge"] = (field) => {
     const { topic, value, text } = field;
     if (!field.isSet) return [];
     const whole = byTopic.get(`${topic}.*`)?.[0];
@@ -114,12 +117,12 @@ export function createCatalog(guards: RegExp, rulings: readonly Ruling[]): Catal
 }
 
 /** The spec that the plain settings of an object become. */
-export function settingsOf({ judge }: Catalog, spec: Field): Fields {
+export function convertPlainSettings({ judge }: FieldCatalog, spec: SpecField): Fields {
   const parts = judge(spec).flatMap(({ field, ruling }) => {
     if (ruling?.to === undefined) return [];
     const value = ruling.convert ? ruling.convert(field) : field.value;
     const names = ruling.to.split(".").map((name) => name || String(field.path.at(-1)));
-    return value === undefined ? [] : [nested(names, value)];
+    return value === undefined ? [] : [nestUnder(names, value)];
   });
-  return fieldsOf(parts.reduce(merged, {}));
+  return fieldsOf(parts.reduce(deepMerge, {}));
 }

@@ -1,0 +1,388 @@
+// In Envoy Gateway, the most specific policy replaces the others. Our filters add up instead, so a filter gets
+// exceptions for the routes and rules whose own policy replaces it.
+//
+// An excepted route could get more paths later, and a new route could take over an excepted rule's paths. So a guard
+// gets exceptions only with the user's consent. The alternatives are worse. Attaching the Gateway's filters to each
+// route would leave new routes unprotected. Selectors cannot exclude a route by name, miss new namespaces, and apply at
+// all parents. A field that switches a Gateway's filter off would let any route remove its guards.
+//
+// The import writes a second Gateway, because each parent has exactly one controller, and tools such as external-dns
+// rely on that.
+import { namespacedName, type SourceObject } from "../input/objects.ts";
+import type { ImportNotes } from "../report/notes.ts";
+import {
+  closedFilter,
+  closedPurpose,
+  describeObject,
+  type EnvoyGatewayConversion,
+  importedName,
+  isGranted,
+  type PolicyFilter,
+} from "./conversion.ts";
+import {
+  canBeExcepted,
+  coversWholeWildcard,
+  exceptionsFor,
+  formatMatchScope,
+  type MatchScope,
+  matchScopesOf,
+  mayOverlapException,
+} from "./exceptions.ts";
+import { type SpecField, specFieldOf } from "./field.ts";
+import type { FilterWriter } from "./filter-writer.ts";
+import { objectsSelectedBy, type PolicyIndex, type PolicyTargetRef, toPolicyTarget } from "./policies.ts";
+import {
+  choosesNamespace,
+  hostnamesAt,
+  isHttpKind,
+  mayRefuseRoute,
+  routeKinds,
+  type SourceListener,
+  type SourceRoute,
+  type Topology,
+} from "./topology.ts";
+import { isGuardFeature } from "./verdicts.ts";
+
+export type AttachingConversion = EnvoyGatewayConversion & Topology & { readonly writer: FilterWriter };
+
+/** A filter with the requests that skip it. */
+type AttachedFilter = { readonly filter: PolicyFilter; readonly excepted: MatchScope[] };
+
+/** An HTTPFilter can have 32 exceptions, and an address list may need one of them itself. */
+const maxExceptions = 31;
+
+const has = (filters: readonly PolicyFilter[], { key }: PolicyFilter): boolean =>
+  filters.some((each) => each.key === key);
+const distinct = (filters: readonly PolicyFilter[]): readonly PolicyFilter[] =>
+  filters.filter((filter, index) => !has(filters.slice(0, index), filter));
+
+/** The features that concern only HTTP. */
+const httpFeatures = /^(cors|csrf|basicAuth|apiKeyAuth|jwt|oidc|extAuth)$/;
+
+/** The filters whose features Envoy Gateway applies to a listener, or to a target of this kind. */
+function applicableFilters(
+  { notes }: AttachingConversion,
+  filters: readonly PolicyFilter[],
+  kind: string,
+  listener?: SourceListener,
+): readonly PolicyFilter[] {
+  const isHttp = listener?.isHttp ?? (isHttpKind(kind) || !routeKinds.includes(kind));
+  return filters.flatMap((filter) => {
+    const { field, spec } = filter;
+    // Only a rule can have an idle timeout. A Gateway gets a setting instead.
+    if ("idleTimeout" in spec) return isHttpKind(kind) ? filter : [];
+    if (field.feature === "tls" && listener?.field.at("tls").isSet === false) return [];
+    if (isHttp) return filter;
+    if (field.source.kind === "ClientTrafficPolicy") return filter.purpose === closedPurpose ? filter : [];
+    if (field.source.kind !== "SecurityPolicy" || httpFeatures.test(field.feature)) return [];
+    if ("rbac" in spec) return filter;
+    notes.confirm(
+      field.subject,
+      "TCP, TLS and UDP refuse all clients, since the policy has rules that need an HTTP request: give these listeners a list of IP ranges",
+    );
+    return closedFilter(field);
+  });
+}
+
+/** Attaches a filter to listeners of a Gateway, or to the Gateway itself if these are all of them. */
+export function attachToListeners(
+  context: AttachingConversion,
+  filter: PolicyFilter,
+  listeners: readonly SourceListener[],
+  except: readonly MatchScope[] = [],
+): void {
+  const { writer, notes } = context;
+  const [{ gateway } = {}] = listeners;
+  if (gateway === undefined) return;
+  const attach = (target: PolicyTargetRef) =>
+    writer.attach(filter, { ...target, name: importedName(context, target.name) }, exceptionsFor(except));
+  const all = context.listeners.filter((listener) => listener.gateway === gateway);
+  if (all.every((listener) => listener.isHttp && listeners.includes(listener))) return attach(toPolicyTarget(gateway));
+  for (const { parent, name } of listeners) attach(toPolicyTarget(parent, name));
+  const mayHaveSets = (specFieldOf(gateway).at("allowedListeners.namespaces.from").text ?? "None") !== "None";
+  const message = `its filters target single listeners of ${describeObject(gateway)}: import again when you add a listener`;
+  const subject = { source: filter.field.source, topic: "listeners" };
+  if (mayHaveSets && isGuardFeature(filter.field)) notes.confirm(subject, `${message} or a ListenerSet`);
+  else notes.add(subject, "differs", message);
+}
+
+/**
+ * An exception stays in effect when routes are edited later, so the user must agree before a guard gets one. A saved
+ * answer must not allow another namespace, or a catch-all rule, to skip the guard.
+ */
+function maySkip(
+  notes: ImportNotes,
+  { field }: PolicyFilter,
+  policy: SourceObject,
+  scopes: readonly MatchScope[] = [],
+): boolean {
+  if (!isGuardFeature(field)) return true;
+  const { source } = field;
+  const topic = [
+    "replaced",
+    policy.namespace === source.namespace ? [] : policy.namespace,
+    scopes.some(coversWholeWildcard) ? "ALL" : [],
+  ]
+    .flat()
+    .join("/");
+  const where = scopes.map(formatMatchScope).join(", ") || "its listener";
+  const why = `${describeObject(policy)} replaces it for ${where}; until you decide, these requests must pass both`;
+  const choices = {
+    except: scopes.some(({ routeName }) => routeName)
+      ? "the route skips this policy's guards, also for the hosts and paths that it gets later"
+      : "they skip this policy's guards, also if another route gets them, now or later",
+    both: "they pass the guards of both policies",
+  };
+  return notes.ask({ source, topic }, why, choices) === "except";
+}
+
+/** Lets the requests of a rule skip the filters that its own policy replaces. */
+function exempt(
+  { notes }: AttachingConversion,
+  attached: readonly AttachedFilter[],
+  wanted: readonly PolicyFilter[],
+  scopes: readonly MatchScope[],
+  policy: SourceObject,
+): void {
+  const isLacking = ({ filter }: AttachedFilter) => !has(wanted, filter);
+  // A guard may need what an earlier one has verified, so the guards are replaced together.
+  const replacesGuards = attached.some((each) => isGuardFeature(each.filter.field) && isLacking(each));
+  for (const each of attached) {
+    const { field } = each.filter;
+    if (isGuardFeature(field) ? !replacesGuards : !isLacking(each)) continue;
+    const isPossible =
+      scopes.length > 0 &&
+      scopes.every(canBeExcepted) &&
+      exceptionsFor([...each.excepted, ...scopes]).length <= maxExceptions;
+    if (isPossible && maySkip(notes, each.filter, policy, scopes)) each.excepted.push(...scopes);
+    else if (!isPossible && isLacking(each))
+      notes.confirm(
+        { source: policy, topic: "replaces" },
+        `its requests also pass ${field.feature} of ${describeObject(field.source)}: no exception fits the matches of its rules`,
+      );
+  }
+}
+
+/** The filters that every request of a rule is certain to pass. */
+const certainFilters = (attached: readonly AttachedFilter[], scopes: readonly MatchScope[]): readonly PolicyFilter[] =>
+  attached.flatMap(({ filter, excepted }) =>
+    excepted.some((each) => scopes.some((scope) => mayOverlapException(scope, each))) ? [] : filter,
+  );
+
+const matchScopesAt = ({ source }: SourceRoute, rule: SpecField, listener?: SourceListener) =>
+  isHttpKind(source.kind) ? matchScopesOf(rule, hostnamesAt(source, listener)) : [];
+
+/** Writes the selectors for routes, so that later routes get the filters too. Returns the filters of known routes. */
+function attachBySelectors(
+  context: AttachingConversion,
+  policies: PolicyIndex,
+): ReadonlyMap<SourceObject, readonly PolicyFilter[]> {
+  const { all, writer, notes } = context;
+  const selected = new Map<SourceObject, readonly PolicyFilter[]>();
+  const granting = all("ReferenceGrant").map(({ namespace }) => namespace);
+  for (const selector of policies.all.flatMap((policy) => specFieldOf(policy).at("targetSelectors").items)) {
+    const { source: policy } = selector;
+    const kind = selector.at("kind").text ?? "";
+    if (!routeKinds.includes(kind)) continue;
+    const filters = applicableFilters(context, policies.filtersOf([policy]), kind);
+    const labels = {
+      matchLabels: selector.at("matchLabels").value,
+      matchExpressions: selector.at("matchExpressions").value,
+    };
+    const namespaces = [...new Set([policy.namespace, ...granting])].filter(
+      (namespace) =>
+        choosesNamespace(context, selector.at("namespaces"), namespace) &&
+        isGranted(context, policy, { kind, namespace }),
+    );
+    for (const namespace of namespaces)
+      for (const filter of filters) writer.select(filter, namespace, { kind, ...labels });
+    for (const route of objectsSelectedBy(context, selector).filter(({ namespace }) => namespaces.includes(namespace)))
+      selected.set(route, [...(selected.get(route) ?? []), ...filters]);
+    if (
+      (selector.at("namespaces.from").text ?? "Same") !== "Same" &&
+      filters.some(({ field }) => isGuardFeature(field))
+    )
+      notes.confirm(
+        selector.at("namespaces.from").subject,
+        `its guards apply only in these namespaces, whose ReferenceGrants are in the input: ${namespaces.join(", ")}`,
+      );
+  }
+  return selected;
+}
+
+/**
+ * Attaches to a route and its rules the filters that they need and do not already get from their listeners or from
+ * selectors.
+ */
+function attachToRoute(
+  context: AttachingConversion,
+  policies: PolicyIndex,
+  route: SourceRoute,
+  above: ReadonlyMap<SourceListener, readonly AttachedFilter[]>,
+  selected: readonly PolicyFilter[],
+): void {
+  const { source, rules } = route;
+  const listeners = route.listeners.length > 0 ? route.listeners : [undefined];
+  const wantedBy = (rule?: SpecField, at: readonly (SourceListener | undefined)[] = listeners) =>
+    at.flatMap((listener) =>
+      applicableFilters(context, policies.filtersOf(policies.chain(route, rule, listener)), source.kind),
+    );
+  const missingAt = (rule?: SpecField) =>
+    listeners.flatMap((listener) => {
+      const scopes = rule === undefined ? [] : matchScopesAt(route, rule, listener);
+      const present = [...selected, ...certainFilters((listener && above.get(listener)) ?? [], scopes)];
+      return wantedBy(rule, [listener]).filter((filter) => !has(present, filter));
+    });
+  const nameOf = (rule: SpecField) => (isHttpKind(source.kind) ? rule.at("name").text : undefined);
+  const policyOf = (rule: SpecField) =>
+    nameOf(rule) === undefined ? undefined : policies.of(toPolicyTarget(source, nameOf(rule)));
+  const hasOwn = policies.of(toPolicyTarget(source)) !== undefined;
+  const shared = rules.filter((rule) => policyOf(rule) === undefined && (hasOwn || nameOf(rule) === undefined));
+  const attached = distinct([undefined, ...shared].flatMap((rule) => missingAt(rule))).map(
+    (filter): AttachedFilter => ({ filter, excepted: [] }),
+  );
+  const target = { ...toPolicyTarget(source), name: route.name };
+  for (const rule of rules) {
+    const policy = policyOf(rule);
+    const scopes = matchScopesAt(route, rule);
+    const isTaken = shared
+      .flatMap((other) => matchScopesAt(route, other))
+      .some((other) => scopes.some((each) => mayOverlapException(other, each)));
+    if (policy !== undefined) exempt(context, attached, wantedBy(rule), isTaken ? [] : scopes, policy);
+    for (const { field } of selected.filter((filter) => !has(wantedBy(rule), filter)))
+      context.notes.confirm(
+        { source: field.source, topic: "targetSelectors" },
+        `${describeObject(source)} gets ${field.feature} by its labels, although another policy takes precedence there`,
+      );
+  }
+  for (const rule of rules.filter((each) => !shared.includes(each))) {
+    const present = certainFilters(attached, matchScopesAt(route, rule));
+    for (const filter of distinct(missingAt(rule)).filter((each) => !has(present, each)))
+      context.writer.attach(filter, { ...target, sectionName: nameOf(rule) });
+  }
+  for (const { filter, excepted } of attached) context.writer.attach(filter, target, exceptionsFor(excepted));
+}
+
+/**
+ * Attaches the filters of the policies whose targets are not in the input. We cannot tell which policies these replace.
+ */
+function attachToMissingTargets(context: AttachingConversion, policies: PolicyIndex): void {
+  const { lookup, notes, writer } = context;
+  const isRoute = ({ kind }: PolicyTargetRef) => routeKinds.includes(kind);
+  const hasGatewayFilters = policies.winners.some(
+    ([target, policy]) =>
+      !isRoute(target) && context.verdicts.isUsed(policy) && policies.filtersOf([policy]).length > 0,
+  );
+  for (const [target, policy] of policies.winners) {
+    if (lookup(target.kind, namespacedName(target)) !== undefined) continue;
+    const name = isRoute(target) ? target.name : importedName(context, target.name);
+    for (const filter of applicableFilters(context, policies.filtersOf([policy]), target.kind))
+      writer.attach(filter, { ...target, name });
+    const subject = { source: policy, topic: "targetRefs" };
+    const missing = `${target.kind} ${namespacedName(target)} is not in the input`;
+    if (!isRoute(target)) notes.confirm(subject, `${missing}: its filters target ${name}, which you must write`);
+    else if (hasGatewayFilters || target.sectionName !== undefined)
+      notes.confirm(subject, `${missing}, so its requests also pass the policies that this one replaces`);
+    else notes.add(subject, "differs", `${missing}: it gets the filters, but its Services get no settings`);
+  }
+}
+
+/** The parts of a route that get their exceptions together: the whole route if one policy has all its rules, or else each rule. */
+function exceptionUnitsOf(policies: PolicyIndex, route: SourceRoute, listener: SourceListener) {
+  const parts = route.rules.map((rule) => ({ rule, regions: matchScopesAt(route, rule, listener) }));
+  if (new Set(route.rules.map((rule) => policies.chain(route, rule, listener).at(-1))).size > 1) return parts;
+  const scopes = parts.flatMap((part) => part.regions).map((scope) => ({ ...scope, routeName: route.name }));
+  return parts.slice(0, 1).map(({ rule }) => ({ rule, regions: scopes }));
+}
+
+/** The filters of each listener, with the exceptions for the routes whose policies replace them. */
+function listenerFilters(
+  context: AttachingConversion,
+  policies: PolicyIndex,
+): ReadonlyMap<SourceListener, readonly AttachedFilter[]> {
+  const { listeners, routes } = context;
+  const above = new Map(
+    listeners.map((listener) => {
+      const filters = policies.filtersOf([policies.above(listener) ?? []].flat());
+      return [
+        listener,
+        distinct(applicableFilters(context, filters, "Gateway", listener)).map(
+          (filter): AttachedFilter => ({ filter, excepted: [] }),
+        ),
+      ];
+    }),
+  );
+  for (const route of routes)
+    for (const listener of route.listeners)
+      for (const { rule, regions: scopes } of exceptionUnitsOf(policies, route, listener)) {
+        const chain = policies.chain(route, rule, listener);
+        const [own, attached = []] = [chain.at(-1), above.get(listener)];
+        if (own === undefined || own === policies.above(listener)) continue;
+        const wanted = policies.filtersOf(chain);
+        // If the listener does not admit the route, another route gets these requests, and an exception would leave
+        // that route unprotected.
+        const isGuardReplaced = attached.some(({ filter }) => isGuardFeature(filter.field) && !has(wanted, filter));
+        if (isGuardReplaced && mayRefuseRoute(context, listener, route)) {
+          context.notes.confirm(
+            { source: own, topic: "replaces" },
+            `its requests also pass the policy of the listener, which may refuse the route: add Namespace ${route.source.namespace} to the input`,
+          );
+          continue;
+        }
+        if (!listener.isHttp) {
+          // Such a listener serves one route. Only an address list of that route replaces the listener's.
+          if (applicableFilters(context, wanted, route.source.kind).length === 0) continue;
+          if (routes.every((other) => other === route || !other.listeners.includes(listener))) {
+            above.set(
+              listener,
+              attached.filter(({ filter }) => has(wanted, filter) || !maySkip(context.notes, filter, own)),
+            );
+            continue;
+          }
+        }
+        exempt(context, attached, wanted, scopes, own);
+        const isGuarded = certainFilters(attached, scopes).some(({ field }) => isGuardFeature(field));
+        if (
+          isGuarded &&
+          wanted.some((filter) => filter.purpose === "cors" && !attached.some((each) => each.filter.key === filter.key))
+        )
+          context.notes.confirm(
+            { source: own, topic: "cors" },
+            "CORS preflights must pass the guards of the Gateway first, and a refusal by those guards lacks this policy's Access-Control-* headers",
+          );
+      }
+  return above;
+}
+
+export function attachPolicyFilters(context: AttachingConversion, policies: PolicyIndex): void {
+  const { routes } = context;
+  if (policies.all.length === 0) return;
+  const above = listenerFilters(context, policies);
+  const groups = Map.groupBy(
+    [...above].flatMap(([listener, attached]) => attached.map((each) => ({ listener, ...each }))),
+    ({ listener, filter, excepted }) =>
+      JSON.stringify([
+        namespacedName(listener.gateway),
+        namespacedName(filter.field.source),
+        filter.key,
+        exceptionsFor(excepted),
+      ]),
+  );
+  for (const group of groups.values()) {
+    const [first] = group;
+    if (first)
+      attachToListeners(
+        context,
+        first.filter,
+        group.map(({ listener }) => listener),
+        first.excepted,
+      );
+  }
+  const selected = attachBySelectors(context, policies);
+  for (const route of routes) {
+    // A copy that exists alongside its original route has no labels.
+    const byLabels = route.name === route.source.name ? selected.get(route.source) : undefined;
+    attachToRoute(context, policies, route, above, byLabels ?? []);
+  }
+  attachToMissingTargets(context, policies);
+}
