@@ -1,6 +1,6 @@
 // mTLS as the charts install it, in a lab with two nodes. Clients run on the second node; the backend and the Gateway on the first.
 import assert from "node:assert/strict";
-import { createTrust, formatTrust, type Trust } from "../../operator/src/cluster/identity/trust.ts";
+import { type CaTrust, createTrust, formatTrust } from "../../operator/src/cluster/identity/trust.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { mustRun } from "../lab/index.ts";
@@ -218,7 +218,7 @@ function describeMtls(): void {
       await hashes();
     }
     const [before, old, next] = [await hashes(), await published(), await createTrust(Date.now())];
-    const both: Trust = { ...next, bundle: old + next.bundle };
+    const both: CaTrust = { ...next, bundle: old + next.bundle };
     const statuses = await statusesDuring(async () => {
       await store({ "ca.crt": formatTrust(both)["ca.crt"] }, 2);
       await store(formatTrust(both), 2);

@@ -14,9 +14,9 @@ import {
   type LogService,
 } from "../../operator/src/serve/ads/index.ts";
 import {
-  createIdentity,
-  type Identity,
   authorizeProxy,
+  createIdentity,
+  type OperatorIdentity,
   type SecretData,
 } from "../../operator/src/cluster/identity/index.ts";
 import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/kubernetes/testing/index.ts";
@@ -71,7 +71,7 @@ spec: {rbac: {action: DENY, policies: [{name: everybody}]}}
 `;
 
 type Operator = {
-  readonly identity: Identity;
+  readonly identity: OperatorIdentity;
   readonly ads: AdsServer;
   readonly logs: LogService;
   readonly reconciler: Reconciler;

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { placementOf } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";
+import { observedPlacement } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";
 import { type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const objects = `
@@ -35,7 +35,7 @@ function bindingOf(ipFamilies: readonly ("IPv4" | "IPv6")[]) {
     readyPods: [],
     reservedPorts: new Map(),
   };
-  return placementOf(place).bind(80);
+  return observedPlacement(place).bind(80);
 }
 
 describe("addresses of both families, with real traffic", function () {

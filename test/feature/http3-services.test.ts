@@ -4,7 +4,7 @@ import type { Service } from "@gatewright/crd-types/core/v1";
 import { http3RefusedAnnotation } from "../../operator/src/core/lib/index.ts";
 import { withSafeHttp3 } from "../../operator/src/cluster/infra/index.ts";
 import { publicUdpOf } from "../../operator/src/cluster/writer/kubernetes/observed/public-udp.ts";
-import { balancerProblemOf } from "../../operator/src/cluster/writer/kubernetes/observed/balancer-problem.ts";
+import { balancerProblemOf } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";
 import { healthy, openHealthyCluster } from "../support/healthy-cluster.ts";
 
 function clusterWith(clients: object) {

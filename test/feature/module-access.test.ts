@@ -14,7 +14,7 @@ import {
   type OperatorAccess,
   assignmentsMethod,
 } from "../../operator/src/serve/delivery/index.ts";
-import { isReplica } from "../../operator/src/cluster/identity/index.ts";
+import { isReplicaCertificate } from "../../operator/src/cluster/identity/index.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import type { WantedModule } from "../../operator/src/modules/index.ts";
 import { createPeerCache } from "../../operator/src/commands/operator/module-delivery.ts";
@@ -30,7 +30,7 @@ describe("Access to the operator's modules", function () {
   const [own, other] = ["team-a/gw", "team-b/gw"];
   let folder: string;
   let operator: ModuleOperator;
-  let admits = isReplica;
+  let admits = isReplicaCertificate;
   let wanted: WantedModule;
 
   before(async () => {
@@ -130,7 +130,8 @@ describe("Access to the operator's modules", function () {
 
   for (const version of ["this", "an earlier"])
     it(`lets a new replica copy the module from one of ${version} version, however slowly, although the registry is gone`, async () => {
-      admits = version === "this" ? isReplica : (name) => name === "URI:spiffe://gatewright.dev/gateway/replica";
+      admits =
+        version === "this" ? isReplicaCertificate : (name) => name === "URI:spiffe://gatewright.dev/gateway/replica";
       const access = await accessOf(other);
       const peer = createPeerCache(access, operator.identity);
       const cacheFolder = join(folder, version);

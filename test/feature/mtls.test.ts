@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import { createAuthority, lifetimeFrom } from "../../operator/src/cluster/identity/index.ts";
+import { createAuthority, validityFrom } from "../../operator/src/cluster/identity/index.ts";
 import { tellLeavingPorts } from "../../operator/src/commands/operator/leaving-events.ts";
 import { type EnrolmentStep, filtersOfRoute, type NodeReport } from "../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
@@ -371,7 +371,7 @@ describe("a ServicePolicy with mtls", () => {
     });
 
     it("trusts the roots of peerBundles, and names a missing one", async () => {
-      const [own, peer] = await Promise.all([1, 2].map(() => createAuthority(lifetimeFrom(Date.now(), 86_400_000))));
+      const [own, peer] = await Promise.all([1, 2].map(() => createAuthority(validityFrom(Date.now(), 86_400_000))));
       const bundle = {
         apiVersion: "certificates.k8s.io/v1",
         kind: "ClusterTrustBundle",
@@ -564,7 +564,7 @@ describe("a ServicePolicy with mtls", () => {
       aheadMs = 0;
       keys = createIssuedKeys({ logger: silentLogger, clock, now: () => Date.now() + aheadMs });
       keys.follow(reconciler);
-      keys.signWith(await createAuthority(lifetimeFrom(Date.now(), 7 * 86_400_000)));
+      keys.signWith(await createAuthority(validityFrom(Date.now(), 7 * 86_400_000)));
       await apply(enrol("cart"));
     });
 

@@ -11,8 +11,8 @@ import {
   authorizeProxy,
   createAuthority,
   createIdentity,
-  type Identity,
-  lifetimeFrom,
+  type OperatorIdentity,
+  validityFrom,
 } from "../../operator/src/cluster/identity/index.ts";
 import type { ObjectEvent } from "../../operator/src/cluster/kubernetes/index.ts";
 import { createFakeApiServer, type FakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
@@ -61,7 +61,7 @@ const publicKeyOf = (namedCurve: string): string =>
 describe("a node's identity", function () {
   this.timeout(120_000);
   let api: FakeApiServer;
-  let identity: Identity;
+  let identity: OperatorIdentity;
   let authorizer: NodeAuthorizer;
   let keys: IssuedKeys;
   let ads: AdsServer | undefined;
@@ -241,7 +241,7 @@ describe("a node's identity", function () {
       checkExtension,
     });
     keys.follow(reconciler);
-    keys.signWith(await createAuthority(lifetimeFrom(Date.now(), 7 * 24 * hourMs)));
+    keys.signWith(await createAuthority(validityFrom(Date.now(), 7 * 24 * hourMs)));
     const objects = [
       mesh(),
       service("cart"),

@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
 import { resourceTypes } from "../../operator/src/xds/index.ts";
-import { happeningsIn } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
+import { eventsForStatusChange } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { leavesOf, schemaAt, valueAt, valuesOf, withValue } from "../support/fields.ts";
@@ -102,7 +102,7 @@ describe("An object from a CRD of another release", () => {
         for (const [at, url] of (traffic[name] ?? []).entries())
           assert.equal(cluster.reaches(url), isOfItem && at !== index, `${url} after a change of ${field}`);
         const after = cluster.statuses.get(reporter)?.status;
-        const warnings = happeningsIn(before, after, controllerName).filter(({ type }) => type === "Warning");
+        const warnings = eventsForStatusChange(before, after, controllerName).filter(({ type }) => type === "Warning");
         assert.ok(warnings.length > 0, `no event for ${name} ${field}`);
         if (reporter === name) assert.ok(JSON.stringify(after).includes(field), `${field} in ${JSON.stringify(after)}`);
       } finally {
@@ -248,7 +248,7 @@ describe("Each field of the API", () => {
       function reportsProblem(): boolean {
         const statuses = [...cluster.statuses.keys()].flatMap((key) => cluster.statuses.get(key) ?? []);
         return statuses.some(({ kind, key, status }) =>
-          happeningsIn(healthyStatuses.get(`${kind} ${key}`), status, controllerName).some(
+          eventsForStatusChange(healthyStatuses.get(`${kind} ${key}`), status, controllerName).some(
             ({ type }) => type === "Warning",
           ),
         );

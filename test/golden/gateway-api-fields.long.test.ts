@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { kinds } from "@gatewright/crd-types";
 import { formatPath, type Path, type Schema } from "@gatewright/crd-types/schema";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
-import { happeningsIn } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
+import { eventsForStatusChange } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
 import { addresses, examples, neighbours, subjectOf } from "../support/field-examples.ts";
 import { leavesOf, schemaAt, valueAt, valuesOf, withValue } from "../support/fields.ts";
 import { parseDocuments } from "../support/golden.ts";
@@ -50,7 +50,7 @@ function openTrials(subject: Manifest) {
     if (readObjects(object).problems.length > 0) return undefined;
     cluster.write(object);
     const warns = statuses().some(([key, status]) =>
-      happeningsIn(before.get(key), status, controllerName).some(({ type }) => type === "Warning"),
+      eventsForStatusChange(before.get(key), status, controllerName).some(({ type }) => type === "Warning"),
     );
     const own = JSON.stringify(cluster.statuses.get(nameOf(object))?.status ?? {});
     const tables = [...Object.values(cluster.ir).map((table) => dumpTable<unknown>(table)), dumpTable(cluster.mesh)];

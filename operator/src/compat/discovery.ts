@@ -1,5 +1,5 @@
 export {
-  /** @deprecated */ certificateOf,
+  /** @deprecated */ meshCertificateKind as certificateOf,
   /** @deprecated */ createDiscovery,
   /** @deprecated */ type Discovery,
   /** @deprecated */ type DiscoveryOptions,

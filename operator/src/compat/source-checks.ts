@@ -8,7 +8,7 @@ export {
   /** @deprecated */ overlaySchemaOf,
   /** @deprecated */ qualifiedNameViolations,
   /** @deprecated */ readPod,
-  /** @deprecated */ schemaOf,
+  /** @deprecated */ schemaOfKind as schemaOf,
   /** @deprecated */ subdomainViolations,
   /** @deprecated */ type Violation,
   /** @deprecated */ violationAt,

@@ -1,5 +1,5 @@
 export {
-  /** @deprecated */ type ClusterReading,
+  /** @deprecated */ type ClusterReadResult as ClusterReading,
   /** @deprecated */ createKubernetesSource,
   /** @deprecated */ type KindState,
   /** @deprecated */ type KubernetesSource,

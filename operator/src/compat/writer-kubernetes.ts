@@ -15,5 +15,5 @@ export {
   /** @deprecated */ type StatusWriter,
   /** @deprecated */ type StatusWriterOptions,
   /** @deprecated */ type StatusWriterStats,
-  /** @deprecated */ type Wanted,
+  /** @deprecated */ type DesiredProxyObjects as Wanted,
 } from "../cluster/writer/kubernetes/index.ts";

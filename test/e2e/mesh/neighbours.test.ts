@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { issueCertificate, lifetimeFrom } from "../../../operator/src/cluster/identity/index.ts";
+import { issueCertificate, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
 import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { lifetimeMs } from "../../../operator/src/mesh/keys/issued-keys.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -168,7 +168,7 @@ describe("mTLS on a node that two teams share", function () {
 
   describe("the receiver", () => {
     /** Calls it as `web`, without the caller's Envoy. Resolves to the log of curl. */
-    async function curl(lifetime: ReturnType<typeof lifetimeFrom>, ...options: readonly string[]): Promise<string> {
+    async function curl(lifetime: ReturnType<typeof validityFrom>, ...options: readonly string[]): Promise<string> {
       const subject = { commonName: "web", uris: ["spiffe://cluster.local/ns/shop/sa/web"], use: "client" } as const;
       const { certificate, privateKey } = await issueCertificate(root, subject, lifetime);
       const file = join(folder, "web.pem");
@@ -180,14 +180,14 @@ describe("mTLS on a node that two teams share", function () {
     }
 
     it("speaks TLS 1.3 and nothing older", async () => {
-      const valid = lifetimeFrom(Date.now(), 3_600_000);
+      const valid = validityFrom(Date.now(), 3_600_000);
       assert.match(await curl(valid), /using TLSv1\.3.*< HTTP\/1\.1 200/s);
       assert.match(await curl(valid, "--tls-max", "1.2"), /alert protocol version/);
     });
 
     it("refuses a certificate that has expired", async () => {
       // The server's alert races with the request, so curl does not always show it.
-      const log = await curl(lifetimeFrom(Date.now() - 60_000, 1_000));
+      const log = await curl(validityFrom(Date.now() - 60_000, 1_000));
       assert.match(log, /using TLSv1\.3/);
       assert.doesNotMatch(log, /< HTTP/);
     });

@@ -1,6 +1,6 @@
 // A node whose pods are objects too, with the operator's keys and the testing pod.
 import { spawn } from "node:child_process";
-import { createAuthority, lifetimeFrom } from "../../../operator/src/cluster/identity/index.ts";
+import { createAuthority, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
 import { parseNodeReport, reportPath } from "../../../operator/src/core/ir/index.ts";
 import { type DesiredCondition, statusKey } from "../../../operator/src/gatewayapi/index.ts";
 import { until } from "../../lab/testing/until.ts";
@@ -33,7 +33,7 @@ export type MtlsNode = MeshNode & {
 
 export type Root = Awaited<ReturnType<typeof createAuthority>>;
 
-export const createRoot = (): Promise<Root> => createAuthority(lifetimeFrom(Date.now(), 7 * 86_400_000));
+export const createRoot = (): Promise<Root> => createAuthority(validityFrom(Date.now(), 7 * 86_400_000));
 
 export const policy = (name: string, mtls: string, target = `{ name: ${name}, sectionName: http }`) => `
 apiVersion: config.aether.io/v1

@@ -5,8 +5,8 @@ import { createDelivery, type Delivery, type DeliveryOptions } from "../../../op
 import {
   authorizeProxy,
   createIdentity,
-  type Identity,
-  isReplica,
+  isReplicaCertificate,
+  type OperatorIdentity,
 } from "../../../operator/src/cluster/identity/index.ts";
 import { createFakeApiServer } from "../../../operator/src/cluster/kubernetes/testing/index.ts";
 import { createLogger, systemClock } from "../../../operator/src/core/lib/index.ts";
@@ -42,7 +42,7 @@ export type ModuleOperator = {
   readonly status: () => string;
   /** The files of a configuration's Secret. */
   readonly identityOf: (configuration: string) => Promise<Readonly<Record<string, string>>>;
-  readonly identity: Identity;
+  readonly identity: OperatorIdentity;
   readonly metrics: () => Promise<string>;
   readonly log: () => string;
   readonly close: () => Promise<void>;
@@ -74,7 +74,7 @@ export async function startModuleOperator(
     clock,
     cacheFolder: join(folder, "cache"),
     authorize: authorizeProxy,
-    isReplica,
+    isReplica: isReplicaCertificate,
     // As if its Envoy differed from those that serve, whose probes and rejections are tested here.
     tryModule: async () => undefined,
     ...options,

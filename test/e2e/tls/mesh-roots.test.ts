@@ -1,10 +1,10 @@
 // Envoy verifies the mesh's certificates, as caller and as receiver, whichever program has made their CA.
 import assert from "node:assert/strict";
 import {
+  type CaTrust,
   issueCertificate,
-  lifetimeFrom,
   parseTrust,
-  type Trust,
+  validityFrom,
 } from "../../../operator/src/cluster/identity/index.ts";
 import { foreignAuthorities } from "../../support/foreign-authorities.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -17,12 +17,12 @@ const typed = (name: string, type: string, config: object) => ({
 });
 const loopback = (portValue: number) => ({ socketAddress: { address: "127.0.0.1", portValue } });
 
-async function socketOf(trust: Trust, side: "Upstream" | "Downstream") {
+async function socketOf(trust: CaTrust, side: "Upstream" | "Downstream") {
   const subject = { commonName: "gatewright", uris: [`spiffe://cluster.local/${side}`], use: "both" } as const;
   const { certificate, privateKey } = await issueCertificate(
     trust.authority,
     subject,
-    lifetimeFrom(Date.now(), 60_000),
+    validityFrom(Date.now(), 60_000),
   );
   return typed("tls", `transport_sockets.tls.v3.${side}TlsContext`, {
     ...(side === "Downstream" && { requireClientCertificate: true }),

@@ -1,4 +1,4 @@
-import { readContent } from "../../../operator/src/cluster/source/files/file-content.ts";
+import { readFileContent } from "../../../operator/src/cluster/source/files/file-content.ts";
 import { parseText } from "../../../operator/src/cluster/source/files/parse.ts";
 import type { Case } from "./corpus.ts";
 
@@ -14,8 +14,8 @@ export function ourVerdict({ text, kind }: Case): Verdict {
     const parsed = parseText(text);
     return parsed.kind === "value" ? { json: parsed.value, problems: [] } : { problems: [parsed.message] };
   }
-  const { documents } = readContent("a.yaml", Buffer.from(text));
-  const [reading] = documents.map((document) => document.reading);
+  const { documents } = readFileContent("a.yaml", Buffer.from(text));
+  const [reading] = documents.map((document) => document.content);
   const problems = (reading?.problems ?? [])
     .filter(({ severity }) => severity === "error")
     .map(({ message }) => message);

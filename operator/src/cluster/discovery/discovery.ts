@@ -11,9 +11,15 @@ import {
 } from "../kubernetes/index.ts";
 import { type Clock, deepEqual, type Logger, systemClock } from "../../core/lib/index.ts";
 import type { OptionalField } from "../../core/store/index.ts";
-import { watchDefinitions } from "./definitions.ts";
-import { createFieldReading } from "./fields.ts";
-import { type GroupVersion, groupVersionPlurals, type Offer, offerKey, readOffer } from "./group-documents.ts";
+import { watchCrds } from "./crd-watch.ts";
+import { createFieldDetector } from "./fields.ts";
+import {
+  type DiscoveredKinds,
+  type GroupVersion,
+  groupVersionPlurals,
+  gvkKey,
+  readDiscoveryDocuments,
+} from "./group-documents.ts";
 
 export type DiscoveryOptions = {
   readonly api: ApiServer;
@@ -52,25 +58,25 @@ export type DiscoveryState = {
   readonly problem?: string;
 };
 
-/** How many consecutive probes must miss a kind before it may count as removed, and the short pauses between them. */
-const missesToGo = 3;
+/** How many consecutive probes must miss a kind before it may count as removed, and the short delays between them. */
+const missesUntilRemoved = 3;
 const afterMissMs = [1_000, 4_000];
 /** When to probe after a change of CRDs. We probe several times, because the server's discovery lags behind. */
 const afterChangeMs = [200, 1_000, 5_000];
 
 /**
- * Finds out which kinds the API server serves, in the newest version that we can read. Each reading of the server's
- * discovery documents is a *probe*. A starting or partly unavailable server must not make kinds disappear, so a kind
- * counts as removed only after several probes have missed it and the server confirms that it is gone.
+ * Finds out which kinds the API server serves, in the newest version that we can read. A *probe* fetches the server's
+ * discovery documents once. A starting or partly unavailable server must not make kinds disappear, so a kind counts as
+ * removed only after several probes have missed it and the server confirms that it is gone.
  */
 export function createDiscovery(options: DiscoveryOptions): Discovery {
   const { api, logger, intervalMs = 30_000, clock = systemClock, random = Math.random } = options;
   const closing = new AbortController();
   const backoff = createBackoff({ firstMs: 250, maxMs: intervalMs, random });
   const listeners = new Set<() => void>();
-  const reviewers = new Set<(kind: KindName, at: ServedKind) => void>();
+  const redefinitionListeners = new Set<(kind: KindName, at: ServedKind) => void>();
   const misses = new Map<KindName, number>();
-  const fieldReading = createFieldReading(api, options.kinds);
+  const fieldDetector = createFieldDetector(api, options.kinds);
   let served: ReadonlyMap<KindName, ServedKind> = new Map();
   let probing: Promise<void> | undefined;
   let following: Promise<void> | undefined;
@@ -86,7 +92,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    */
   function probe(): Promise<void> {
     if (probing === undefined) {
-      probing = look().finally(() => {
+      probing = readDiscovery().finally(() => {
         probing = undefined;
         if (isRunning) schedule();
       });
@@ -99,12 +105,12 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     return following;
   }
 
-  async function look(): Promise<void> {
+  async function readDiscovery(): Promise<void> {
     try {
-      const reading = await readOffer(api, versionsOf(options.kinds), closing.signal);
-      const found = reading.kind === "offer" ? await servedKindsOf(reading.offer) : reading.message;
+      const result = await readDiscoveryDocuments(api, versionsOf(options.kinds), closing.signal);
+      const found = result.kind === "offer" ? await servedKindsOf(result.offer) : result.message;
       if (typeof found === "string") return fail(found);
-      const hasOtherFields = await fieldReading.look(closing.signal);
+      const hasOtherFields = await fieldDetector.look(closing.signal);
       lastProbe = Date.now();
       problem = undefined;
       backoff.reset();
@@ -124,15 +130,18 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   }
 
   /** The served kinds according to this response, or why they cannot be determined. */
-  async function servedKindsOf({ plurals, stale }: Offer): Promise<ReadonlyMap<KindName, ServedKind> | string> {
+  async function servedKindsOf({
+    plurals,
+    stale,
+  }: DiscoveredKinds): Promise<ReadonlyMap<KindName, ServedKind> | string> {
     const result = new Map<KindName, ServedKind>();
     for (const name of options.kinds) {
       const { group, kind, versions } = kinds[name];
-      const offered = versions.find((version) => plurals.has(offerKey(group, version.name, kind)));
-      if (offered !== undefined) {
+      const discovered = versions.find((version) => plurals.has(gvkKey(group, version.name, kind)));
+      if (discovered !== undefined) {
         misses.delete(name);
-        const plural = plurals.get(offerKey(group, offered.name, kind)) ?? kinds[name].plural;
-        result.set(name, { group, version: offered.name, plural });
+        const plural = plurals.get(gvkKey(group, discovered.name, kind)) ?? kinds[name].plural;
+        result.set(name, { group, version: discovered.name, plural });
         continue;
       }
       const before = served.get(name);
@@ -146,7 +155,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
 
   /**
    * Decides about a kind that the discovery documents do not list. If it was served before, it stays so until
-   * `missesToGo` probes have missed it and the server confirms that it is gone. A string is an error message.
+   * `missesUntilRemoved` probes have missed it and the server confirms that it is gone. A string is an error message.
    */
   async function keptUnlessGone(
     name: KindName,
@@ -155,8 +164,8 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     const times = (misses.get(name) ?? 0) + 1;
     misses.set(name, times);
     if (before === undefined) return lastProbe === undefined ? await confirmMissing(name) : undefined;
-    if (times < missesToGo) return before;
-    const isGone = isBuiltIn(name) ? (await offeredBuiltIn(name)) === undefined : (await statusOf(before)) === 404;
+    if (times < missesUntilRemoved) return before;
+    const isGone = isBuiltIn(name) ? (await discoveredBuiltIn(name)) === undefined : (await statusOf(before)) === 404;
     return isGone ? undefined : before;
   }
 
@@ -164,7 +173,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    * Requests a kind's own path to confirm that it is missing, since a starting server lists fewer kinds than it has.
    */
   async function confirmMissing(name: KindName): Promise<ServedKind | string | undefined> {
-    if (isBuiltIn(name)) return offeredBuiltIn(name);
+    if (isBuiltIn(name)) return discoveredBuiltIn(name);
     const { group, version, plural } = kinds[name];
     const status = await statusOf({ group, version, plural });
     if (status === 404 || status === 403) return undefined;
@@ -175,7 +184,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    * Looks up a built-in kind in the discovery document of its group version, which is always complete. This avoids a
    * request for objects of a kind that may not exist.
    */
-  async function offeredBuiltIn(name: KindName): Promise<ServedKind | string | undefined> {
+  async function discoveredBuiltIn(name: KindName): Promise<ServedKind | string | undefined> {
     const { group, kind, versions } = kinds[name];
     for (const { name: version } of versions) {
       const plurals = await groupVersionPlurals(api, { group, version }, closing.signal);
@@ -195,25 +204,25 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   function take(found: ReadonlyMap<KindName, ServedKind>, hasOtherFields: boolean): void {
     const before = served;
     served = found;
-    const isFirst = started !== undefined;
+    const isFirstProbe = started !== undefined;
     started?.();
     started = undefined;
     if (deepEqual(before, found) && !hasOtherFields) return;
-    for (const name of options.kinds) tellChange(name, before.get(name), found.get(name), isFirst);
-    tellListeners();
+    for (const name of options.kinds) logChange(name, before.get(name), found.get(name), isFirstProbe);
+    notifyListeners();
   }
 
-  function tellListeners(): void {
+  function notifyListeners(): void {
     for (const listener of listeners) listener();
   }
 
-  function tellChange(
+  function logChange(
     name: KindName,
     before: ServedKind | undefined,
     now: ServedKind | undefined,
-    isFirst: boolean,
+    isFirstProbe: boolean,
   ): void {
-    if (isFirst || deepEqual(before, now)) return;
+    if (isFirstProbe || deepEqual(before, now)) return;
     if (now === undefined) logger.warn({}, `the API server no longer serves ${name}`);
     else if (before === undefined) logger.info({ version: now.version }, `the API server now serves ${name}`);
     else logger.info({ before: before.version, now: now.version }, `reading ${name} in another version`);
@@ -223,39 +232,39 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   function schedule(): void {
     cancelNext?.();
     if (closing.signal.aborted) return;
-    cancelNext = clock.after(problem === undefined ? pauseMs() : backoff.next(), () => void probe());
+    cancelNext = clock.after(problem === undefined ? delayMs() : backoff.next(), () => void probe());
   }
 
-  /** The pause before the next probe. It is shorter while a served kind has been missed and may have been removed. */
-  function pauseMs(): number {
+  /** The delay before the next probe. It is shorter while a served kind has been missed and may have been removed. */
+  function delayMs(): number {
     const doubts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
     const doubt = afterMissMs[Math.max(0, ...doubts) - 1];
     return Math.min(intervalMs, doubt ?? intervalMs) * (0.9 + 0.2 * random());
   }
 
-  const definitions = watchDefinitions({
+  const definitions = watchCrds({
     ...options,
     clock,
     groups: new Set(options.kinds.map((name) => kinds[name].group)),
     delaysMs: afterChangeMs,
     onChange: (names) => {
       for (const [kind, at] of served)
-        if (names.has(`${at.plural}.${at.group}`)) for (const reviewer of reviewers) reviewer(kind, at);
-      fieldReading.doubt();
+        if (names.has(`${at.plural}.${at.group}`)) for (const listener of redefinitionListeners) listener(kind, at);
+      fieldDetector.doubt();
       void probe();
     },
-    // A CRD may have changed between our reading of its fields and the start of the watch, so the next probe reads the
+    // A CRD may have changed between our check of its fields and the start of the watch, so the next probe reads the
     // fields again.
-    onListed: fieldReading.doubt,
-    onVersions: tellListeners,
+    onListed: fieldDetector.doubt,
+    onVersions: notifyListeners,
   });
 
   return {
-    absentFields: fieldReading.absent,
+    absentFields: fieldDetector.absent,
     hasField: async (field) => {
-      fieldReading.doubt();
+      fieldDetector.doubt();
       await probe();
-      return !fieldReading.absent().has(field);
+      return !fieldDetector.absent().has(field);
     },
     versionProblem: definitions.versionProblem,
     served: () => served,
@@ -264,8 +273,8 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       return () => listeners.delete(listener);
     },
     onRedefined: (listener) => {
-      reviewers.add(listener);
-      return () => reviewers.delete(listener);
+      redefinitionListeners.add(listener);
+      return () => redefinitionListeners.delete(listener);
     },
     start: () =>
       new Promise((resolve) => {

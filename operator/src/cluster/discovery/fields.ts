@@ -6,7 +6,7 @@ import { type FieldPlace, type OptionalField, optionalFields } from "../../core/
 /**
  * Finds out which optional fields the installed CRDs lack. CRDs are large, so they are read again only after a change.
  */
-export type FieldReading = {
+export type FieldDetector = {
   /** Reads changed CRDs. Resolves to whether the result has changed. Rejects if a request fails. */
   readonly look: (signal: AbortSignal) => Promise<boolean>;
   /** Marks the CRDs as changed, so that they are read again. */
@@ -22,12 +22,12 @@ const isOptionalField = (name: string): name is OptionalField => name in optiona
  * Finds out which optional fields the cluster's CRDs have. A field counts as absent until its CRD has been read, and
  * also if we may not read the CRD. That is the safe side, because the API server drops the values of unknown fields.
  */
-export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[]): FieldReading {
+export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]): FieldDetector {
   const names = Object.keys(optionalFields)
     .filter(isOptionalField)
     .filter((name) => ofKinds.includes(optionalFields[name].kind));
   let absent: ReadonlySet<OptionalField> = new Set(names);
-  let doubts = 1;
+  let invalidations = 1;
   let settled = 0;
 
   async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Presence> {
@@ -46,24 +46,24 @@ export function createFieldReading(api: ApiServer, ofKinds: readonly KindName[])
 
   return {
     look: async (signal) => {
-      if (settled === doubts) return false;
-      const seen = doubts;
+      if (settled === invalidations) return false;
+      const seen = invalidations;
       const found = new Map<OptionalField, Presence>();
       for (const [kind, ofKind] of Map.groupBy(names, (name) => optionalFields[name].kind)) {
         const findingOf = await read(kind, signal);
         for (const name of ofKind) found.set(name, findingOf(name));
       }
-      // If the server fails to answer, the last result stays.
+      // If the server does not respond, the last result stays.
       const next = names.filter(
         (name) => found.get(name) === "absent" || (found.get(name) === "unknown" && absent.has(name)),
       );
       if (![...found.values()].includes("unknown")) settled = seen;
-      const isNews = next.length !== absent.size || next.some((name) => !absent.has(name));
+      const hasChanged = next.length !== absent.size || next.some((name) => !absent.has(name));
       absent = new Set(next);
-      return isNews;
+      return hasChanged;
     },
     doubt: () => {
-      doubts++;
+      invalidations++;
     },
     absent: () => absent,
   };

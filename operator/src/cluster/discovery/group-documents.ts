@@ -3,15 +3,15 @@ import type { ApiResponse, ApiServer } from "../kubernetes/index.ts";
 import { apiFailure, isSuccess } from "../kubernetes/index.ts";
 
 /** The content of the discovery documents. */
-export type Offer = {
+export type DiscoveredKinds = {
   /** Maps `group/version/kind` to the plural. */
   readonly plurals: ReadonlyMap<string, string>;
   /** Each `group/version` that the server marks as stale. */
   readonly stale: ReadonlySet<string>;
 };
 
-export type OfferReading =
-  { readonly kind: "offer"; readonly offer: Offer } | { readonly kind: "failed"; readonly message: string };
+export type DiscoveryResult =
+  { readonly kind: "offer"; readonly offer: DiscoveredKinds } | { readonly kind: "failed"; readonly message: string };
 
 export type GroupVersion = { readonly group: string; readonly version: string };
 
@@ -25,15 +25,15 @@ const aggregated = [
   "application/json",
 ].join(",");
 
-type Gathered = { readonly plurals: Map<string, string>; readonly stale: Set<string> };
+type MutableDiscovery = { readonly plurals: Map<string, string>; readonly stale: Set<string> };
 
 /** Reads the discovery documents. Without aggregated discovery, reads only those of the wanted versions. */
-export async function readOffer(
+export async function readDiscoveryDocuments(
   api: ApiServer,
   wanted: readonly GroupVersion[],
   signal: AbortSignal,
-): Promise<OfferReading> {
-  const gathered: Gathered = { plurals: new Map(), stale: new Set() };
+): Promise<DiscoveryResult> {
+  const gathered: MutableDiscovery = { plurals: new Map(), stale: new Set() };
   for (const path of ["/api", "/apis"]) {
     const response = await api.request({ method: "GET", path, accept: aggregated, signal });
     if (!isSuccess(response)) return failed(path, response);
@@ -52,14 +52,14 @@ async function gatherOneByOne(
   api: ApiServer,
   root: string,
   wanted: readonly GroupVersion[],
-  { plurals }: Gathered,
+  { plurals }: MutableDiscovery,
   signal: AbortSignal,
-): Promise<OfferReading | undefined> {
+): Promise<DiscoveryResult | undefined> {
   const own = wanted.filter(({ group }) => (group === "") === (root === "/api"));
   for (const one of own) {
     const offered = await groupVersionPlurals(api, one, signal);
     if (typeof offered === "string") return { kind: "failed", message: offered };
-    for (const [kind, plural] of offered) plurals.set(offerKey(one.group, one.version, kind), plural);
+    for (const [kind, plural] of offered) plurals.set(gvkKey(one.group, one.version, kind), plural);
   }
   return undefined;
 }
@@ -81,7 +81,7 @@ export async function groupVersionPlurals(
   );
 }
 
-function gatherAggregated(body: unknown, { plurals, stale }: Gathered): void {
+function gatherAggregated(body: unknown, { plurals, stale }: MutableDiscovery): void {
   for (const { metadata, versions } of listIn(body, "items")) {
     const group = isFields(metadata) && typeof metadata["name"] === "string" ? metadata["name"] : "";
     for (const { version, freshness, resources } of listIn({ versions }, "versions")) {
@@ -89,19 +89,19 @@ function gatherAggregated(body: unknown, { plurals, stale }: Gathered): void {
       if (freshness === "Stale") stale.add(`${group}/${version}`);
       for (const { resource, responseKind } of listIn({ resources }, "resources"))
         if (typeof resource === "string" && isFields(responseKind))
-          plurals.set(offerKey(group, version, String(responseKind["kind"])), resource);
+          plurals.set(gvkKey(group, version, String(responseKind["kind"])), resource);
     }
   }
 }
 
-export const offerKey = (group: string, version: string, kind: string): string => `${group}/${version}/${kind}`;
+export const gvkKey = (group: string, version: string, kind: string): string => `${group}/${version}/${kind}`;
 
 function listIn(value: unknown, field: string): readonly Readonly<Record<string, unknown>>[] {
   const list = isFields(value) ? value[field] : undefined;
   return Array.isArray(list) ? list.filter(isFields) : [];
 }
 
-const failed = (path: string, response: ApiResponse): Extract<OfferReading, { readonly kind: "failed" }> => ({
+const failed = (path: string, response: ApiResponse): Extract<DiscoveryResult, { readonly kind: "failed" }> => ({
   kind: "failed",
   message: `${path} returned ${apiFailure(response)}`,
 });

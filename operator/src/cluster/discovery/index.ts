@@ -1,7 +1,7 @@
 export { createDiscovery, type Discovery, type DiscoveryOptions, type DiscoveryState } from "./discovery.ts";
 export {
-  certificateOf,
   isMeshProxy,
+  meshCertificateKind,
   type MeshPod,
   meshPodOf,
   meshPodSelector,

@@ -13,7 +13,7 @@ export const isMeshProxy = (labels: Fields): boolean =>
  * Whether a pod of the mesh's proxy gets a certificate for its own node, or has only the one that all nodes share.
  * Undefined for other pods.
  */
-export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undefined {
+export function meshCertificateKind({ metadata, spec }: Pod): "own" | "shared" | undefined {
   if (!isMeshProxy(metadata?.labels ?? {})) return undefined;
   const hasToken = spec?.containers?.some(({ args = [] }) => args.some((each) => /^--token-file(=|$)/.test(each)));
   return hasToken ? "own" : "shared";
@@ -21,7 +21,9 @@ export function certificateOf({ metadata, spec }: Pod): "own" | "shared" | undef
 
 export type MeshPod = {
   readonly node: string;
-  /** What the pod is for. An `earlier proxy` belongs to an earlier release, and does not answer the capture test. */
+  /**
+   * What the pod is for. An `earlier proxy` belongs to an earlier release, and does not respond to the capture test.
+   */
   readonly role: "test" | "proxy" | "earlier proxy";
   readonly isReady: boolean;
   /** When the pod's readiness last changed. */
@@ -37,7 +39,7 @@ export type NodeState = {
 /**
  * How long a capture test may stay unready before it counts as failed. It needs about 10 s to pass, once both pods run.
  */
-const patienceMs = 30_000;
+const captureTestGraceMs = 30_000;
 
 export function meshPodOf(pod: Pod): MeshPod {
   const ready = pod.status?.conditions?.find(({ type }) => type === "Ready");
@@ -72,6 +74,6 @@ function stateOf(pods: readonly MeshPod[], nowMs: number): NodeState["state"] {
   if (proxies.length === 0) return "down";
   if (tests.some(({ isReady }) => isReady)) return "passed";
   if (tests.length === 0 || proxies.some(({ role }) => role === "earlier proxy")) return "untested";
-  const isNew = ({ sinceMs }: MeshPod) => nowMs - sinceMs < patienceMs;
+  const isNew = ({ sinceMs }: MeshPod) => nowMs - sinceMs < captureTestGraceMs;
   return proxies.every(isNew) || tests.every(isNew) ? "testing" : "failed";
 }

@@ -20,9 +20,9 @@ export type KeyPair = {
   readonly privateKey: Sensitive;
 };
 
-export type Lifetime = { readonly notBefore: Date; readonly notAfter: Date };
+export type ValidityPeriod = { readonly notBefore: Date; readonly notAfter: Date };
 
-export type Subject = {
+export type CertificateSubject = {
   readonly commonName: string;
   readonly dnsNames?: readonly string[];
   readonly uris?: readonly string[];
@@ -35,10 +35,10 @@ const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as con
  * How far a certificate's start of validity is backdated to allow for clock skew: an hour for each day of its lifetime,
  * but at least 5 minutes and at most 6 hours.
  */
-export const backdatingOf = (durationMs: number): number => Math.min(Math.max(durationMs / 24, 300_000), 6 * 3_600_000);
+export const backdatingMs = (durationMs: number): number => Math.min(Math.max(durationMs / 24, 300_000), 6 * 3_600_000);
 
-export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
-  notBefore: new Date(now - backdatingOf(durationMs)),
+export const validityFrom = (now: number, durationMs: number): ValidityPeriod => ({
+  notBefore: new Date(now - backdatingMs(durationMs)),
   notAfter: new Date(now + durationMs),
 });
 
@@ -46,13 +46,13 @@ export const lifetimeFrom = (now: number, durationMs: number): Lifetime => ({
  * The period during which a certificate needs no renewal: `share` of its lifetime. A certificate that expires together
  * with `authority` is never due, since a new one would last no longer.
  */
-export function renewalTermOf(pem: string, share: number, authority: string): Term {
-  const term = termOf(pem, share);
-  return termOf(pem).untilMs < termOf(authority).untilMs ? term : { ...term, untilMs: Infinity };
+export function renewalPeriodOf(pem: string, share: number, authority: string): Term {
+  const period = termOf(pem, share);
+  return termOf(pem).untilMs < termOf(authority).untilMs ? period : { ...period, untilMs: Infinity };
 }
 
 /** Creates a self-signed CA that may sign end-entity certificates only. */
-export async function createAuthority(lifetime: Lifetime): Promise<KeyPair> {
+export async function createAuthority(lifetime: ValidityPeriod): Promise<KeyPair> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
   const certificate = await X509CertificateGenerator.createSelfSigned(
     {
@@ -74,7 +74,11 @@ export async function createAuthority(lifetime: Lifetime): Promise<KeyPair> {
 }
 
 /** Issues a certificate with a new key. Throws if the CA's key cannot be read. */
-export async function issueCertificate(authority: KeyPair, subject: Subject, lifetime: Lifetime): Promise<KeyPair> {
+export async function issueCertificate(
+  authority: KeyPair,
+  subject: CertificateSubject,
+  lifetime: ValidityPeriod,
+): Promise<KeyPair> {
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
   // X.509 limits the common name to 64 characters; the alternative names identify the subject.
   const named = { ...subject, commonName: subject.commonName.slice(0, 64) };
@@ -84,8 +88,8 @@ export async function issueCertificate(authority: KeyPair, subject: Subject, lif
 /** Returns a certificate in PEM for the holder of a key of the curve P-256. Throws if the CA's key cannot be read. */
 export async function signCertificate(
   authority: KeyPair,
-  subject: Subject,
-  lifetime: Lifetime,
+  subject: CertificateSubject,
+  lifetime: ValidityPeriod,
   holderKey: KeyObject,
 ): Promise<string> {
   const issuer = new X509Certificate(authority.certificate);
@@ -156,7 +160,7 @@ async function importSigningKey(pem: Sensitive) {
   const key = createPrivateKey(pem.reveal());
   const der = key.export({ format: "der", type: "pkcs8" });
   const signing = signingAlgorithmOf(key);
-  if (signing === undefined) throw new Error(`the CA's key ${keyProblemOf(pem)}`);
+  if (signing === undefined) throw new Error(`the CA's key ${signingKeyProblem(pem)}`);
   return { key: await webcrypto.subtle.importKey("pkcs8", der, signing, false, ["sign"]), algorithm: signing };
 }
 
@@ -174,7 +178,7 @@ function signingAlgorithmOf({ asymmetricKeyType: type, asymmetricKeyDetails: det
 }
 
 /** Why we cannot sign with a CA's key, if we cannot. */
-export function keyProblemOf(pem: Sensitive): string | undefined {
+export function signingKeyProblem(pem: Sensitive): string | undefined {
   const key = createPrivateKey(pem.reveal());
   if (signingAlgorithmOf(key) !== undefined) return undefined;
   const type = key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType;

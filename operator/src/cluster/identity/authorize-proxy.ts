@@ -1,5 +1,5 @@
 import { type ConfigurationKey, configurationOfNodeCluster } from "../../core/ir/index.ts";
-import { isProxy } from "./proxy-identity.ts";
+import { isProxyCertificate } from "./proxy-identity.ts";
 
 /** An Envoy that connects, with its certificate. */
 export type ConnectingProxy = {
@@ -18,7 +18,7 @@ export function authorizeProxy({
   | { readonly kind: "proxy"; readonly key: ConfigurationKey }
   | { readonly kind: "refused"; readonly message: string } {
   const key = configurationOfNodeCluster(nodeCluster);
-  return isProxy(key, peer.certificate?.subjectaltname)
+  return isProxyCertificate(key, peer.certificate?.subjectaltname)
     ? { kind: "proxy", key }
     : { kind: "refused", message: `its certificate was not issued for ${key}` };
 }

@@ -6,7 +6,13 @@ import type { AddressInfo } from "node:net";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import type { ApiRequest, ApiResponse, ApiServer } from "../kubernetes/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import { createIdentity, type Identity, isProxy, type ObservedSecret, type SecretData } from "./index.ts";
+import {
+  createIdentity,
+  isProxyCertificate,
+  type ObservedSecret,
+  type OperatorIdentity,
+  type SecretData,
+} from "./index.ts";
 import { fromBase64, toBase64 } from "./trust.ts";
 
 const namespace = "gatewright-system";
@@ -43,7 +49,7 @@ function clusterWith(secret?: ObservedSecret) {
   return { api, stored: () => stored ?? assert.fail("no Secret"), writes: () => writes };
 }
 
-const identityIn = (api: ApiServer, now?: () => number): Promise<Identity> =>
+const identityIn = (api: ApiServer, now?: () => number): Promise<OperatorIdentity> =>
   createIdentity({
     api,
     logger: silentLogger,
@@ -64,7 +70,7 @@ describe("createIdentity()", () => {
     for (const server of servers.splice(0)) server.close();
   });
 
-  async function serve(identity: Identity): Promise<number> {
+  async function serve(identity: OperatorIdentity): Promise<number> {
     const context = () => {
       const { certificate, privateKey, authorities } = identity.credentials.material();
       return { cert: certificate, key: privateKey.reveal(), ca: authorities };
@@ -125,10 +131,10 @@ describe("createIdentity()", () => {
   });
 
   it("recognizes proxies by the URI in their certificate", () => {
-    assert.equal(isProxy("infra/gw", "URI:spiffe://gatewright.dev/gateway/infra/gw"), true);
-    assert.equal(isProxy("infra/gw", "URI:spiffe://gatewright.dev/gateway/infra/gw2"), false);
-    assert.equal(isProxy("infra/gw", "DNS:x, URI:spiffe://gatewright.dev/gateway/infra/gw"), false);
-    assert.equal(isProxy("infra/gw", undefined), false);
+    assert.equal(isProxyCertificate("infra/gw", "URI:spiffe://gatewright.dev/gateway/infra/gw"), true);
+    assert.equal(isProxyCertificate("infra/gw", "URI:spiffe://gatewright.dev/gateway/infra/gw2"), false);
+    assert.equal(isProxyCertificate("infra/gw", "DNS:x, URI:spiffe://gatewright.dev/gateway/infra/gw"), false);
+    assert.equal(isProxyCertificate("infra/gw", undefined), false);
   });
 
   it("keeps a valid proxy certificate and replaces an invalid one", async () => {

@@ -1,18 +1,17 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { isDue, type Term } from "../../core/lib/index.ts";
-import { issueCertificate, type KeyPair, lifetimeFrom, renewalTermOf } from "./authority.ts";
+import { isDue, type Term, termOf } from "../../core/lib/index.ts";
+import { issueCertificate, type KeyPair, renewalPeriodOf, validityFrom } from "./authority.ts";
 import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
-import { replicaCertificate } from "./replica-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
 import { openStoredTrust, type StoredTrustOptions, type TrustUpkeep } from "./stored-trust.ts";
-import type { SecretData } from "./trust.ts";
+import { type CaTrust, isTrusted, type SecretData } from "./trust.ts";
 
-export type IdentityOptions = StoredTrustOptions & {
+export type OperatorIdentityOptions = StoredTrustOptions & {
   /** DNS names by which proxies connect to this operator. */
   readonly serverNames: readonly string[];
 };
 
-export type Identity = TrustUpkeep & {
+export type OperatorIdentity = TrustUpkeep & {
   /** Credentials of the xDS server, which requires client certificates. */
   readonly credentials: ServerCredentials;
   /** The trusted CAs, in PEM. */
@@ -31,17 +30,17 @@ export type Identity = TrustUpkeep & {
 };
 
 const serverCertificateMs = 7 * 86_400_000;
-const renewAt = 2 / 3;
+const renewalFraction = 2 / 3;
 
 /**
  * The operator's CA, which all replicas share and renew through a Secret, and the certificates that it issues for this
  * replica and for proxies. Throws if the Secret cannot be read, created or used, since no proxy could connect.
  */
-export async function createIdentity(options: IdentityOptions): Promise<Identity> {
+export async function createIdentity(options: OperatorIdentityOptions): Promise<OperatorIdentity> {
   const { serverNames, now = Date.now } = options;
   const listeners = new Set<() => void>();
   const reloadable = createReloadableCredentials();
-  let serverTerm: Term;
+  let serverRenewalPeriod: Term;
   let asReplica: KeyPair | undefined;
   const { current, ...upkeep } = await openStoredTrust(options, {
     purpose: "operator and proxies",
@@ -54,8 +53,8 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
   async function issueServerCertificate(): Promise<void> {
     const trust = current();
     const subject = { commonName: serverNames[0] ?? "gatewright", dnsNames: serverNames, use: "server" } as const;
-    const pair = await issueCertificate(trust.authority, subject, lifetimeFrom(now(), serverCertificateMs));
-    serverTerm = renewalTermOf(pair.certificate, renewAt, trust.authority.certificate);
+    const pair = await issueCertificate(trust.authority, subject, validityFrom(now(), serverCertificateMs));
+    serverRenewalPeriod = renewalPeriodOf(pair.certificate, renewalFraction, trust.authority.certificate);
     reloadable.reload(pair, trust.bundle);
   }
 
@@ -70,7 +69,7 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
     replicaCertificate: async () => (asReplica = await replicaCertificate(current(), asReplica, now())),
     renew: async (mayWrite) => {
       // This comes first, because it needs no API server.
-      if (isDue(serverTerm, now())) await issueServerCertificate();
+      if (isDue(serverRenewalPeriod, now())) await issueServerCertificate();
       await upkeep.renew(mayWrite);
     },
     onChange: (listener) => {
@@ -78,4 +77,22 @@ export async function createIdentity(options: IdentityOptions): Promise<Identity
       return () => listeners.delete(listener);
     },
   };
+}
+
+const replicaUri = "spiffe://gatewright.dev/operator";
+const replicaCertificateMs = 86_400_000;
+
+/** Whether a certificate was issued for a replica of the operator. `subjectAltName` is in the format of node:tls. */
+export const isReplicaCertificate = (subjectAltName: string | undefined): boolean =>
+  subjectAltName === `URI:${replicaUri}`;
+
+/**
+ * The client certificate of a replica: `existing` if a trusted CA has issued it and less than half of its lifetime is
+ * over, otherwise a new one.
+ */
+async function replicaCertificate(trust: CaTrust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
+  if (existing && !isDue(termOf(existing.certificate, 1 / 2), now) && isTrusted(existing.certificate, trust, now))
+    return existing;
+  const subject = { commonName: "gatewright", uris: [replicaUri], use: "client" } as const;
+  return issueCertificate(trust.authority, subject, validityFrom(now, replicaCertificateMs));
 }

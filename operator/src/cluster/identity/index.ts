@@ -1,11 +1,11 @@
-export { createAuthority, issueCertificate, type KeyPair, lifetimeFrom, type Subject } from "./authority.ts";
+export { type CertificateSubject, createAuthority, issueCertificate, type KeyPair, validityFrom } from "./authority.ts";
 export { nodeClusterOf } from "../../core/ir/index.ts";
 export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
-export { createIdentity, type Identity, type IdentityOptions } from "./identity.ts";
-export { isProxy, proxyTermOf, proxyUri } from "./proxy-identity.ts";
-export { isReplica } from "./replica-identity.ts";
+export { createIdentity, type OperatorIdentity, type OperatorIdentityOptions } from "./identity.ts";
+export { isProxyCertificate, proxyRenewalPeriod, proxyUri } from "./proxy-identity.ts";
+export { isReplicaCertificate } from "./identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
 export { ageOf, certificatesIn, isIssuedBy } from "../../core/lib/index.ts";
 export { type ObservedSecret, openStoredTrust, type SecretDamage, type TrustUpkeep } from "./stored-trust.ts";
-export { parseTrust, type SecretData, type Trust } from "./trust.ts";
-export { tryAuthority } from "./try-authority.ts";
+export { type CaTrust, parseTrust, type SecretData } from "./trust.ts";
+export { testCaHandshake } from "./try-authority.ts";

@@ -1,12 +1,12 @@
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import { isDue, type Term } from "../../core/lib/index.ts";
-import { issueCertificate, lifetimeFrom, renewalTermOf, signCertificate } from "./authority.ts";
-import { fromBase64, isTrusted, readPair, type SecretData, toBase64, type Trust } from "./trust.ts";
+import { issueCertificate, renewalPeriodOf, signCertificate, validityFrom } from "./authority.ts";
+import { type CaTrust, fromBase64, isTrusted, readKeyPair, type SecretData, toBase64 } from "./trust.ts";
 
 const proxyCertificateMs = 30 * 86_400_000;
 
-const renewAt = 2 / 3;
+const renewalFraction = 2 / 3;
 
 /** The SPIFFE ID of the proxies with this configuration. */
 export const proxyUri = (configuration: ConfigurationKey): string =>
@@ -15,7 +15,7 @@ export const proxyUri = (configuration: ConfigurationKey): string =>
     : `spiffe://gatewright.dev/gateway/${gatewayOf(configuration)}`;
 
 /** Whether a certificate was issued for this configuration's proxies. `subjectAltName` is in the format of node:tls. */
-export const isProxy = (configuration: ConfigurationKey, subjectAltName: string | undefined): boolean =>
+export const isProxyCertificate = (configuration: ConfigurationKey, subjectAltName: string | undefined): boolean =>
   subjectAltName === `URI:${proxyUri(configuration)}`;
 
 /**
@@ -24,28 +24,28 @@ export const isProxy = (configuration: ConfigurationKey, subjectAltName: string 
  */
 export async function proxySecretData(
   key: ConfigurationKey,
-  trust: Trust,
+  trust: CaTrust,
   existing: SecretData | undefined,
   now: number,
   durationMs = proxyCertificateMs,
 ): Promise<SecretData> {
-  const believed = { "ca.crt": toBase64(trust.bundle) };
+  const trusted = { "ca.crt": toBase64(trust.bundle) };
   const { "tls.crt": certificate, "tls.key": privateKey } = existing ?? {};
-  if (existing && certificate && privateKey && isGood(key, trust, existing, now))
-    return { ...believed, "tls.crt": certificate, "tls.key": privateKey };
+  if (existing && certificate && privateKey && isStillValid(key, trust, existing, now))
+    return { ...trusted, "tls.crt": certificate, "tls.key": privateKey };
   const pair = await issueCertificate(
     trust.authority,
     { commonName: key, uris: [proxyUri(key)], use: "client" },
-    lifetimeFrom(now, durationMs),
+    validityFrom(now, durationMs),
   );
-  return { ...believed, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
+  return { ...trusted, "tls.crt": toBase64(pair.certificate), "tls.key": toBase64(pair.privateKey.reveal()) };
 }
 
 /**
  * The period during which the result of `proxySecretData` needs no renewal. The first of its CAs is the one that signs.
  */
-export const proxyTermOf = (data: SecretData): Term =>
-  renewalTermOf(fromBase64(data["tls.crt"] ?? ""), renewAt, fromBase64(data["ca.crt"] ?? ""));
+export const proxyRenewalPeriod = (data: SecretData): Term =>
+  renewalPeriodOf(fromBase64(data["tls.crt"] ?? ""), renewalFraction, fromBase64(data["ca.crt"] ?? ""));
 
 /** A single Envoy that asks for a certificate. It sends only its public key. */
 export type ProxySubject = {
@@ -57,21 +57,21 @@ export type ProxySubject = {
 
 export const certifyProxy = (
   { configuration, commonName, publicKey }: ProxySubject,
-  trust: Trust,
+  trust: CaTrust,
   now: number,
   durationMs: number,
 ): Promise<string> =>
   signCertificate(
     trust.authority,
     { commonName, uris: [proxyUri(configuration)], use: "client" },
-    lifetimeFrom(now, durationMs),
+    validityFrom(now, durationMs),
     publicKey,
   );
 
-function isGood(key: ConfigurationKey, trust: Trust, existing: SecretData, now: number): boolean {
-  const pair = readPair(existing, "tls");
+function isStillValid(key: ConfigurationKey, trust: CaTrust, existing: SecretData, now: number): boolean {
+  const pair = readKeyPair(existing, "tls");
   if (typeof pair === "string") return false;
-  if (isDue(renewalTermOf(pair.certificate, renewAt, trust.authority.certificate), now)) return false;
+  if (isDue(renewalPeriodOf(pair.certificate, renewalFraction, trust.authority.certificate), now)) return false;
   const { subjectAltName } = new X509Certificate(pair.certificate);
-  return isProxy(key, subjectAltName) && isTrusted(pair.certificate, trust, now);
+  return isProxyCertificate(key, subjectAltName) && isTrusted(pair.certificate, trust, now);
 }

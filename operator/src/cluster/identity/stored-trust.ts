@@ -1,6 +1,14 @@
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import { ageOf, isValidAt, type Logger, termOf } from "../../core/lib/index.ts";
-import { createTrust, formatTrust, parseTrust, renewTrust, type SecretData, takeOverAt, type Trust } from "./trust.ts";
+import {
+  type CaTrust,
+  createTrust,
+  formatTrust,
+  parseTrust,
+  renewTrust,
+  type SecretData,
+  takeOverAt,
+} from "./trust.ts";
 
 export type StoredTrustOptions = {
   readonly api: ApiServer;
@@ -34,7 +42,7 @@ export type TrustUpkeep = {
   readonly renew: (mayWrite: boolean) => Promise<void>;
 };
 
-export type StoredTrust = TrustUpkeep & { readonly current: () => Trust };
+export type StoredTrust = TrustUpkeep & { readonly current: () => CaTrust };
 
 export type ObservedSecret = {
   readonly metadata: {
@@ -54,12 +62,12 @@ export type SecretDamage = {
   readonly secret?: ObservedSecret;
 };
 
-type Read = { readonly trust: Trust; readonly version: string | undefined; readonly isOurs: boolean };
+type StoredCa = { readonly trust: CaTrust; readonly version: string | undefined; readonly isOurs: boolean };
 
 const formatDate = (ms: number): string => new Date(ms).toISOString();
 
 /** Why the signing CA is not valid now, if it is not. */
-function invalidityOf({ authority }: Trust, nowMs: number): string | undefined {
+function invalidityOf({ authority }: CaTrust, nowMs: number): string | undefined {
   const { fromMs, untilMs } = termOf(authority.certificate);
   if (nowMs < fromMs) return `its CA is not valid before ${formatDate(fromMs)}`;
   return nowMs >= untilMs ? `its CA expired at ${formatDate(untilMs)}` : undefined;
@@ -99,7 +107,7 @@ export async function openStoredTrust(
 
   async function load() {
     const found = await apiAtStart.request({ method: "GET", path: pathOf(secretName) });
-    if (isSuccess(found)) return readAnswer(found);
+    if (isSuccess(found)) return parseResponse(found);
     if (found.status !== 404) throw new Error(`${secretKey} cannot be read: ${apiFailure(found)}`);
     const made = await apiAtStart.request({
       method: "POST",
@@ -108,34 +116,34 @@ export async function openStoredTrust(
     });
     if (isSuccess(made)) {
       logger.info({ secret: `${namespace}/${secretName}` }, `created a CA for ${purpose}`);
-      return readAnswer(made);
+      return parseResponse(made);
     }
     // Another replica was faster.
     const again = made.status === 409 ? await apiAtStart.request({ method: "GET", path: pathOf(secretName) }) : made;
     if (!isSuccess(again)) throw new Error(`${secretKey} cannot be created: ${apiFailure(made)}`);
-    return readAnswer(again);
+    return parseResponse(again);
   }
 
   /**
    * Replaces a CA of ours that is not valid, such as one from an old backup, before it signs anything. If that fails,
    * the leader tries again.
    */
-  async function withValidAuthority(read: Read): Promise<Read> {
+  async function withValidAuthority(read: StoredCa): Promise<StoredCa> {
     if (!read.isOurs || isValidAt(read.trust.authority.certificate, now())) return read;
-    const answer = await replace(apiAtStart, read, await renewTrust(read.trust, now()));
-    return isSuccess(answer) ? readAnswer(answer) : load();
+    const response = await replace(apiAtStart, read, await renewTrust(read.trust, now()));
+    return isSuccess(response) ? parseResponse(response) : load();
   }
 
-  async function replace(through: ApiServer, before: Omit<Read, "isOurs">, renewed: Trust): Promise<ApiResponse> {
+  async function replace(through: ApiServer, before: Omit<StoredCa, "isOurs">, renewed: CaTrust): Promise<ApiResponse> {
     const body = secretOf(renewed, before.version);
-    const answer = await through.request({ method: "PUT", path: pathOf(secretName), body });
+    const response = await through.request({ method: "PUT", path: pathOf(secretName), body });
     const problem = invalidityOf(before.trust, now());
-    if (isSuccess(answer) && problem !== undefined)
+    if (isSuccess(response) && problem !== undefined)
       logger.warn({ secret: `${namespace}/${secretName}`, problem }, `replaced the CA for ${purpose}`);
-    return answer;
+    return response;
   }
 
-  function secretOf(wanted: Trust, resourceVersion?: string, type = "kubernetes.io/tls") {
+  function secretOf(wanted: CaTrust, resourceVersion?: string, type = "kubernetes.io/tls") {
     return {
       apiVersion: "v1",
       kind: "Secret",
@@ -145,28 +153,28 @@ export async function openStoredTrust(
     };
   }
 
-  function readAnswer({ body }: ApiResponse) {
+  function parseResponse({ body }: ApiResponse) {
     const result = isSecret(body) ? readSecret(body) : "it is not a Secret";
     if (typeof result === "string")
       throw new Error(`${secretKey} cannot be used: ${result}; delete it to have a new one created`);
     return result;
   }
 
-  function readSecret(secret: ObservedSecret): Read | string {
-    const reading = parseTrust(secret.data ?? {});
-    if (reading.kind === "unusable") return reading.message;
-    return { trust: reading.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
+  function readSecret(secret: ObservedSecret): StoredCa | string {
+    const parsed = parseTrust(secret.data ?? {});
+    if (parsed.kind === "unusable") return parsed.message;
+    return { trust: parsed.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
   }
 
   /** A CA that is not valid now, such as one from an old backup, does not replace a valid one. */
-  function readUpdate(secret: ObservedSecret): Read | string {
+  function readUpdate(secret: ObservedSecret): StoredCa | string {
     const read = readSecret(secret);
     if (typeof read === "string" || !isValidAt(trust.authority.certificate, now())) return read;
     return invalidityOf(read.trust, now()) ?? read;
   }
 
   /** Records the damage. The CA in memory stays in use. */
-  function noteDamage(message: string, secret: ObservedSecret | undefined): void {
+  function recordDamage(message: string, secret: ObservedSecret | undefined): void {
     damage = {
       message,
       isOurs: isOurs && (secret === undefined || carriesOurLabel(secret)),
@@ -181,7 +189,7 @@ export async function openStoredTrust(
   }
 
   async function storeAgain({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
-    const answer =
+    const response =
       secret === undefined
         ? await api.request({ method: "POST", path: pathOf(), body: secretOf(trust) })
         : await api.request({
@@ -191,15 +199,15 @@ export async function openStoredTrust(
             body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
           });
     // Somebody has created, changed or deleted the Secret meanwhile, which `observe` will report.
-    if (answer.status === 409 || (secret !== undefined && answer.status === 404)) return undefined;
-    if (!isSuccess(answer) || !isSecret(answer.body))
-      throw new Error(`${secretKey} cannot be restored: ${apiFailure(answer)}`);
+    if (response.status === 409 || (secret !== undefined && response.status === 404)) return undefined;
+    if (!isSuccess(response) || !isSecret(response.body))
+      throw new Error(`${secretKey} cannot be restored: ${apiFailure(response)}`);
     damage = undefined;
-    await believe(readAnswer(answer));
-    return answer.body;
+    await adopt(parseResponse(response));
+    return response.body;
   }
 
-  async function believe(read: Read): Promise<void> {
+  async function adopt(read: StoredCa): Promise<void> {
     const before = trust;
     ({ trust, version, isOurs } = read);
     if (before.bundle === trust.bundle && before.authority.certificate === trust.authority.certificate) return;
@@ -210,11 +218,11 @@ export async function openStoredTrust(
   async function renewAuthority(): Promise<void> {
     const renewed = await renewTrust(trust, now());
     if (renewed === trust) return;
-    const answer = await replace(api, { trust, version }, renewed);
+    const response = await replace(api, { trust, version }, renewed);
     // On a conflict another replica has renewed the CA, which `observe` will report.
-    if (isSuccess(answer)) await believe(readAnswer(answer));
-    else if (answer.status !== 409)
-      logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(answer) }, "the CA cannot be renewed");
+    if (isSuccess(response)) await adopt(parseResponse(response));
+    else if (response.status !== 409)
+      logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(response) }, "the CA cannot be renewed");
   }
 
   /** Logs each problem with the validity period of an admin's CA once. */
@@ -238,9 +246,9 @@ export async function openStoredTrust(
     current: () => trust,
     observe: async (secret) => {
       const read = secret === undefined ? "it was deleted" : readUpdate(secret);
-      if (typeof read === "string") return noteDamage(read, secret);
+      if (typeof read === "string") return recordDamage(read, secret);
       damage = undefined;
-      if (read.version !== version) await believe(read);
+      if (read.version !== version) await adopt(read);
     },
     damage: () => damage,
     mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
@@ -249,7 +257,7 @@ export async function openStoredTrust(
       const read = damage?.secret && readUpdate(damage.secret);
       if (typeof read === "object") {
         damage = undefined;
-        await believe(read);
+        await adopt(read);
       }
       if (mayWrite && isOurs && damage === undefined) await renewAuthority();
       warnOfDates();

@@ -1,9 +1,9 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { ageOf, certificatesIn, isIssuedBy, isValidAt, Sensitive, termOf } from "../../core/lib/index.ts";
-import { backdatingOf, createAuthority, type KeyPair, keyProblemOf, lifetimeFrom } from "./authority.ts";
+import { backdatingMs, createAuthority, type KeyPair, signingKeyProblem, validityFrom } from "./authority.ts";
 
 /** The CA of the operator and its proxies, with the next one while it is rotated. */
-export type Trust = {
+export type CaTrust = {
   /** Signs new certificates. */
   readonly authority: KeyPair;
   /** The next signing CA. It is trusted already, so that everybody knows it before it signs. */
@@ -23,16 +23,16 @@ export const takeOverAt = 5 / 6;
 /** Even a CA that is announced late is trusted for this long before it signs, so that each pod and replica knows it. */
 const noticeMs = 3_600_000;
 
-export async function createTrust(now: number, durationMs = authorityMs): Promise<Trust> {
-  const authority = await createAuthority(lifetimeFrom(now, durationMs));
+export async function createTrust(now: number, durationMs = authorityMs): Promise<CaTrust> {
+  const authority = await createAuthority(validityFrom(now, durationMs));
   return { authority, bundle: authority.certificate };
 }
 
 /** Rotates the CA if necessary; otherwise returns the same object. */
-export async function renewTrust(trust: Trust, now: number, durationMs = authorityMs): Promise<Trust> {
+export async function renewTrust(trust: CaTrust, now: number, durationMs = authorityMs): Promise<CaTrust> {
   const { authority } = trust;
   const next = trust.next && isValidAt(trust.next.certificate, now) ? trust.next : undefined;
-  const create = () => createAuthority(lifetimeFrom(now, durationMs));
+  const create = () => createAuthority(validityFrom(now, durationMs));
   if (!isValidAt(authority.certificate, now)) {
     // The cause is an old backup, a long pause or a wrong clock. Since our own clock may be the wrong one, all CAs stay
     // trusted.
@@ -50,13 +50,13 @@ export async function renewTrust(trust: Trust, now: number, durationMs = authori
       bundle: bundleOf([authority.certificate, announced.certificate], trust.bundle, now),
     };
   }
-  const announcedMs = termOf(next.certificate).fromMs + backdatingOf(durationMs);
+  const announcedMs = termOf(next.certificate).fromMs + backdatingMs(durationMs);
   if (age < takeOverAt || now < announcedMs + noticeMs) return trust;
   return { authority: next, bundle: bundleOf([next.certificate, authority.certificate], trust.bundle, now) };
 }
 
 /** Whether a certificate is from the signing CA, or from another trusted one that is valid now. */
-export function isTrusted(pem: string, { authority, bundle }: Trust, now: number): boolean {
+export function isTrusted(pem: string, { authority, bundle }: CaTrust, now: number): boolean {
   const others = () => certificatesIn(bundle).filter((each) => isValidAt(each, now));
   return isIssuedBy(pem, authority.certificate) || isIssuedBy(pem, others().join(""));
 }
@@ -67,7 +67,7 @@ const bundleOf = (first: readonly string[], previous: string, now: number): stri
 /** `data` of a Secret, in base64. */
 export type SecretData = Readonly<Record<string, string>>;
 
-export function formatTrust({ authority, next, bundle }: Trust): SecretData {
+export function formatTrust({ authority, next, bundle }: CaTrust): SecretData {
   return {
     "tls.crt": toBase64(authority.certificate),
     "tls.key": toBase64(authority.privateKey.reveal()),
@@ -76,22 +76,22 @@ export function formatTrust({ authority, next, bundle }: Trust): SecretData {
   };
 }
 
-export type TrustReading =
-  { readonly kind: "usable"; readonly trust: Trust } | { readonly kind: "unusable"; readonly message: string };
+export type ParsedTrust =
+  { readonly kind: "usable"; readonly trust: CaTrust } | { readonly kind: "unusable"; readonly message: string };
 
 /**
  * Reads our Secret, or one from an admin: `tls.crt` and `tls.key` of a CA, and optionally further trusted CAs in
  * `ca.crt`.
  */
-export function parseTrust(data: SecretData): TrustReading {
-  const bad = (message: string): TrustReading => ({ kind: "unusable", message });
-  const signing = readPair(data, "tls");
+export function parseTrust(data: SecretData): ParsedTrust {
+  const bad = (message: string): ParsedTrust => ({ kind: "unusable", message });
+  const signing = readKeyPair(data, "tls");
   if (typeof signing === "string") return bad(signing);
   if (!new X509Certificate(signing.certificate).ca)
     return bad("tls.crt is not a CA certificate, or its key usage lacks keyCertSign");
-  const keyProblem = keyProblemOf(signing.privateKey);
+  const keyProblem = signingKeyProblem(signing.privateKey);
   if (keyProblem !== undefined) return bad(`tls.key ${keyProblem}`);
-  const next = data["next.crt"] === undefined ? undefined : readPair(data, "next");
+  const next = data["next.crt"] === undefined ? undefined : readKeyPair(data, "next");
   if (typeof next === "string") return bad(next);
   const others = data["ca.crt"] === undefined ? [] : certificatesIn(fromBase64(data["ca.crt"]));
   const unreadable = others.findIndex((pem) => !isCertificate(pem));
@@ -101,7 +101,7 @@ export function parseTrust(data: SecretData): TrustReading {
 }
 
 /** Returns the pair, or what is wrong with it. */
-export function readPair(data: SecretData, name: string): KeyPair | string {
+export function readKeyPair(data: SecretData, name: string): KeyPair | string {
   const [certificate, key] = [`${name}.crt`, `${name}.key`].map((field) => data[field] ?? "");
   if (!certificate || !key) return `it has no ${certificate ? `${name}.key` : `${name}.crt`}`;
   const pem = certificatesIn(fromBase64(certificate))[0] ?? "";

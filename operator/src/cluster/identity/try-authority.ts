@@ -4,16 +4,20 @@ import { once } from "node:events";
 import { duplexPair } from "node:stream";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { messageOf, trustAnchorsOf } from "../../core/lib/index.ts";
-import { issueCertificate, lifetimeFrom, type Subject } from "./authority.ts";
-import type { Trust } from "./trust.ts";
+import { type CertificateSubject, issueCertificate, validityFrom } from "./authority.ts";
+import type { CaTrust } from "./trust.ts";
 
 /**
  * Signs certificates for a server and a client, and lets them verify each other in memory. Returns why that fails, if it
  * does.
  */
-export async function tryAuthority(trust: Trust, server: Subject, client: Subject): Promise<string | undefined> {
-  async function optionsOf(subject: Subject) {
-    const pair = await issueCertificate(trust.authority, subject, lifetimeFrom(Date.now(), 60_000));
+export async function testCaHandshake(
+  trust: CaTrust,
+  server: CertificateSubject,
+  client: CertificateSubject,
+): Promise<string | undefined> {
+  async function optionsOf(subject: CertificateSubject) {
+    const pair = await issueCertificate(trust.authority, subject, validityFrom(Date.now(), 60_000));
     const ca = trustAnchorsOf(trust.bundle);
     // The verdicts are read below, where they have a cause.
     return { cert: pair.certificate, key: pair.privateKey.reveal(), ca, rejectUnauthorized: false };

@@ -8,7 +8,7 @@ import {
   ownPorts,
   type Proxy,
 } from "../../core/ir/index.ts";
-import { loopbackOf, networkOf } from "./network.ts";
+import { managementLoopback, proxyNetwork } from "./network.ts";
 
 /** The port for readiness, metrics and draining. It is the only one that Gateways cannot use. */
 export const managementPort: number = ownPorts.management;
@@ -58,7 +58,7 @@ export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {
     nodeCluster: configurationKey({ namespace, name }),
     admin: { path: `${ownFolders.work}/admin.sock` },
     management: {
-      ...(networkOf(proxy) === "Host" && { address: loopbackOf(proxy) }),
+      ...(proxyNetwork(proxy) === "Host" && { address: managementLoopback(proxy) }),
       port: managementPort,
       ...(seconds > 0 && { drain: { path, seconds } }),
     },

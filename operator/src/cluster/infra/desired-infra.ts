@@ -8,36 +8,38 @@ import {
   Service,
   ServiceAccount,
 } from "@gatewright/constructs/api";
+import type { DaemonSetSpec, DeploymentSpec } from "@gatewright/crd-types/apps/v1";
 import { App, Chart } from "cdk8s";
 import { defaultTargetCPUPercent, type Proxy } from "../../core/ir/index.ts";
 import type { DesiredObject } from "../../core/lib/index.ts";
-import { accountMetadataOf, labelsOf, metadataOf, selectorLabels } from "./metadata.ts";
-import { infraName } from "./names.ts";
 import type { InfraSettings } from "./infra-settings.ts";
-import { patched } from "./patches.ts";
+import { proxyLabels, proxyMetadata, selectorLabels, serviceAccountMetadata } from "./metadata.ts";
+import { infraName } from "./names.ts";
+import { proxyNetwork } from "./network.ts";
+import { applyProxyPatches } from "./patches.ts";
+import { podTemplate } from "./pod.ts";
 import { proxyServices } from "./service.ts";
-import { daemonSetSpec, deploymentSpec } from "./workload.ts";
 
 /** All objects that a Gateway needs in the cluster, in the order in which to apply them. Pure. */
 export function desiredInfra(proxy: Proxy, settings: InfraSettings): readonly DesiredObject[] {
   const objects: unknown[] = new ProxyChart(proxy, settings).toJson();
   return objects
     .filter(isObject)
-    .map((object) => patched(object, object.kind, proxy.deployment.patches))
+    .map((object) => applyProxyPatches(object, object.kind, proxy.deployment.patches))
     .filter(isObject);
 }
 
 const isObject = (value: unknown): value is DesiredObject =>
   typeof value === "object" && value !== null && "kind" in value && "metadata" in value;
 
-type Metadata = ReturnType<typeof metadataOf>;
+type Metadata = ReturnType<typeof proxyMetadata>;
 
 class ProxyChart extends Chart {
   constructor(proxy: Proxy, settings: InfraSettings) {
     super(new App(), "proxy", { labels: { ...settings.commonLabels } });
-    const metadata = metadataOf(proxy, settings.controllerName);
+    const metadata = proxyMetadata(proxy, settings.controllerName);
     new ServiceAccount(this, "account", {
-      metadata: accountMetadataOf(proxy, settings.controllerName),
+      metadata: serviceAccountMetadata(proxy, settings.controllerName),
       automountServiceAccountToken: false,
     });
     new ConfigMap(this, "config", {
@@ -49,9 +51,9 @@ class ProxyChart extends Chart {
     for (const { name, spec, annotations } of proxyServices(proxy, settings.services))
       new Service(this, `service-${name}`, {
         metadata: {
-          ...metadataOf(proxy, settings.controllerName, annotations),
+          ...proxyMetadata(proxy, settings.controllerName, annotations),
           name,
-          labels: labelsOf(proxy, proxy.deployment.service?.labels),
+          labels: proxyLabels(proxy, proxy.deployment.service?.labels),
         },
         spec,
       });
@@ -106,3 +108,48 @@ class ProxyChart extends Chart {
 
 const minReplicasOf = ({ minReplicas, maxReplicas }: NonNullable<Proxy["deployment"]["autoscaling"]>): number =>
   minReplicas ?? Math.min(2, maxReplicas);
+
+/** Kubernetes' default deadline for a rollout. It rejects a deadline that is not above `minReadySeconds`. */
+const progressSeconds = 600;
+
+function deploymentSpec(proxy: Proxy, settings: InfraSettings): DeploymentSpec {
+  const { replicas = 1, autoscaling, minReadySeconds = 0 } = proxy.deployment;
+  return {
+    ...commonSpec(proxy, settings),
+    // With autoscaling, the HorizontalPodAutoscaler sets the number.
+    ...(autoscaling === undefined && { replicas }),
+    ...(minReadySeconds > 0 && { progressDeadlineSeconds: progressSeconds + minReadySeconds }),
+    strategy: strategyOf(proxy),
+  };
+}
+
+const daemonSetSpec = (proxy: Proxy, settings: InfraSettings): DaemonSetSpec => ({
+  ...commonSpec(proxy, settings),
+  updateStrategy: strategyOf(proxy),
+});
+
+/**
+ * The part of the spec that a Deployment and a DaemonSet share. Both kinds have the same selector, so the Service has
+ * the pods of both while one replaces the other.
+ */
+function commonSpec(proxy: Proxy, settings: InfraSettings) {
+  const { minReadySeconds = 0 } = proxy.deployment;
+  return {
+    ...(minReadySeconds > 0 && { minReadySeconds }),
+    revisionHistoryLimit: 2,
+    selector: { matchLabels: selectorLabels(proxy) },
+    template: podTemplate(proxy, settings),
+  };
+}
+
+/**
+ * How pods are replaced. If they use host ports, the old pod must end first, since it holds the ports that the new one
+ * needs.
+ */
+const strategyOf = (proxy: Proxy) =>
+  ({
+    type: "RollingUpdate",
+    rollingUpdate:
+      proxy.deployment.rollingUpdate ??
+      (proxyNetwork(proxy) === "Pod" ? { maxSurge: 1, maxUnavailable: 0 } : { maxSurge: 0, maxUnavailable: 1 }),
+  }) as const;

@@ -13,11 +13,11 @@ export type { DesiredObject } from "../../core/lib/index.ts";
 export type { InfraSettings } from "./infra-settings.ts";
 export { keepInternal } from "./keep-internal.ts";
 export { infraKinds } from "./kinds.ts";
-export { infraName, labelValue } from "./names.ts";
-export { patched, withoutPatchedEnv } from "./patches.ts";
+export { infraName, toLabelValue } from "./names.ts";
+export { applyProxyPatches, withoutPatchedEnv } from "./patches.ts";
 export { defaultImage } from "./pod.ts";
 export { imageUser } from "./security.ts";
-export { addressServices, type ServiceSurroundings } from "./service.ts";
+export { addressServices, type ServiceContext } from "./service.ts";
 export { trialFiles, type TrialPod, trialPodSpec } from "./trial-pod.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { AgentSettings } from "./agent.ts";
-import type { ServiceSurroundings } from "./service.ts";
+import type { ServiceContext } from "./service.ts";
 
 export type InfraSettings = {
   /** The name of the controller that owns the objects. */
@@ -16,7 +16,7 @@ export type InfraSettings = {
   readonly binaryFiles?: Readonly<Record<string, string>>;
   /** Labels for all objects and pods. Any other label of the same key takes precedence. */
   readonly commonLabels?: Readonly<Record<string, string>> | undefined;
-  readonly services?: ServiceSurroundings;
+  readonly services?: ServiceContext;
   /** `data` of the proxy's Secret: `ca.crt`, `tls.crt` and `tls.key` in base64. */
   readonly identity: Readonly<Record<string, string>>;
   /** Envoy's image if MeshConfig names none. */

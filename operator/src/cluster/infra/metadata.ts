@@ -1,6 +1,6 @@
 import type { Proxy } from "../../core/ir/index.ts";
 import { controllerAnnotation, ownLabels } from "../../core/lib/index.ts";
-import { infraName, labelValue } from "./names.ts";
+import { infraName, toLabelValue } from "./names.ts";
 
 /** Marks all objects that the operator creates. */
 const managedByLabel = { [ownLabels.managedBy]: "gatewright" } as const;
@@ -9,27 +9,27 @@ const managedByLabel = { [ownLabels.managedBy]: "gatewright" } as const;
 export const selectorLabels = ({ name }: Proxy): Record<string, string> => ({
   ...managedByLabel,
   [ownLabels.component]: "proxy",
-  [ownLabels.gateway]: labelValue(name),
+  [ownLabels.gateway]: toLabelValue(name),
 });
 
 /** The labels from the MeshConfig, those from the Gateway, and ours. Later ones take precedence. */
-export const labelsOf = (proxy: Proxy, stated: Readonly<Record<string, string>> = {}): Record<string, string> => ({
+export const proxyLabels = (proxy: Proxy, stated: Readonly<Record<string, string>> = {}): Record<string, string> => ({
   ...stated,
   ...proxy.labels,
   [ownLabels.name]: "gatewright-proxy",
-  [ownLabels.gatewayClass]: labelValue(proxy.className),
+  [ownLabels.gatewayClass]: toLabelValue(proxy.className),
   ...selectorLabels(proxy),
 });
 
 /** The metadata of all objects except pods. They are garbage-collected with the Gateway. */
-export const metadataOf = (
+export const proxyMetadata = (
   proxy: Proxy,
   controllerName: string,
   annotations: Readonly<Record<string, string>> = {},
 ) => ({
   name: infraName(proxy),
   namespace: proxy.namespace,
-  labels: labelsOf(proxy),
+  labels: proxyLabels(proxy),
   annotations: { ...annotations, ...proxy.annotations, [controllerAnnotation]: controllerName },
   ownerReferences: [
     {
@@ -46,9 +46,9 @@ export const metadataOf = (
  * The metadata of the ServiceAccount. Its annotations may choose a role at a cloud provider, so if the class configures
  * the account, a Gateway cannot add any.
  */
-export function accountMetadataOf(proxy: Proxy, controllerName: string): ReturnType<typeof metadataOf> {
+export function serviceAccountMetadata(proxy: Proxy, controllerName: string): ReturnType<typeof proxyMetadata> {
   const { serviceAccount } = proxy.deployment;
-  if (serviceAccount === undefined) return metadataOf(proxy, controllerName);
+  if (serviceAccount === undefined) return proxyMetadata(proxy, controllerName);
   const { labels, annotations = {} } = serviceAccount;
-  return metadataOf({ ...proxy, labels: { ...proxy.labels, ...labels }, annotations }, controllerName);
+  return proxyMetadata({ ...proxy, labels: { ...proxy.labels, ...labels }, annotations }, controllerName);
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { infraName, labelValue } from "./names.ts";
+import { infraName, toLabelValue } from "./names.ts";
 
 describe("infraName()", () => {
   const long = "a".repeat(253);
@@ -23,8 +23,8 @@ describe("infraName()", () => {
   });
 
   it("keeps valid label values, and truncates others with a hash", () => {
-    assert.equal(labelValue("web.shop"), "web.shop");
-    assert.match(labelValue(long), /^a{54}-[0-9a-f]{8}$/);
-    assert.notEqual(labelValue(long), labelValue(`${long}b`));
+    assert.equal(toLabelValue("web.shop"), "web.shop");
+    assert.match(toLabelValue(long), /^a{54}-[0-9a-f]{8}$/);
+    assert.notEqual(toLabelValue(long), toLabelValue(`${long}b`));
   });
 });

@@ -2,12 +2,12 @@ import { applyPatch, type Proxy, type ProxyPatch } from "../../core/ir/index.ts"
 import { fieldAt, fieldOf, fieldsOf, listOf, mergePatch } from "../../core/lib/index.ts";
 
 /** Applies those of a class's patches that are for the object's kind. */
-export function patched(object: unknown, kind: string, patches: readonly ProxyPatch[] = []): unknown {
+export function applyProxyPatches(object: unknown, kind: string, patches: readonly ProxyPatch[] = []): unknown {
   const own = patches.filter((patch) => patch.kind === kind);
   if (own.length === 0) return object;
   const result = own.reduce(applyPatch, object);
   if (kind === "Service") return withoutStrayPorts(result);
-  return kind === "Deployment" || kind === "DaemonSet" ? withSoundPod(result, object, own) : result;
+  return kind === "Deployment" || kind === "DaemonSet" ? repairPatchedPod(result, object, own) : result;
 }
 
 const podIn = (workload: unknown) => fieldsOf(fieldAt(workload, "spec", "template", "spec"));
@@ -15,7 +15,7 @@ const workloadWith = (spec: object) => ({ spec: { template: { spec } } });
 
 /** Applies the patches of a proxy's workload to the spec of its pods. */
 export const patchedPod = (spec: object, { deployment: { kind = "Deployment", patches } }: Proxy): unknown =>
-  podIn(patched(workloadWith(spec), kind, patches));
+  podIn(applyProxyPatches(workloadWith(spec), kind, patches));
 
 /**
  * One patch serves all Gateways of a class, so it may change a port that this Gateway lacks. Such an entry is dropped,
@@ -26,7 +26,7 @@ function withoutStrayPorts(service: unknown): unknown {
   return mergePatch(service, { spec: { ports } });
 }
 
-function withSoundPod(workload: unknown, before: unknown, patches: readonly ProxyPatch[]): unknown {
+function repairPatchedPod(workload: unknown, before: unknown, patches: readonly ProxyPatch[]): unknown {
   const pod = podIn(workload);
   // A patch may change the agent, which only some pods have.
   const isAgent = (container: unknown) => fieldOf(container, "name") === "agent";

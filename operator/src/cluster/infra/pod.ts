@@ -7,16 +7,15 @@ import type {
   ResourceRequirements,
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
-import { concurrencyOf, ownFolders, type Proxy } from "../../core/ir/index.ts";
+import { concurrencyOf, type FurtherContainer, ownFolders, type Proxy } from "../../core/ir/index.ts";
 import { testedEnvoy } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
 import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
-import { furtherContainers } from "./further-containers.ts";
 import type { InfraSettings } from "./infra-settings.ts";
-import { labelsOf, selectorLabels } from "./metadata.ts";
+import { proxyLabels, selectorLabels } from "./metadata.ts";
 import { infraName } from "./names.ts";
-import { networkOf } from "./network.ts";
-import { needsRoot, securityOf } from "./security.ts";
+import { proxyNetwork } from "./network.ts";
+import { imageUser, needsRoot, securityContextsOf, unprivilegedContext } from "./security.ts";
 
 /**
  * Envoy's default image, which has no shell and runs as a non-root user. Its registry is spelled out, because CRI-O
@@ -39,7 +38,7 @@ const graceSeconds = 10;
  */
 export const podTemplate = (proxy: Proxy, settings: InfraSettings): PodTemplateSpec => ({
   metadata: {
-    labels: labelsOf(proxy, { ...settings.commonLabels, ...proxy.deployment.podLabels }),
+    labels: proxyLabels(proxy, { ...settings.commonLabels, ...proxy.deployment.podLabels }),
     annotations: podAnnotations(proxy, settings),
   },
   spec: podSpec(proxy, settings),
@@ -52,7 +51,7 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
     ...(agent ? [agentMount.name] : []),
     ...(proxy.deployment.volumes ?? []).flatMap(({ name, emptyDir }) => (emptyDir ? [name] : [])),
   ].join(","),
-  ...(networkOf(proxy) !== "Host" && {
+  ...(proxyNetwork(proxy) !== "Host" && {
     "prometheus.io/scrape": "true",
     "prometheus.io/port": String(bootstrapNeeds(proxy).management.port),
     "prometheus.io/path": "/stats/prometheus",
@@ -61,7 +60,7 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
   ...proxy.annotations,
   // Envoy reads these files only at startup, so a change must replace the pods.
   "gatewright.dev/config": createHash("sha256")
-    .update(JSON.stringify(files, withoutImprovements))
+    .update(JSON.stringify(files, withoutNonRollingChanges))
     .digest("hex")
     .slice(0, 16),
 });
@@ -70,7 +69,7 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
  * What has been added to the bootstrap since earlier releases. None of it justifies ending the connections of running
  * Envoys, so it does not count as a change: Envoys get it when their pods are next replaced.
  */
-const improvements: readonly (readonly [part: RegExp, earlier?: string])[] = [
+const nonRollingChanges: readonly (readonly [part: RegExp, earlier?: string])[] = [
   // Since 0.6.0, the probe port reads a PROXY header.
   [/,"listener_?filters":\[[^\]]*\]/i],
   // Since 0.7.0, shared refreshes use a fixed set of slots, and idle metrics can be dropped.
@@ -84,9 +83,9 @@ const improvements: readonly (readonly [part: RegExp, earlier?: string])[] = [
   [/,"envoy\.reloadable_features\.ext_proc_graceful_grpc_close":true/],
 ];
 
-const withoutImprovements = (name: string, value: unknown): unknown =>
+const withoutNonRollingChanges = (name: string, value: unknown): unknown =>
   name === bootstrapFile
-    ? improvements.reduce((text, [part, earlier = ""]) => text.replace(part, earlier), String(value))
+    ? nonRollingChanges.reduce((text, [part, earlier = ""]) => text.replace(part, earlier), String(value))
     : value;
 
 export type PodSettings = Pick<InfraSettings, "image" | "assignsUsers" | "agent">;
@@ -100,10 +99,10 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
   } = proxy.deployment;
   const { drain } = bootstrapNeeds(proxy).management;
   const name = infraName(proxy);
-  const isOnHost = networkOf(proxy) === "Host";
-  const security = securityOf(proxy, image === defaultImage || settings.assignsUsers === true);
+  const isOnHost = proxyNetwork(proxy) === "Host";
+  const security = securityContextsOf(proxy, image === defaultImage || settings.assignsUsers === true);
   const initContainers = [
-    ...furtherContainers(proxy),
+    ...extraContainers(proxy),
     ...(settings.agent ? [{ ...agentContainer(settings.agent, !isOnHost), securityContext: security.agent }] : []),
   ];
   return {
@@ -119,7 +118,7 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
     // share one, because code in Envoy could then read those containers' files.
     ...(settings.agent === undefined && sidecars.length === 0 && { shareProcessNamespace: true }),
     ...(initContainers.length > 0 && { initContainers }),
-    containers: [{ ...envoy(proxy, settings), image, securityContext: security.envoy }],
+    containers: [{ ...envoyContainer(proxy, settings), image, securityContext: security.envoy }],
     volumes: [
       { name: "config", configMap: { name } },
       // The files are readable by everybody, because the container's user and group are not known. Only one container
@@ -133,7 +132,7 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
   };
 }
 
-function envoy(proxy: Proxy, { agent }: PodSettings): Container {
+function envoyContainer(proxy: Proxy, { agent }: PodSettings): Container {
   const { deployment } = proxy;
   const { drain, address } = bootstrapNeeds(proxy).management;
   const get = (path: string) => ({
@@ -205,7 +204,7 @@ const memoryLimitLayer = (bytes: string): string =>
  */
 function portsOf(proxy: Proxy): readonly ContainerPort[] {
   const { address, port: containerPort } = bootstrapNeeds(proxy).management;
-  const onNode = networkOf(proxy) === "Pod" ? [] : proxy.ports.filter(({ port }) => !reservedPorts.has(port));
+  const onNode = proxyNetwork(proxy) === "Pod" ? [] : proxy.ports.filter(({ port }) => !reservedPorts.has(port));
   return [
     {
       name: "management",
@@ -257,3 +256,45 @@ const overNodes: TopologySpreadConstraint = {
   maxSkew: 1,
   whenUnsatisfiable: "ScheduleAnyway",
 };
+
+// We create these pods with the operator's permissions, so only a class can add containers, volumes and a cloud role.
+// Its Gateways may then not choose image, environment or nodes, or their owners could run code with those permissions.
+// Embedding Kubernetes' full types would make the CRD almost too large for `kubectl apply`, so rarer fields need a
+// patch.
+
+/** The default requests, without which a namespace with a ResourceQuota would reject the pod. */
+const extraContainerRequests = { cpu: "10m", memory: "32Mi" } as const;
+
+/** Converts quantities to text, since they may be written as numbers. */
+const asTexts = (amounts: Readonly<Record<string, string | number>>) =>
+  Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
+
+/**
+ * The init containers and sidecars that the GatewayClass's settings add. Kubernetes runs a sidecar as an init container
+ * that restarts.
+ */
+function extraContainers(proxy: Proxy): readonly Container[] {
+  const { initContainers = [], sidecars = [] } = proxy.deployment;
+  const containerOf = ({ resources = {}, securityContext, ...rest }: FurtherContainer): Container => {
+    // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
+    const missing = Object.entries(extraContainerRequests).filter(([name]) => resources.limits?.[name] === undefined);
+    return {
+      ...rest,
+      resources: {
+        requests: asTexts({ ...Object.fromEntries(missing), ...resources.requests }),
+        ...(resources.limits && { limits: asTexts(resources.limits) }),
+      },
+      securityContext: {
+        ...unprivilegedContext(securityContext?.runAsUser === 0),
+        // Kubernetes rejects a privileged container with `allowPrivilegeEscalation: false`.
+        ...(securityContext?.privileged === true && { allowPrivilegeEscalation: true }),
+        ...(needsRoot(proxy) && { runAsUser: imageUser, runAsGroup: imageUser }),
+        ...securityContext,
+      },
+    };
+  };
+  return [
+    ...initContainers.map(containerOf),
+    ...sidecars.map((sidecar): Container => ({ ...containerOf(sidecar), restartPolicy: "Always" })),
+  ];
+}

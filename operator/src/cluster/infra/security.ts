@@ -1,6 +1,6 @@
 import type { PodSecurityContext, SecurityContext } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../../core/ir/index.ts";
-import { networkOf } from "./network.ts";
+import { proxyNetwork } from "./network.ts";
 
 /** The user of our image, and of Envoy's default image. */
 export const imageUser = 65_532;
@@ -10,11 +10,15 @@ export const imageUser = 65_532;
  * unprivileged port, and Kubernetes grants capabilities only to root.
  */
 export const needsRoot = (proxy: Proxy): boolean =>
-  networkOf(proxy) === "Host" && proxy.ports.some(({ port }) => port < 1024);
+  proxyNetwork(proxy) === "Host" && proxy.ports.some(({ port }) => port < 1024);
 
-type Security = { readonly pod: PodSecurityContext; readonly envoy: SecurityContext; readonly agent: SecurityContext };
+type SecurityContexts = {
+  readonly pod: PodSecurityContext;
+  readonly envoy: SecurityContext;
+  readonly agent: SecurityContext;
+};
 
-export const unprivileged = (isRoot: boolean) => ({
+export const unprivilegedContext = (isRoot: boolean) => ({
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,
   runAsNonRoot: !isRoot,
@@ -25,20 +29,20 @@ export const unprivileged = (isRoot: boolean) => ({
  * The security contexts of the pod and its containers. OpenShift rejects pods that name a user, so the pod names one
  * only if neither the image nor the platform provides it (`providesUser`).
  */
-export function securityOf(proxy: Proxy, providesUser: boolean): Security {
+export function securityContextsOf(proxy: Proxy, providesUser: boolean): SecurityContexts {
   const isRoot = needsRoot(proxy);
   const user = isRoot ? 0 : providesUser ? undefined : imageUser;
-  const agent = unprivileged(isRoot);
+  const agent = unprivilegedContext(isRoot);
   return {
     pod: {
       runAsNonRoot: !isRoot,
       ...(user !== undefined && { runAsUser: user, runAsGroup: user }),
       // In the host's network, connections of the group root would bypass mTLS, so Envoy gets another group:
       // docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
-      ...(networkOf(proxy) === "Host" && { runAsGroup: imageUser }),
+      ...(proxyNetwork(proxy) === "Host" && { runAsGroup: imageUser }),
       seccompProfile: { type: "RuntimeDefault" },
       // Lets Envoy bind ports below 1024 without privileges. Every pod with a network of its own may set this sysctl.
-      ...(networkOf(proxy) !== "Host" && { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] }),
+      ...(proxyNetwork(proxy) !== "Host" && { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] }),
     },
     envoy: isRoot ? { ...agent, capabilities: { ...agent.capabilities, add: ["NET_BIND_SERVICE"] } } : agent,
     agent,

@@ -2,8 +2,8 @@ import { isIP } from "node:net";
 import type { ServiceSpec } from "@gatewright/crd-types/core/v1";
 import { type Proxy, type ProxyPort, type RequestedAddress, requestKey } from "../../core/ir/index.ts";
 import { selectorLabels } from "./metadata.ts";
-import { furtherName, infraName } from "./names.ts";
-import { isExposed, networkOf } from "./network.ts";
+import { infraName, suffixedInfraName } from "./names.ts";
+import { isExposed, proxyNetwork } from "./network.ts";
 
 /**
  * The port that a Service gets if its Gateway has no port; nothing listens on it. A Service needs a port, and deleting
@@ -11,7 +11,7 @@ import { isExposed, networkOf } from "./network.ts";
  */
 const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
 
-export type ProxyService = {
+export type DesiredService = {
   readonly name: string;
   readonly spec: ServiceSpec;
   readonly annotations?: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ type ServiceType = "LoadBalancer" | "NodePort" | "ClusterIP";
 type IPFamily = "IPv4" | "IPv6";
 
 /** The facts about the cluster on which the Services of a Gateway depend. */
-export type ServiceSurroundings = {
+export type ServiceContext = {
   /** The `spec` of an existing Service in the Gateway's namespace, by name. */
   readonly standing?: (name: string) => ServiceSpec | undefined;
   /** The first IP family of Services that do not specify one. Default: IPv4. */
@@ -42,18 +42,18 @@ export type ServiceSurroundings = {
  */
 export function proxyServices(
   proxy: Proxy,
-  { standing = () => undefined, clusterFamily = "IPv4" }: ServiceSurroundings = {},
-): readonly ProxyService[] {
+  { standing = () => undefined, clusterFamily = "IPv4" }: ServiceContext = {},
+): readonly DesiredService[] {
   const own = standing(infraName(proxy));
   const first = own?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
   const plan = planServices(proxy, {
     isServed: ({ value }) => own?.type === "LoadBalancer" && value === (own.loadBalancerIP ?? ""),
     canServe: ({ value }) =>
       (value === "" || familyOf(value) === first) &&
-      standing(furtherName(proxy, partFor("balancer", value, 1))) === undefined,
+      standing(suffixedInfraName(proxy, nameSuffixFor("balancer", value, 1))) === undefined,
   });
   const { served } = plan;
-  const planned: readonly Planned[] = [
+  const planned: readonly PlannedAddress[] = [
     {
       type: plan.type,
       value: served?.value ?? "",
@@ -68,7 +68,7 @@ export function proxyServices(
 }
 
 /** One address of a Gateway. */
-type Planned = {
+type PlannedAddress = {
   /** The suffix of the Service's name. The main Service has none. */
   readonly what?: string;
   readonly type: ServiceType;
@@ -87,11 +87,11 @@ const splitsUdp = ({ deployment, ports }: Proxy): boolean => deployment.service?
  * The Services for one address: one, or two if `service.udp` gives the UDP ports a load balancer of their own. The UDP
  * Service keeps its name, and so its address, when TCP listeners come and go.
  */
-function servicesFor(proxy: Proxy, planned: Planned): readonly ProxyService[] {
+function servicesFor(proxy: Proxy, planned: PlannedAddress): readonly DesiredService[] {
   const { what, type, request } = planned;
   const { annotations, udp } = proxy.deployment.service ?? {};
-  const usual = (ports: readonly ProxyPort[], changes: Partial<Planned> = {}): ProxyService => ({
-    name: what === undefined ? infraName(proxy) : furtherName(proxy, what),
+  const usual = (ports: readonly ProxyPort[], changes: Partial<PlannedAddress> = {}): DesiredService => ({
+    name: what === undefined ? infraName(proxy) : suffixedInfraName(proxy, what),
     spec: serviceSpec(proxy, { ...planned, ...changes }, ports),
     ...(annotations && { annotations }),
     ...(request !== undefined && { request }),
@@ -103,19 +103,19 @@ function servicesFor(proxy: Proxy, planned: Planned): readonly ProxyService[] {
     tcpPorts.length > 0 ? usual(tcpPorts) : usual(proxy.ports, { type: "ClusterIP", value: "" }),
     {
       ...usual(proxy.ports.filter(isUdp)),
-      name: furtherName(proxy, what === undefined ? "udp" : `${what}-udp`),
+      name: suffixedInfraName(proxy, what === undefined ? "udp" : `${what}-udp`),
       ...(udp?.annotations && { annotations: udp.annotations }),
     },
   ];
 }
 
 /** Maps the name of each Service that provides a requested address to the `requestKey` of that address. */
-export const addressServices = (proxy: Proxy, around?: ServiceSurroundings): ReadonlyMap<string, string> =>
+export const addressServices = (proxy: Proxy, context?: ServiceContext): ReadonlyMap<string, string> =>
   new Map(
-    proxyServices(proxy, around).flatMap(({ name, request }) => (request === undefined ? [] : [[name, request]])),
+    proxyServices(proxy, context).flatMap(({ name, request }) => (request === undefined ? [] : [[name, request]])),
   );
 
-type Plan = {
+type ServicePlan = {
   /** The type of the main Service. */
   readonly type: ServiceType;
   /** The address that the main Service requests. */
@@ -131,25 +131,28 @@ type Plan = {
  * Says which external addresses the main Service serves, or could. That depends on its first IP family, which is
  * immutable.
  */
-type OwnService = {
+type MainServiceAddresses = {
   /** The Service has the address already. */
   readonly isServed: (request: RequestedAddress) => boolean;
   /** The Service could get the address, and no other Service has it. */
   readonly canServe: (request: RequestedAddress) => boolean;
 };
 
-function planServices(proxy: Proxy, own: OwnService): Plan {
+function planServices(proxy: Proxy, own: MainServiceAddresses): ServicePlan {
   const { addresses, deployment } = proxy;
   const usualType = deployment.service?.type ?? "LoadBalancer";
   const type = isExposed(proxy) ? usualType : "ClusterIP";
   const possible = (addresses ?? []).filter(
     ({ type: kind, value }) => kind === "IPAddress" && (value === "" || isIP(value) !== 0),
   );
-  const hasNodeAddresses = type === "NodePort" || (type === "ClusterIP" && networkOf(proxy) !== "Pod");
-  const usual = hasNodeAddresses ? [] : possible.filter(isUsual);
-  const inner = possible.filter((request) => !isUsual(request));
+  const hasNodeAddresses = type === "NodePort" || (type === "ClusterIP" && proxyNetwork(proxy) !== "Pod");
+  const usual = hasNodeAddresses ? [] : possible.filter(hasDefaultRoutability);
+  const inner = possible.filter((request) => !hasDefaultRoutability(request));
   if (type !== "LoadBalancer")
-    return { type, further: furtherOf("cluster", "ClusterIP", [...usual, ...inner], anyOf([...usual, ...inner])) };
+    return {
+      type,
+      further: planExtraServices("cluster", "ClusterIP", [...usual, ...inner], anyOf([...usual, ...inner])),
+    };
   // Chooses the request that the main Service serves. It keeps the address that it has, or else takes a request for any
   // address. If only static addresses are requested, it takes the first that it can, which saves a load balancer.
   const possibly = usual.filter(own.canServe);
@@ -159,10 +162,10 @@ function planServices(proxy: Proxy, own: OwnService): Plan {
     type: isBalanced ? type : "ClusterIP",
     ...(served && { served }),
     further: [
-      ...furtherOf("balancer", "LoadBalancer", usual, served),
+      ...planExtraServices("balancer", "LoadBalancer", usual, served),
       // The main Service's own cluster IP satisfies one request for any internal address, unless that Service lacks the
       // UDP ports.
-      ...furtherOf("cluster", "ClusterIP", inner, splitsUdp(proxy) ? undefined : anyOf(inner)),
+      ...planExtraServices("cluster", "ClusterIP", inner, splitsUdp(proxy) ? undefined : anyOf(inner)),
     ],
   };
 }
@@ -171,32 +174,36 @@ const familyOf = (value: string): IPFamily => (isIP(value) === 6 ? "IPv6" : "IPv
 
 const isHostname = ({ type }: RequestedAddress): boolean => type === "Hostname";
 
-const isUsual = ({ routability }: RequestedAddress): boolean => routability === "";
+const hasDefaultRoutability = ({ routability }: RequestedAddress): boolean => routability === "";
 
 const anyOf = (requests: readonly RequestedAddress[]) => requests.find(({ value }) => value === "");
 
 /** The suffix of a Service for one address: the address, or a number if any address will do. */
-const partFor = (what: string, value: string, count: number): string =>
+const nameSuffixFor = (what: string, value: string, count: number): string =>
   `${what}-${value === "" ? count : value.toLowerCase().replaceAll(/[.:]/g, "-")}`.replace(/-+$/, "");
 
 /** Plans a further Service for each request except `served`, which the main Service covers. */
-function furtherOf(
+function planExtraServices(
   what: string,
   type: ServiceType,
   requests: readonly RequestedAddress[],
   served: RequestedAddress | undefined,
-): Plan["further"] {
+): ServicePlan["further"] {
   let count = served?.value === "" ? 1 : 0;
   return requests
     .filter((request) => request !== served)
     .map((request) => ({
-      what: partFor(what, request.value, request.value === "" ? ++count : count),
+      what: nameSuffixFor(what, request.value, request.value === "" ? ++count : count),
       type,
       request,
     }));
 }
 
-function serviceSpec(proxy: Proxy, { what, type, value, first }: Planned, ports: readonly ProxyPort[]): ServiceSpec {
+function serviceSpec(
+  proxy: Proxy,
+  { what, type, value, first }: PlannedAddress,
+  ports: readonly ProxyPort[],
+): ServiceSpec {
   const { service = {} } = proxy.deployment;
   const {
     loadBalancerClass,

@@ -2,7 +2,7 @@ import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
 import { ownFolders, type ProxyDeployment, type Toleration } from "../../core/ir/index.ts";
 import type { AgentSettings } from "./agent.ts";
 import { defaultImage } from "./pod.ts";
-import { imageUser, unprivileged } from "./security.ts";
+import { imageUser, unprivilegedContext } from "./security.ts";
 
 export type TrialPod = {
   /** The Secret with the bootstrap, and the certificate for the download. */
@@ -24,7 +24,7 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
   const { image = defaultImage, imagePullSecrets = [], env = {}, tolerations = [], args } = envoy;
   const container = (name: string, mounts: Readonly<Record<string, string>>): Container => ({
     name,
-    securityContext: unprivileged(false),
+    securityContext: unprivilegedContext(false),
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
     volumeMounts: Object.entries(mounts).map(([volume, mountPath]) => ({ name: volume, mountPath })),
   });

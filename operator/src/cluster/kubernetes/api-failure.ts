@@ -10,7 +10,7 @@ export const isSuccess = ({ status }: ApiResponse): boolean => status >= 200 && 
  * Whether an object cannot be created because its namespace is being deleted.
  * https://github.com/kubernetes/kubernetes/blob/v1.37.2/plugin/pkg/admission/namespace/lifecycle/admission.go
  */
-export function isOfEndingNamespace({ status, body }: ApiResponse): boolean {
+export function isNamespaceTerminating({ status, body }: ApiResponse): boolean {
   type Cause = { readonly reason?: unknown };
   type Refusal = { readonly details?: { readonly causes?: readonly Cause[] } | null } | null | undefined;
   if (status !== 403 || typeof body !== "object") return false;
@@ -19,7 +19,7 @@ export function isOfEndingNamespace({ status, body }: ApiResponse): boolean {
 
 /**
  * The error of a failed request, as `409 Conflict: Operation cannot be fulfilled on …`: reason and message of
- * Kubernetes' Status, or the text of whatever else answered, such as a proxy.
+ * Kubernetes' Status, or the text of whatever else responded, such as a proxy.
  */
 export function apiFailure({ status, body }: ApiResponse): string {
   const { reason, message } = describe(body);

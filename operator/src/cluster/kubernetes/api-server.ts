@@ -8,7 +8,7 @@ export type ApiServer = {
   readonly request: (request: ApiRequest) => Promise<ApiResponse>;
   /**
    * Sends a watch request and calls `onLine` for each line of its endless response. `onOpen` is called when the server
-   * has answered with 2xx, possibly long before the first line.
+   * has responded with 2xx, possibly long before the first line.
    *
    * Resolves when the server ends the response; for a status other than 2xx, `body` holds the parsed response. Rejects
    * with `ApiUnreachableError` if the connection breaks, and with whatever `onLine` throws.

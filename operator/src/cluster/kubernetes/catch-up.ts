@@ -3,18 +3,18 @@
 import { type Clock, pause, sumOf } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
-import { createListing, createPageSize, type Page } from "./listing.ts";
-import type { Mark } from "./marker.ts";
+import { createPagedList, createPageSize, type ListPage } from "./listing.ts";
+import type { MarkerWrite } from "./marker.ts";
 import { keyOfRaw } from "./raw-object.ts";
-import { type Failure, failureKindOf } from "./read-failure.ts";
-import { isOlder, latePausesMs } from "./versions.ts";
+import { failureKindOf, type ReadError } from "./read-failure.ts";
+import { isOlderVersion, staleListDelaysMs } from "./versions.ts";
 
 /** A part of a kind: all objects of a namespace, or one object. */
-export type Scope = { readonly namespace: string; readonly name?: string };
+export type CatchUpScope = { readonly namespace: string; readonly name?: string };
 
 export type CatchUpOptions = {
   /** The only objects that matter. Default: all. */
-  readonly scopes?: readonly Scope[] | undefined;
+  readonly scopes?: readonly CatchUpScope[] | undefined;
   /** If there are too many objects to compare, it is enough for the watch to have reached this resourceVersion. */
   readonly enough?: string | undefined;
   /** A resourceVersion of another kind in the same etcd. A list that is older than this proves nothing. */
@@ -27,7 +27,7 @@ export type CatchUpOptions = {
 };
 
 /** The list-watch that has to catch up. */
-export type Follower = {
+export type CatchUpTarget = {
   /** The last reported resourceVersion of each object. */
   readonly known: ReadonlyMap<string, string>;
   /** The resourceVersion up to which everything was reported. Undefined while a list is needed. */
@@ -36,11 +36,11 @@ export type Follower = {
   readonly newest: () => string | undefined;
   readonly onListed: (version: string) => void;
   /** Writes to the kind's marker, if it has one. */
-  readonly mark: () => Promise<Mark | undefined>;
+  readonly mark: () => Promise<MarkerWrite | undefined>;
   readonly sendsBookmarks: () => boolean;
-  readonly listMetadata: (scope: Scope | undefined, limit: number) => Promise<ApiResponse>;
+  readonly listMetadata: (scope: CatchUpScope | undefined, limit: number) => Promise<ApiResponse>;
   /** Opens a second watch from the position. The server ends it after this time, and may send a bookmark 2 s before. */
-  readonly watchBeside: (seconds: number, signal: AbortSignal) => Promise<void>;
+  readonly openSecondWatch: (seconds: number, signal: AbortSignal) => Promise<void>;
   /** Starts a new list, unless one is being read. */
   readonly listAgain: () => void;
   /** Called if the server's resourceVersion stays older than the newest one. */
@@ -51,9 +51,9 @@ export type Follower = {
 
 export type CatchUp = {
   /** Resolves once everything that was stored before the call has been reported, or with the reason why that failed. */
-  readonly run: (options?: CatchUpOptions) => Promise<Failure | undefined>;
+  readonly run: (options?: CatchUpOptions) => Promise<ReadError | undefined>;
   /** Call it when the known objects or the position have changed, when an attempt has failed, and after closing. */
-  readonly notify: (failure?: Failure) => void;
+  readonly notify: (failure?: ReadError) => void;
 };
 
 /** Up to this number of objects, one list of all costs no more than a list for each scope, or a write. */
@@ -62,58 +62,58 @@ const maxScopes = 20;
 /** With more objects, we wait for a bookmark instead. That takes a second or two, but costs the same for any number. */
 const maxCompared = 500;
 /** How long a healthy watch may take to deliver what the list has shown. */
-const headStartMs = 50;
+const watchLagMs = 50;
 /** How long a healthy watch may take to deliver a write to the marker. */
-const markMs = 500;
+const markerTimeoutMs = 500;
 /**
  * The durations of the second watch. Our list makes the API server's cache ask etcd for its progress, so the first
  * bookmark usually suffices. If the watch reaches a different API server, that one hears from etcd only every few
  * seconds.
  */
-const besideSeconds = [3, 5];
+const secondWatchSeconds = [3, 5];
 
-type Listed = { readonly kind: "listed"; readonly page: Page; readonly version: string };
+type Listed = { readonly kind: "listed"; readonly page: ListPage; readonly version: string };
 
-export function createCatchUp(follower: Follower): CatchUp {
-  const { known, position, clock, closed } = follower;
-  const waiters = new Set<(failure?: Failure) => void>();
+export function createCatchUp(target: CatchUpTarget): CatchUp {
+  const { known, position, clock, closed } = target;
+  const waiters = new Set<(failure?: ReadError) => void>();
   /** Whether the last list stayed older than `likelyNotBefore`, so that waiting for the next one would be pointless. */
-  let isApart = false;
+  let isSeparateEtcd = false;
 
   /** Waits until a condition holds, an attempt fails, or the action that `start` begins is over. */
-  function until(isDone: () => boolean, start?: (over: () => void) => () => void): Promise<Failure | undefined> {
+  function until(isDone: () => boolean, start?: (over: () => void) => () => void): Promise<ReadError | undefined> {
     if (closed.aborted || isDone()) return Promise.resolve(undefined);
     return new Promise((resolve) => {
-      const end = (failure?: Failure) => {
+      const end = (failure?: ReadError) => {
         if (!waiters.delete(check)) return;
         stop?.();
         resolve(failure);
       };
-      const check = (failure?: Failure) => (closed.aborted || isDone() ? end() : failure && end(failure));
+      const check = (failure?: ReadError) => (closed.aborted || isDone() ? end() : failure && end(failure));
       waiters.add(check);
       const stop = start?.(() => end());
     });
   }
 
-  const beside = (seconds: number) => (over: () => void) => {
+  const secondWatch = (seconds: number) => (over: () => void) => {
     const stopping = new AbortController();
-    void follower.watchBeside(seconds, stopping.signal).then(over);
+    void target.openSecondWatch(seconds, stopping.signal).then(over);
     return () => stopping.abort();
   };
 
-  function keysIn(scope: Scope | undefined): readonly string[] {
+  function keysIn(scope: CatchUpScope | undefined): readonly string[] {
     if (scope?.name !== undefined) return [`${scope.namespace}/${scope.name}`];
     const prefix = scope === undefined ? "" : `${scope.namespace}/`;
     return [...known.keys()].filter((key) => key.startsWith(prefix));
   }
 
-  const countIn = (scope: Scope | undefined) => (scope === undefined ? known.size : keysIn(scope).length);
+  const countIn = (scope: CatchUpScope | undefined) => (scope === undefined ? known.size : keysIn(scope).length);
 
-  /** Returns a function that tells whether each object is known as it is listed, or in a later version. */
-  function compare(listed: ReadonlyMap<string, string>, version: string, scope: Scope | undefined): () => boolean {
+  /** Returns a test for whether each object is known as it is listed, or in a later version. */
+  function compare(listed: ReadonlyMap<string, string>, version: string, scope: CatchUpScope | undefined): () => boolean {
     let differing = [...listed.keys(), ...keysIn(scope)];
     // Until a new list is complete, a higher version may also be one from before a restore of etcd.
-    const isLater = (key: string) => position() !== undefined && isOlder(version, known.get(key));
+    const isLater = (key: string) => position() !== undefined && isOlderVersion(version, known.get(key));
     return () => {
       differing = differing.filter((key) => known.get(key) !== listed.get(key) && !isLater(key));
       return differing.length === 0;
@@ -123,17 +123,17 @@ export function createCatchUp(follower: Follower): CatchUp {
   /** Confirms by a write to the marker. Resolves with false if we have to compare lists instead. */
   async function confirmByMark(): Promise<boolean> {
     const before = position();
-    const mark = before === undefined ? undefined : await follower.mark();
-    if (mark === undefined || isOlder(before, mark.version) !== true) return false;
-    const hasArrived = () => position() !== undefined && isOlder(known.get(mark.key), mark.version) === false;
-    await until(hasArrived, (over) => clock.after(markMs, over));
+    const mark = before === undefined ? undefined : await target.mark();
+    if (mark === undefined || isOlderVersion(before, mark.version) !== true) return false;
+    const hasArrived = () => position() !== undefined && isOlderVersion(known.get(mark.key), mark.version) === false;
+    await until(hasArrived, (over) => clock.after(markerTimeoutMs, over));
     return hasArrived();
   }
 
-  async function list(scope: Scope | undefined, limit: number): Promise<Listed | Failure> {
-    const response = await follower.listMetadata(scope, limit);
+  async function list(scope: CatchUpScope | undefined, limit: number): Promise<Listed | ReadError> {
+    const response = await target.listMetadata(scope, limit);
     if (!isSuccess(response)) return { kind: failureKindOf(response), message: apiFailure(response) };
-    const listing = createListing(createPageSize(), false);
+    const listing = createPagedList(createPageSize(), false);
     const page = listing.read(response);
     const version = listing.resourceVersion();
     if (page === undefined || version === undefined) return { kind: "refused", message: "the response is not a list" };
@@ -142,62 +142,62 @@ export function createCatchUp(follower: Follower): CatchUp {
 
   /** Repeats a list while it is older than what we had seen before. */
   async function listCurrent(
-    scope: Scope | undefined,
+    scope: CatchUpScope | undefined,
     limit: number,
     wanted: CatchUpOptions,
-  ): Promise<Listed | Failure> {
-    const own = follower.newest();
+  ): Promise<Listed | ReadError> {
+    const own = target.newest();
     for (let attempt = 0; ; attempt++) {
       const listed = await list(scope, limit);
       if (listed.kind !== "listed") return listed;
-      const isBehind = (floor: string | undefined) => isOlder(listed.version, floor);
-      const pauseMs = latePausesMs[attempt];
+      const isBehind = (floor: string | undefined) => isOlderVersion(listed.version, floor);
+      const delayMs = staleListDelaysMs[attempt];
       if (
-        pauseMs !== undefined &&
-        [own, wanted.notBefore, isApart ? undefined : wanted.likelyNotBefore].some(isBehind)
+        delayMs !== undefined &&
+        [own, wanted.notBefore, isSeparateEtcd ? undefined : wanted.likelyNotBefore].some(isBehind)
       ) {
-        await pause(pauseMs, closed, clock);
+        await pause(delayMs, closed, clock);
         continue;
       }
       // The list-watch may have noticed the restore of etcd meanwhile, through a full list.
-      if (isBehind(own) && !isOlder(follower.newest(), own)) follower.onRewind();
+      if (isBehind(own) && !isOlderVersion(target.newest(), own)) target.onRewind();
       if (isBehind(own) || isBehind(wanted.notBefore))
         return { kind: "refused", message: "the API server's list is older than changes that it has sent" };
-      isApart = isBehind(wanted.likelyNotBefore) ?? isApart;
+      isSeparateEtcd = isBehind(wanted.likelyNotBefore) ?? isSeparateEtcd;
       return listed;
     }
   }
 
-  async function confirm(scope: Scope | undefined, wanted: CatchUpOptions): Promise<Failure | undefined> {
+  async function confirm(scope: CatchUpScope | undefined, wanted: CatchUpOptions): Promise<ReadError | undefined> {
     const isMany = countIn(scope) > maxCompared;
-    if (isMany && isOlder(position(), wanted.enough) === false) return undefined;
+    if (isMany && isOlderVersion(position(), wanted.enough) === false) return undefined;
     const current = await listCurrent(scope, isMany ? 1 : maxCompared, wanted);
     if (current.kind !== "listed") return current;
     const { page, version } = current;
-    follower.onListed(version);
-    const hasPassed = () => isOlder(position(), version) === false;
+    target.onListed(version);
+    const hasPassed = () => isOlderVersion(position(), version) === false;
     const listed = new Map(page.objects.map((object) => [keyOfRaw(object), object.metadata.resourceVersion]));
     // Comparing objects is stricter than comparing the position: it also fails if etcd was restored and we have not
     // noticed yet.
     const isDone = page.isLast ? compare(listed, version, scope) : hasPassed;
-    if (page.isLast) await until(isDone, (over) => clock.after(headStartMs, over));
-    return await pursue(isDone, hasPassed);
+    if (page.isLast) await until(isDone, (over) => clock.after(watchLagMs, over));
+    return await waitForWatch(isDone, hasPassed);
   }
 
-  async function pursue(isDone: () => boolean, hasPassed: () => boolean): Promise<Failure | undefined> {
+  async function waitForWatch(isDone: () => boolean, hasPassed: () => boolean): Promise<ReadError | undefined> {
     const isListed = () => isDone() || position() !== undefined;
-    for (const seconds of [...besideSeconds, undefined]) {
+    for (const seconds of [...secondWatchSeconds, undefined]) {
       if (closed.aborted || isDone()) return undefined;
-      if (position() === undefined) follower.listAgain();
+      if (position() === undefined) target.listAgain();
       const failure = await until(isListed);
       if (failure !== undefined) return failure;
       // A comparison needs only events, but the position of an idle kind advances only with a bookmark.
-      if (seconds === undefined || (isDone === hasPassed && !follower.sendsBookmarks())) break;
-      await until(() => isDone() || hasPassed(), beside(seconds));
+      if (seconds === undefined || (isDone === hasPassed && !target.sendsBookmarks())) break;
+      await until(() => isDone() || hasPassed(), secondWatch(seconds));
     }
     if (closed.aborted || isDone()) return undefined;
     // This list starts after the one that we compare with, so it is at least as new.
-    follower.listAgain();
+    target.listAgain();
     return await until(isListed);
   }
 

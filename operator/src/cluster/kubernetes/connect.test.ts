@@ -10,7 +10,7 @@ import type { TLSSocket } from "node:tls";
 import { type Certificate, makeCertificate } from "../../../../test/support/certificates.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
-import { checkApiServer, type Cluster, connectToCluster, type ConnectOptions } from "./connect.ts";
+import { checkApiServer, type ClusterConnection, type ConnectOptions, connectToCluster } from "./connect.ts";
 
 /** An HTTPS API server that accepts some tokens and client certificates. */
 type SecureServer = {
@@ -74,7 +74,7 @@ describe("connectToCluster()", function () {
     await rm(folder, { recursive: true });
   });
 
-  async function connect(options: Partial<ConnectOptions>): Promise<Cluster> {
+  async function connect(options: Partial<ConnectOptions>): Promise<ClusterConnection> {
     const cluster = await connectToCluster({ env: {}, logger: silentLogger, ...options });
     apis.push(cluster.api);
     return cluster;

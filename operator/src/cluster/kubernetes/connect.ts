@@ -5,7 +5,7 @@ import type { Logger } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiServer, ApiUnreachableError } from "./api-server.ts";
 import { ClusterError } from "./cluster-error.ts";
-import { createCredentials, type Credentials } from "./credentials.ts";
+import { createCredentialSource, type CredentialSource } from "./credentials.ts";
 import { createHttpApiServer } from "./http-api-server.ts";
 import { inClusterServer, readNamespace, readServiceAccount, serviceAccountFolder } from "./service-account.ts";
 
@@ -23,10 +23,10 @@ export type ConnectOptions = {
   readonly serviceAccountFolder?: string;
 };
 
-export type Cluster = {
+export type ClusterConnection = {
   readonly api: ApiServer;
   /** The credentials for connections that `api` does not make, such as port forwarding. */
-  readonly credentials: Credentials;
+  readonly credentials: CredentialSource;
   /** `POD_NAMESPACE`, the pod's namespace, or that of the context. */
   readonly namespace?: string;
 };
@@ -35,13 +35,13 @@ export type Cluster = {
  * Finds the cluster's API server without connecting to it; `checkApiServer` does that. Throws `ClusterError` if there
  * is none.
  */
-export async function connectToCluster(options: ConnectOptions): Promise<Cluster> {
+export async function connectToCluster(options: ConnectOptions): Promise<ClusterConnection> {
   const { env, logger } = options;
   const folder = options.serviceAccountFolder ?? serviceAccountFolder;
   const files = namedFiles(options);
   const inCluster = files === undefined && options.context === undefined ? inClusterServer(env, folder) : undefined;
   if (inCluster !== undefined) {
-    const credentials = createCredentials(() => readServiceAccount(folder));
+    const credentials = createCredentialSource(() => readServiceAccount(folder));
     const api = createHttpApiServer({ server: inCluster, credentials, logger });
     return cluster(api, credentials, env["POD_NAMESPACE"] || (await readNamespace(folder)));
   }
@@ -49,12 +49,12 @@ export async function connectToCluster(options: ConnectOptions): Promise<Cluster
   // client-node is imported only here, because a pod has no use for it.
   const { readKubeconfig } = await import("./kubeconfig.ts");
   const { server, namespace, access } = await readKubeconfig(kubeconfigs, options.context, env);
-  const credentials = createCredentials(access);
+  const credentials = createCredentialSource(access);
   const api = createHttpApiServer({ server, credentials, logger });
   return cluster(api, credentials, env["POD_NAMESPACE"] || namespace);
 }
 
-const cluster = (api: ApiServer, credentials: Credentials, namespace: string | undefined): Cluster => ({
+const cluster = (api: ApiServer, credentials: CredentialSource, namespace: string | undefined): ClusterConnection => ({
   api,
   credentials,
   ...(namespace !== undefined && { namespace }),

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Access, createCredentials } from "./credentials.ts";
+import { createCredentialSource, type RequestCredentials } from "./credentials.ts";
 
-describe("createCredentials()", () => {
-  function counting(load: (count: number) => Access | Error = (count) => accessOf(`t${count}`)) {
+describe("createCredentialSource()", () => {
+  function counting(load: (count: number) => RequestCredentials | Error = (count) => accessOf(`t${count}`)) {
     const renewals: boolean[] = [];
-    const credentials = createCredentials(async (renew) => {
+    const credentials = createCredentialSource(async (renew) => {
       renewals.push(renew);
       const outcome = load(renewals.length);
       if (outcome instanceof Error) throw outcome;
@@ -12,7 +12,7 @@ describe("createCredentials()", () => {
     });
     return { credentials, renewals };
   }
-  const accessOf = (token: string): Access => ({ headers: { authorization: token }, tls: {} });
+  const accessOf = (token: string): RequestCredentials => ({ headers: { authorization: token }, tls: {} });
 
   it("loads once for many requests", async () => {
     const { credentials, renewals } = counting();

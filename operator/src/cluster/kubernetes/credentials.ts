@@ -3,7 +3,7 @@ import { messageOf } from "../../core/lib/index.ts";
 import { ApiUnreachableError } from "./api-server.ts";
 
 /** The credentials and connection settings of a request to the API server. */
-export type Access = {
+export type RequestCredentials = {
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly tls: TlsSettings;
   /** Connects through a proxy, with the settings in `tls`. */
@@ -18,12 +18,12 @@ export type TlsSettings = {
   readonly rejectUnauthorized?: boolean;
 };
 
-export type Credentials = {
+export type CredentialSource = {
   /**
    * Returns the credentials for the next request. If the server has rejected the last ones, pass them as `refused` to
    * have them reloaded.
    */
-  readonly current: (refused?: Access) => Promise<Access>;
+  readonly current: (refused?: RequestCredentials) => Promise<RequestCredentials>;
 };
 
 /**
@@ -32,19 +32,19 @@ export type Credentials = {
  */
 const maxAgeMs = 10_000;
 /** Rejected credentials are not reloaded more often than this, since that may run a plugin. */
-const renewalPauseMs = 2_000;
+const minReloadIntervalMs = 2_000;
 
 /**
  * Caches what `load` returns for a while. `renew` means that the server rejected the last credentials. If loading
  * fails, the last credentials stay in use: a file may be missing for a moment while it is replaced.
  */
-export function createCredentials(load: (renew: boolean) => Promise<Access>): Credentials {
-  let last: Access | undefined;
+export function createCredentialSource(load: (renew: boolean) => Promise<RequestCredentials>): CredentialSource {
+  let last: RequestCredentials | undefined;
   let loadedAt = 0;
   let renewedAt = Number.NEGATIVE_INFINITY;
-  let loading: Promise<Access> | undefined;
+  let loading: Promise<RequestCredentials> | undefined;
 
-  async function reload(renew: boolean): Promise<Access> {
+  async function reload(renew: boolean): Promise<RequestCredentials> {
     try {
       last = await load(renew);
     } catch (error) {
@@ -61,7 +61,7 @@ export function createCredentials(load: (renew: boolean) => Promise<Access>): Cr
       const now = performance.now();
       const isOld = now - loadedAt > maxAgeMs;
       // When many requests are rejected at once, the first one reloads for all.
-      const isRefused = refused !== undefined && refused === last && now - renewedAt > renewalPauseMs;
+      const isRefused = refused !== undefined && refused === last && now - renewedAt > minReloadIntervalMs;
       if (last !== undefined && !isOld && !isRefused) return last;
       if (isRefused) renewedAt = now;
       loading = reload(isRefused).finally(() => {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { RequestOptions } from "node:https";
-import { createPlugin } from "./exec-plugin.ts";
+import { createExecPlugin } from "./exec-plugin.ts";
 
 const apiVersion = "client.authentication.k8s.io/v1";
 const printing = (status: object, more: object = {}) => `echo '${JSON.stringify({ apiVersion, status, ...more })}'`;
 
 function pluginOf(script: string, env = {}) {
   const args = ["-c", script];
-  const ask = createPlugin({ command: "/bin/sh", args, apiVersion, env: [{ name: "OWN", value: "own" }] }, env);
+  const ask = createExecPlugin({ command: "/bin/sh", args, apiVersion, env: [{ name: "OWN", value: "own" }] }, env);
   return async () => {
     const request: RequestOptions = {};
     await ask(request, {});
@@ -15,7 +15,7 @@ function pluginOf(script: string, env = {}) {
   };
 }
 
-describe("createPlugin()", () => {
+describe("createExecPlugin()", () => {
   it("gives the plugin its variables and no input, and keeps its credentials until they expire", async () => {
     const token = "'$OWN-$OUTER-$(/bin/cat)-$$'";
     const lasting = pluginOf(printing({ token }), { OUTER: "outer" });

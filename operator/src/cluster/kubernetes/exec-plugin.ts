@@ -6,19 +6,22 @@ import { ExecAuth } from "@kubernetes/client-node/dist/exec_auth.js";
 import { fieldsOf, messageOf } from "../../core/lib/index.ts";
 import type { ExecFields } from "./kubeconfig-file.ts";
 
-type Env = Readonly<Record<string, string | undefined>>;
+type PluginEnv = Readonly<Record<string, string | undefined>>;
 
 const apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
 const maxOutputBytes = 2 ** 24;
 /** The maximum length of a plugin's error output in messages. */
-const maxComplaint = 500;
+const maxStderrLength = 500;
 
 /**
  * Returns a function that adds a plugin's credentials to a request. client-node runs the plugin, and again when they have expired.
  * `cluster` has the form of the ExecCredential API.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
-export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptions, cluster: object) => Promise<void> {
+export function createExecPlugin(
+  exec: ExecFields,
+  env: PluginEnv,
+): (request: RequestOptions, cluster: object) => Promise<void> {
   const { command = "", apiVersion = "", interactiveMode, installHint = "" } = exec;
   const auth = new ExecAuth();
   return async (request, cluster) => {
@@ -35,7 +38,7 @@ export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptio
     auth["execFn"] = () => (child = start(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
     const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
     const hasFailed = child !== undefined && child.exitCode !== 0;
-    const fault = hasFailed ? undefined : faultOf(auth["tokenCache"]["user"], apiVersion);
+    const fault = hasFailed ? undefined : outputProblem(auth["tokenCache"]["user"], apiVersion);
     if (!hasFailed && fault === undefined) return;
     // Clears client-node's cache of the plugin's output, so that the next request runs the plugin again.
     auth.setPolicy();
@@ -47,7 +50,7 @@ export function createPlugin(exec: ExecFields, env: Env): (request: RequestOptio
 
 function start(
   { command = "", args = [], env: own = [], apiVersion }: ExecFields,
-  env: Env,
+  env: PluginEnv,
   spec: { interactive: boolean },
 ) {
   const info = JSON.stringify({ apiVersion, kind: "ExecCredential", spec });
@@ -70,15 +73,15 @@ function start(
 function failureOf(child: ChildProcess | undefined, error: unknown): string {
   const { code } = fieldsOf(error);
   if (typeof code === "string") return `${code === "ENOENT" ? "was not found" : "failed"} (${code})`;
-  const complaint = messageOf(error).trim().slice(0, maxComplaint);
-  return `failed (${child?.exitCode ?? child?.signalCode})${complaint && `: ${complaint}`}`;
+  const stderr = messageOf(error).trim().slice(0, maxStderrLength);
+  return `failed (${child?.exitCode ?? child?.signalCode})${stderr && `: ${stderr}`}`;
 }
 
 /**
  * Says what is wrong with a plugin's output, if anything. We check it ourselves, because client-node accepts any JSON,
  * and its error for other output would quote secrets.
  */
-function faultOf(output: unknown, apiVersion: string): string | undefined {
+function outputProblem(output: unknown, apiVersion: string): string | undefined {
   if (output === undefined || output === null) return "it is not JSON";
   if (fieldsOf(output)["apiVersion"] !== apiVersion) return `its apiVersion is not ${apiVersion}`;
   const { token, clientCertificateData: certificate, clientKeyData: key } = fieldsOf(fieldsOf(output)["status"]);

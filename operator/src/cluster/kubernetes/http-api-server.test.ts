@@ -154,7 +154,7 @@ describe("createHttpApiServer()", () => {
     assert.equal(recorder.lines("warn").length, 1);
   });
 
-  it("does not call the server unreachable for a request that fails while others are answered", async () => {
+  it("does not call the server unreachable for a request that fails while others get responses", async () => {
     const recorder = createRecorder();
     const lone = connectPlainly(url, recorder.logger);
     const held: { destroy: () => void }[] = [];

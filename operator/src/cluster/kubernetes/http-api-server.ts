@@ -5,15 +5,13 @@ import { createSecureContext } from "node:tls";
 import { urlToHttpOptions } from "node:url";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import { type ApiRequest, type ApiResponse, type ApiServer, ApiUnreachableError } from "./api-server.ts";
-import { type Access, type Credentials, type TlsSettings } from "./credentials.ts";
-import { createReachability } from "./reachability.ts";
+import type { CredentialSource, RequestCredentials, TlsSettings } from "./credentials.ts";
 import { createLineSplitter } from "./split-lines.ts";
-import { unreachable } from "./unreachable.ts";
 
 export type HttpApiServerOptions = {
   /** The server's URL; its path precedes that of each request. */
   readonly server: string;
-  readonly credentials: Credentials;
+  readonly credentials: CredentialSource;
   readonly logger: Logger;
 };
 
@@ -24,7 +22,7 @@ const idleMs = 30_000;
 const sliceMs = 4;
 
 /** A pending request. It has no AbortController, whose listeners are costly for small requests. */
-type Call = {
+type PendingRequest = {
   sent?: ClientRequest;
   /** Why the call was aborted. */
   failure?: ApiUnreachableError;
@@ -33,12 +31,12 @@ type Call = {
   readonly timer: NodeJS.Timeout;
 };
 
-function abort(call: Call, failure: ApiUnreachableError): void {
+function abort(call: PendingRequest, failure: ApiUnreachableError): void {
   call.failure ??= failure;
   call.sent?.destroy(failure);
 }
 
-function cancel(call: Call, message: string): void {
+function cancel(call: PendingRequest, message: string): void {
   call.isCancelled = true;
   abort(call, new ApiUnreachableError(message));
 }
@@ -50,13 +48,13 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   const prefix = url.pathname.replace(/\/+$/, "");
   const protocol = url.protocol === "http:" ? http : https;
   const { hostname, port } = urlToHttpOptions(url);
-  const calls = new Set<Call>();
+  const calls = new Set<PendingRequest>();
   const beginRequest = createReachability(logger);
   let agent: http.Agent | undefined;
   let agentTls: TlsSettings | undefined;
   let isClosed = false;
 
-  function agentFor(access: Access): http.Agent {
+  function agentFor(access: RequestCredentials): http.Agent {
     if (access.agent !== undefined) return access.agent;
     // New TLS settings need a new agent. The old one is not destroyed: it finishes its requests, and its idle
     // connections time out.
@@ -75,13 +73,14 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   async function run(
     request: ApiRequest,
     missing: "no data" | "no complete response",
-    consume: (response: IncomingMessage, call: Call) => Promise<ApiResponse>,
+    consume: (response: IncomingMessage, call: PendingRequest) => Promise<ApiResponse>,
   ): Promise<ApiResponse> {
     if (isClosed) throw new ApiUnreachableError(`the connection to ${address} is closed`);
     const { signal, timeoutMs = defaultTimeoutMs } = request;
-    const onTimeout = () => abort(call, unreachable(address, new Error(`${missing} for ${timeoutMs / 1_000} s`)));
+    const onTimeout = () =>
+      abort(call, toUnreachableError(address, new Error(`${missing} for ${timeoutMs / 1_000} s`)));
     const onAbort = () => cancel(call, `a request to ${address} was cancelled`);
-    const call: Call = { timer: setTimeout(onTimeout, timeoutMs) };
+    const call: PendingRequest = { timer: setTimeout(onTimeout, timeoutMs) };
     if (signal?.aborted) onAbort();
     else signal?.addEventListener("abort", onAbort);
     calls.add(call);
@@ -90,13 +89,13 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
       const response = await send(request, access, call);
       if (response.statusCode !== 401) return await consume(response, call);
       // The token may have been rotated meanwhile: try again if there is a newer one.
-      const refusal = await readWhole(response, call);
+      const refusal = await readResponse(response, call);
       const renewed = await credentials.current(access);
       if (deepEqual(renewed.headers, access.headers) && deepEqual(renewed.tls, access.tls)) return refusal;
       return await consume(await send(request, renewed, call), call);
     } catch (error) {
       if (error instanceof ConsumerFailure) throw error.cause;
-      throw unreachable(address, call.failure ?? error);
+      throw toUnreachableError(address, call.failure ?? error);
     } finally {
       clearTimeout(call.timer);
       signal?.removeEventListener("abort", onAbort);
@@ -104,7 +103,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
     }
   }
 
-  async function send(request: ApiRequest, access: Access, call: Call): Promise<IncomingMessage> {
+  async function send(request: ApiRequest, access: RequestCredentials, call: PendingRequest): Promise<IncomingMessage> {
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
     const attempt = () =>
       new Promise<IncomingMessage>((resolve, reject) => {
@@ -136,10 +135,10 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
     const reachability = beginRequest();
     try {
       const response = await retryStale(attempt, request.method === "GET");
-      reachability.answered();
+      reachability.responded();
       return response;
     } catch (error) {
-      if (!call.isCancelled) reachability.failed(unreachable(address, call.failure ?? error).message);
+      if (!call.isCancelled) reachability.failed(toUnreachableError(address, call.failure ?? error).message);
       throw error;
     }
   }
@@ -147,10 +146,10 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   return {
     address,
     request: (request) =>
-      run(request, "no complete response", (response, call) => readWhole(response, call, request.parse)),
+      run(request, "no complete response", (response, call) => readResponse(response, call, request.parse)),
     stream: (request, onLine, onOpen) =>
       run(request, "no data", async (response, call) => {
-        if (!isOk(response)) return await readWhole(response, call);
+        if (!isOk(response)) return await readResponse(response, call);
         onOpen?.();
         await readLines(response, call, onLine);
         return { status: response.statusCode ?? 0, body: undefined };
@@ -195,7 +194,11 @@ async function retryStale<T>(attempt: () => Promise<T>, isRead: boolean): Promis
 
 const isOk = ({ statusCode = 0 }: IncomingMessage): boolean => statusCode >= 200 && statusCode < 300;
 
-async function readWhole(response: IncomingMessage, call: Call, parse?: ApiRequest["parse"]): Promise<ApiResponse> {
+async function readResponse(
+  response: IncomingMessage,
+  call: PendingRequest,
+  parse?: ApiRequest["parse"],
+): Promise<ApiResponse> {
   const chunks: Buffer[] = [];
   // Reads by event listeners, which cost much less than the async iterator of `for await`.
   await new Promise((resolve, reject) => {
@@ -215,7 +218,11 @@ async function readWhole(response: IncomingMessage, call: Call, parse?: ApiReque
   };
 }
 
-async function readLines(response: AsyncIterable<Buffer>, call: Call, onLine: (line: string) => void): Promise<void> {
+async function readLines(
+  response: AsyncIterable<Buffer>,
+  call: PendingRequest,
+  onLine: (line: string) => void,
+): Promise<void> {
   const split = createLineSplitter();
   let busyMs = 0;
   for await (const chunk of response) {
@@ -261,3 +268,72 @@ function formatQuery(query: ApiRequest["query"] = {}): string {
   for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, String(value));
   return parameters.size === 0 ? "" : `?${parameters.toString()}`;
 }
+
+type ReachabilityProbe = { readonly responded: () => void; readonly failed: (message: string) => void };
+
+/**
+ * Logs once when the server becomes unreachable and once when it is reachable again, whatever the number of requests.
+ * Returns a function to call at the start of each request.
+ */
+function createReachability(logger: Logger): () => ReachabilityProbe {
+  let downSince: number | undefined;
+  let responses = 0;
+  return () => {
+    const responsesBefore = responses;
+    return {
+      responded: () => {
+        responses++;
+        if (downSince === undefined) return;
+        logger.info({ downMs: Math.round(performance.now() - downSince) }, "the API server is reachable again");
+        downSince = undefined;
+      },
+      failed: (message) => {
+        // A server that is starting or busy lets some requests time out while it serves others.
+        if (downSince !== undefined || responses > responsesBefore) return;
+        downSince = performance.now();
+        logger.warn({}, `${message}; trying again`);
+      },
+    };
+  };
+}
+
+const explanations: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "connection refused",
+  ECONNRESET: "connection reset",
+  EPIPE: "connection reset",
+  ENOTFOUND: "no such host (DNS)",
+  EAI_AGAIN: "its name cannot be resolved at the moment (DNS)",
+  EHOSTUNREACH: "no route to host",
+  ENETUNREACH: "no route to host",
+  ETIMEDOUT: "timeout while connecting",
+  EPROTO: "TLS error: is it an https address?",
+  HPE_INVALID_CONSTANT: "not an HTTP response: is it an https address?",
+  CERT_HAS_EXPIRED: "its certificate has expired",
+  CERT_NOT_YET_VALID: "its certificate is not valid yet: is the clock right?",
+  ERR_TLS_CERT_ALTNAME_INVALID: "its certificate is for other hostnames",
+  DEPTH_ZERO_SELF_SIGNED_CERT: "the given certificate authority (CA) did not sign its certificate",
+  SELF_SIGNED_CERT_IN_CHAIN: "the given certificate authority (CA) did not sign its certificate",
+  UNABLE_TO_GET_ISSUER_CERT: "the given certificate authority (CA) did not sign its certificate",
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "the given certificate authority (CA) did not sign its certificate",
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: "the given certificate authority (CA) did not sign its certificate",
+  CERT_SIGNATURE_FAILURE: "the given certificate authority (CA) did not sign its certificate",
+};
+
+/** Explains a connection error by its likely cause. */
+function toUnreachableError(address: string, error: unknown): ApiUnreachableError {
+  if (error instanceof ApiUnreachableError) return error;
+  const code = codeOf(error);
+  const explanation = code === undefined ? undefined : explanations[code];
+  const said = explanation === undefined ? messageOf(error) : `${explanation} (${detail(code, error)})`;
+  return new ApiUnreachableError(`the API server at ${address} cannot be reached: ${said}`, { cause: error });
+}
+
+const codeOf = (error: unknown): string | undefined =>
+  error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+
+/**
+ * The detail to add to our explanation: the error's code. For a certificate with other names it is Node's message,
+ * which lists those names. Node's other messages would only repeat our explanation.
+ */
+const detail = (code: string | undefined, error: unknown): string =>
+  code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : (code ?? "");

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createIdentityToken } from "./identity-token.ts";
+import { createOidcTokenSource } from "./identity-token.ts";
 
 const tokenUntil = (seconds: number): string =>
   `e30.${Buffer.from(JSON.stringify({ exp: Date.now() / 1_000 + seconds })).toString("base64url")}.y`;
 
-describe("createIdentityToken()", () => {
+describe("createOidcTokenSource()", () => {
   let issuer: Server;
   let url: string;
   let answer: object;
@@ -35,7 +35,7 @@ describe("createIdentityToken()", () => {
   });
 
   const configured = (more: Readonly<Record<string, string>>) =>
-    createIdentityToken({ name: "oidc", config: { "idp-issuer-url": `${url}/`, "client-id": "me", ...more } });
+    createOidcTokenSource({ name: "oidc", config: { "idp-issuer-url": `${url}/`, "client-id": "me", ...more } });
 
   it("uses the token of the kubeconfig while it is valid", async () => {
     const token = tokenUntil(60);

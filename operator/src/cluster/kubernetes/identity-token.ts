@@ -5,7 +5,7 @@ import { OpenIDConnectAuth } from "@kubernetes/client-node/dist/oidc_auth.js";
 import { fieldsOf, messageOf, textOf } from "../../core/lib/index.ts";
 import type { UserFields } from "./kubeconfig-file.ts";
 
-type Config = Readonly<Record<string, string>>;
+type OidcConfig = Readonly<Record<string, string>>;
 
 /** A refreshed token is replaced this long before it expires. */
 const marginSeconds = 10;
@@ -16,7 +16,7 @@ const timeoutMs = 30_000;
  * New tokens stay in memory; the kubeconfig is not changed.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#option-1-oidc-authenticator
  */
-export function createIdentityToken({ name, config = {} }: NonNullable<UserFields["auth-provider"]>) {
+export function createOidcTokenSource({ name, config = {} }: NonNullable<UserFields["auth-provider"]>) {
   const auth = new OpenIDConnectAuth();
   // A missing or malformed token is replaced by one that counts as expired. Otherwise client-node would not refresh a
   // missing token, and would quote a malformed one in its error.
@@ -36,22 +36,22 @@ export function createIdentityToken({ name, config = {} }: NonNullable<UserField
  * Gets a new ID token from the issuer. We do not use client-node's code for this, because it sends no client secret,
  * and mistakes the lifetime of a token for its time of expiry.
  */
-async function refresh(config: Config, refreshToken: string) {
+async function refresh(config: OidcConfig, refreshToken: string) {
   const issuer = config["idp-issuer-url"] ?? "";
   const data = config["idp-certificate-authority-data"];
   const file = config["idp-certificate-authority"];
   try {
     const ca = data ? Buffer.from(data, "base64") : file ? await readFile(file) : undefined;
-    const metadata = await ask(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`, ca);
-    const answer = await ask(textOf(metadata["token_endpoint"]), ca, {
+    const metadata = await fetchJson(`${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`, ca);
+    const tokens = await fetchJson(textOf(metadata["token_endpoint"]), ca, {
       grant_type: "refresh_token",
       refresh_token: refreshToken,
       client_id: config["client-id"] ?? "",
       client_secret: config["client-secret"] ?? "",
     });
-    const token = textOf(answer["id_token"]);
+    const token = textOf(tokens["id_token"]);
     if (token === "") throw new Error("it returned no id_token");
-    const next = textOf(answer["refresh_token"]) || refreshToken;
+    const next = textOf(tokens["refresh_token"]) || refreshToken;
     return { id_token: token, refresh_token: next, expires_at: expiryOf(token) - marginSeconds };
   } catch (error) {
     throw new Error(`the id-token could not be refreshed at ${issuer}: ${messageOf(error)}`, { cause: error });
@@ -66,7 +66,7 @@ function expiryOf(token: string): number {
   }
 }
 
-async function ask(
+async function fetchJson(
   url: string,
   ca: Buffer | undefined,
   form?: Readonly<Record<string, string>>,

@@ -4,11 +4,11 @@ import type { RequestOptions } from "node:https";
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
 import { deepEqual, proxyFor } from "../../core/lib/index.ts";
-import type { Access, TlsSettings } from "./credentials.ts";
-import { createPlugin } from "./exec-plugin.ts";
-import { createIdentityToken } from "./identity-token.ts";
+import type { RequestCredentials, TlsSettings } from "./credentials.ts";
+import { createExecPlugin } from "./exec-plugin.ts";
+import { createOidcTokenSource } from "./identity-token.ts";
 import type { ClusterFields, UserFields } from "./kubeconfig-file.ts";
-import { readText, textFrom } from "./read-text.ts";
+import { decodeTextFile, readTextFile } from "./read-text.ts";
 import { readToken } from "./service-account.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -17,7 +17,7 @@ type Env = Readonly<Record<string, string | undefined>>;
  * The cluster and user that a kubeconfig's context refers to: as client-node reads them, plus the fields that
  * client-node drops.
  */
-export type Chosen = {
+export type SelectedContext = {
   readonly cluster: Cluster & Pick<ClusterFields, "extensions">;
   readonly user: User & UserFields;
 };
@@ -29,12 +29,15 @@ const idleMs = 30_000;
  * Returns a function that gives the current credentials. Each call reads the certificate and token files again; a
  * plugin runs again only when its credentials have expired.
  */
-export function createAccess({ cluster, user }: Chosen, env: Env): () => Promise<Access> {
+export function createKubeconfigCredentials(
+  { cluster, user }: SelectedContext,
+  env: Env,
+): () => Promise<RequestCredentials> {
   const server = new URL(cluster.server);
   const isPlain = server.protocol === "http:";
   const proxyUrl = cluster.proxyUrl || proxyFor(server, env);
   const authenticate = createAuthentication(user, env);
-  let last: Access | undefined;
+  let last: RequestCredentials | undefined;
   return async () => {
     const config = new KubeConfig();
     const { caFile, caData, ...rest } = cluster;
@@ -74,7 +77,7 @@ async function readOwn({
   username,
   password,
   ...user
-}: Chosen["user"]): Promise<User> {
+}: SelectedContext["user"]): Promise<User> {
   return {
     name,
     certData: await readPem(certFile, certData),
@@ -89,7 +92,7 @@ async function readOwn({
  * without indentation, which OpenSSL does not accept.
  */
 async function readPem(file: string | undefined, data: string | undefined): Promise<string> {
-  const text = data || !file ? textFrom(Buffer.from(data ?? "", "base64")) : await readText(file);
+  const text = data || !file ? decodeTextFile(Buffer.from(data ?? "", "base64")) : await readTextFile(file);
   return Buffer.from(text.replaceAll(/^[ \t]+/gm, "")).toString("base64");
 }
 
@@ -107,16 +110,23 @@ async function newestToken({ token = "", tokenFile }: UserFields): Promise<strin
 }
 
 function createAuthentication({ exec, "auth-provider": provider }: UserFields, env: Env) {
-  const askPlugin = exec && createPlugin(exec, env);
-  const askProvider = provider && createIdentityToken(provider);
-  return async (request: RequestOptions, cluster: Chosen["cluster"]): Promise<void> => {
-    await askPlugin?.(request, describe(cluster));
-    if (askProvider) request.headers = { Authorization: `Bearer ${await askProvider()}` };
+  const applyPlugin = exec && createExecPlugin(exec, env);
+  const applyAuthProvider = provider && createOidcTokenSource(provider);
+  return async (request: RequestOptions, cluster: SelectedContext["cluster"]): Promise<void> => {
+    await applyPlugin?.(request, toExecCluster(cluster));
+    if (applyAuthProvider) request.headers = { Authorization: `Bearer ${await applyAuthProvider()}` };
   };
 }
 
 /** The cluster in the form that exec plugins expect. */
-const describe = ({ server, tlsServerName, skipTLSVerify, caData, proxyUrl, extensions }: Chosen["cluster"]) => ({
+const toExecCluster = ({
+  server,
+  tlsServerName,
+  skipTLSVerify,
+  caData,
+  proxyUrl,
+  extensions,
+}: SelectedContext["cluster"]) => ({
   server,
   "tls-server-name": tlsServerName || undefined,
   "insecure-skip-tls-verify": skipTLSVerify || undefined,
@@ -134,7 +144,7 @@ const tlsOf = ({ ca, cert, key, servername, rejectUnauthorized }: RequestOptions
 
 const isPem = (value: unknown): value is string | Buffer => typeof value === "string" || Buffer.isBuffer(value);
 
-function authorizationOf({ headers = {}, auth }: RequestOptions): Access["headers"] {
+function authorizationOf({ headers = {}, auth }: RequestOptions): RequestCredentials["headers"] {
   const bearer: unknown = Reflect.get(headers, "Authorization");
   if (typeof bearer === "string") return { authorization: bearer };
   return auth ? { authorization: `Basic ${Buffer.from(auth).toString("base64")}` } : {};

@@ -6,22 +6,32 @@ import { decode } from "@gatewright/crd-types/text";
 import { messageOf } from "../../core/lib/index.ts";
 import { readYaml, type Spot } from "../../core/text/index.ts";
 import { ClusterError } from "./cluster-error.ts";
-import { base64, file as filePath, flag, listOf, mapOf, Misfit, type Shape, struct, text as string } from "./shape.ts";
+import {
+  base64,
+  type FieldParser,
+  file as filePath,
+  flag,
+  InvalidFieldError,
+  listOf,
+  mapOf,
+  struct,
+  text as string,
+} from "./shape.ts";
 
 const only =
-  (wanted: string): Shape<string> =>
+  (wanted: string): FieldParser<string> =>
   (value, path, folder) => {
     if (["", wanted].includes(string(value, path, folder))) return wanted;
-    throw new Misfit(path, `must be ${wanted}`);
+    throw new InvalidFieldError(path, `must be ${wanted}`);
   };
 
 const uniquelyNamed =
-  <T extends { readonly name?: string }>(entry: Shape<T>): Shape<readonly T[]> =>
+  <T extends { readonly name?: string }>(entry: FieldParser<T>): FieldParser<readonly T[]> =>
   (value, path, folder) => {
     const entries = listOf(entry)(value, path, folder);
     const names = new Set<string>();
     for (const [index, { name = "" }] of entries.entries()) {
-      if (names.has(name)) throw new Misfit([...path, index, "name"], "is duplicated");
+      if (names.has(name)) throw new InvalidFieldError([...path, index, "name"], "is duplicated");
       names.add(name);
     }
     return entries;
@@ -107,7 +117,7 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
   try {
     return kubeconfig(read.value, [], dirname(resolve(file)));
   } catch (error) {
-    throw error instanceof Misfit ? refuse(error.message, lineAt(offsetOf(read.spot, error.path))) : error;
+    throw error instanceof InvalidFieldError ? refuse(error.message, lineAt(offsetOf(read.spot, error.path))) : error;
   }
 }
 
@@ -117,7 +127,7 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
  */
 const withoutQuotes = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 
-function offsetOf(root: Spot | undefined, path: Misfit["path"]): number {
+function offsetOf(root: Spot | undefined, path: InvalidFieldError["path"]): number {
   let spot = root;
   let offset = 0;
   for (const part of path) {

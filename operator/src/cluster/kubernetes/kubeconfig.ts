@@ -6,15 +6,15 @@
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, Context } from "@kubernetes/client-node/dist/config_types.js";
 import { ClusterError } from "./cluster-error.ts";
-import type { Access } from "./credentials.ts";
-import { type Chosen, createAccess } from "./kubeconfig-access.ts";
+import type { RequestCredentials } from "./credentials.ts";
+import { createKubeconfigCredentials, type SelectedContext } from "./kubeconfig-access.ts";
 import { type Kubeconfig, readKubeconfigFile } from "./kubeconfig-file.ts";
 
 export type KubeconfigSettings = {
   readonly server: string;
   readonly namespace?: string;
   /** Runs plugins and reads files as the context says. With `renew`, reads the kubeconfig again first. */
-  readonly access: (renew: boolean) => Promise<Access>;
+  readonly access: (renew: boolean) => Promise<RequestCredentials>;
 };
 
 /** Reads kubeconfigs and merges them as `kubectl` does: the first file wins. */
@@ -23,20 +23,20 @@ export async function readKubeconfig(
   context: string | undefined,
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<KubeconfigSettings> {
-  const first = await choose(files, context);
-  let access = createAccess(first, env);
+  const first = await selectContext(files, context);
+  let access = createKubeconfigCredentials(first, env);
   return {
     // Messages show this address, so it must not contain a password.
     server: first.cluster.server.replace(/\/\/[^/@]*@/, "//"),
     ...(first.namespace && { namespace: first.namespace }),
     access: async (renew) => {
-      if (renew) access = createAccess(await choose(files, context), env);
+      if (renew) access = createKubeconfigCredentials(await selectContext(files, context), env);
       return await access();
     },
   };
 }
 
-async function choose(files: readonly string[], asked: string | undefined) {
+async function selectContext(files: readonly string[], asked: string | undefined) {
   const all = (await Promise.all(files.map(readKubeconfigFile))).filter((each) => each !== undefined);
   const from = files.join(", ");
   if (all.length === 0)
@@ -63,13 +63,13 @@ async function choose(files: readonly string[], asked: string | undefined) {
   const found = config.getCluster(context.cluster);
   if (found === null) throw refuse(`: context "${name}" names a cluster "${context.cluster}", which is missing`);
   const cluster = { ...found, server: serverOf(found), extensions: clusterFields?.extensions ?? [] };
-  const clusterFault = faultOfCluster(cluster);
+  const clusterFault = clusterProblem(cluster);
   if (clusterFault !== undefined) throw refuse(`: ${clusterFault}`);
 
   const account = context.user ? config.getUser(context.user) : { name: "" };
   if (account === null) throw refuse(`: context "${name}" names a user "${context.user}", which is missing`);
   const user = { ...account, ...merged.users.find((each) => each.name === account.name)?.user };
-  const userFault = faultOfUser(user);
+  const userFault = userProblem(user);
   if (userFault !== undefined) throw refuse(`: user "${context.user}" ${userFault}`);
   return { namespace: context.namespace, cluster, user };
 }
@@ -91,7 +91,7 @@ function findContext(config: KubeConfig, written: Required<Kubeconfig>["contexts
 const serverOf = ({ server, caFile, caData, skipTLSVerify }: Cluster): string =>
   !(caFile || caData || skipTLSVerify) && /^[\w.:[\]-]+$/.test(server) ? `http://${server}` : server;
 
-function faultOfCluster({ name, server, proxyUrl }: Cluster): string | undefined {
+function clusterProblem({ name, server, proxyUrl }: Cluster): string | undefined {
   if (!/^https?:\/\//.test(server) || !URL.canParse(server))
     return `the server of cluster "${name}" is not an http(s) address: ${server.replace(/\/\/[^/@]*@/, "//…@")}`;
   if (proxyUrl && !/^(https?|socks5h?):\/\//.test(proxyUrl))
@@ -100,7 +100,7 @@ function faultOfCluster({ name, server, proxyUrl }: Cluster): string | undefined
 }
 
 /** Finds contradictions in a user's entry, which kubectl rejects too. */
-function faultOfUser(user: Chosen["user"]): string | undefined {
+function userProblem(user: SelectedContext["user"]): string | undefined {
   const { "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} } = user;
   if (user.token && (user.username || user.password)) return "has a token and a password: only one is allowed";
   if ((user.certFile || user.certData) && !(user.keyFile || user.keyData))

@@ -1,7 +1,7 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUp } from "./catch-up.ts";
-import type { Marker } from "./marker.ts";
+import type { MarkerObject } from "./marker.ts";
 import type { RawObject } from "./raw-object.ts";
 import type { ReadFailure } from "./read-failure.ts";
 
@@ -35,7 +35,7 @@ export type ListWatchOptions = {
   /** Called when `catchUp` finds that the API server has gone back to an earlier state. */
   readonly onRewind?: () => void;
   /** With it, `catchUp` costs the same for any number of objects. */
-  readonly marker?: Marker | undefined;
+  readonly marker?: MarkerObject | undefined;
   readonly clock?: Clock;
   /** A source of random numbers in [0, 1). */
   readonly random?: () => number;
@@ -74,7 +74,7 @@ export type ListWatch = {
   readonly doubt: (key: string) => void;
   /** Continues with another path for the same objects: another version of the API. */
   readonly moveTo: (path: string) => void;
-  /** Ends a pause between two attempts. */
+  /** Ends the backoff between two attempts. */
   readonly retry: () => void;
   readonly catchUp: CatchUp["run"];
   /** Lists again at once, unless a page of a list has arrived within this time. */

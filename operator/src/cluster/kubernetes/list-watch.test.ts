@@ -229,7 +229,7 @@ describe("createListWatch()", () => {
     );
   });
 
-  it("requests a failed page again, after the pause that the server asks for", async () => {
+  it("requests a failed page again, after the delay that the server asks for", async () => {
     for (let i = 0; i < 600; i++) server.put(plural, thing(`t${i}`));
     const delays: number[] = [];
     let left = 3;
@@ -390,7 +390,7 @@ describe("createListWatch()", () => {
     await until(() => watch.state().trouble === undefined);
   });
 
-  it("always pauses between requests, whatever the server answers", async () => {
+  it("always waits between requests, whatever the server returns", async () => {
     // Every watch has expired: lists succeed but lead nowhere.
     const delays: number[] = [];
     server.intercept(({ query }) => (query.has("watch") ? { status: 410, body: {} } : undefined));
@@ -409,7 +409,7 @@ describe("createListWatch()", () => {
     );
   });
 
-  it("doubles its pause while lists fail, even after earlier successes", async () => {
+  it("doubles its backoff while lists fail, even after earlier successes", async () => {
     const delays: number[] = [];
     const { objects } = follow({
       clock: {

@@ -7,18 +7,18 @@ import { setImmediate } from "node:timers/promises";
 import { createBackoff, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
-import { createCatchUp, fewObjects, type Scope } from "./catch-up.ts";
+import { createCatchUp, fewObjects, type CatchUpScope } from "./catch-up.ts";
 import type { ListWatch, ListWatchOptions, ObjectEvent } from "./list-watch-types.ts";
-import { createListing, createPageSize, type Listing } from "./listing.ts";
-import { createMarking } from "./marker.ts";
-import { answered, Interruption, type Outcome, outcomeOf } from "./outcome.ts";
+import { createPagedList, createPageSize, type PagedList } from "./listing.ts";
+import { createMarkerWriter } from "./marker.ts";
+import { type AttemptOutcome, outcomeOfError, outcomeOfResponse, WatchInterruption } from "./attempt-outcome.ts";
 import { keyOfRaw, type RawObject } from "./raw-object.ts";
-import { createReadFailures, failureKindOf, quiet } from "./read-failure.ts";
-import { pathIn } from "./resource-path.ts";
+import { createReadFailures, failureKindOf, quietLogger } from "./read-failure.ts";
+import { namespacedPath } from "./resource-path.ts";
 import { stayAlive } from "./stay.ts";
-import { isOlder, latePausesMs, newestOf } from "./versions.ts";
+import { isOlderVersion, newestVersionOf, staleListDelaysMs } from "./versions.ts";
 import { parseWatchEvent, type WatchEvent } from "./watch-event.ts";
-import { bookmarkSeconds, createWatchTimes } from "./watch-times.ts";
+import { bookmarkSeconds, createWatchTimeouts } from "./watch-times.ts";
 
 export type { ListWatch, ListWatchOptions, ListWatchState, ObjectEvent } from "./list-watch-types.ts";
 
@@ -41,7 +41,7 @@ const maxPageFailures = 3;
  * not reported as a failure.
  */
 const maxQuietDeferrals = 3;
-const minPauseMs = 100;
+const minDelayMs = 100;
 const maxRetryAfterMs = 60_000;
 
 /**
@@ -59,14 +59,16 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   const known = new Map<string, string>();
   const pageSize = createPageSize();
   const backoff = createBackoff({ firstMs: 200, maxMs: 10_000, random });
-  /** The longer pauses for failures that last until somebody fixes them, such as missing permissions. */
-  const patience = createBackoff({ firstMs: 500, maxMs: 30_000, random });
-  const failures = createReadFailures(name, options.isOptional ? quiet(logger) : logger, () => options.onState?.());
-  const times = createWatchTimes(now);
-  const mark = createMarking(api, options.marker, now);
+  /** The slower backoff for failures that last until somebody fixes them, such as missing permissions. */
+  const slowBackoff = createBackoff({ firstMs: 500, maxMs: 30_000, random });
+  const failures = createReadFailures(name, options.isOptional ? quietLogger(logger) : logger, () =>
+    options.onState?.(),
+  );
+  const times = createWatchTimeouts(now);
+  const mark = createMarkerWriter(api, options.marker, now);
   let path = options.path;
   /** The list that is being read. It is kept when a page fails, so that only this page is repeated. */
-  let listing: Listing | undefined;
+  let listing: PagedList | undefined;
   /** The resourceVersion from which to watch; undefined: read the list first. */
   let position: string | undefined;
   /** The newest resourceVersion of any list or event. A later list must not be older. */
@@ -85,7 +87,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   let pageFailures = 0;
   let deferrals = 0;
   /** Whether this attempt received anything. */
-  let sawSign = false;
+  let sawActivity = false;
   let lists = 0;
   let watches = 0;
   let lastSign: number | undefined;
@@ -102,10 +104,10 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     listMetadata,
     mark: () => mark(path),
     sendsBookmarks: () => sendsBookmarks,
-    watchBeside,
+    openSecondWatch,
     listAgain: () => (position === undefined ? wake?.() : startOver()),
     onRewind: () => {
-      lateLists = latePausesMs.length;
+      lateLists = staleListDelaysMs.length;
       forget();
       startOver();
       options.onRewind?.();
@@ -115,23 +117,23 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   async function run(): Promise<void> {
     while (!closing.signal.aborted) {
       attempt = new AbortController();
-      sawSign = false;
+      sawActivity = false;
       const { signal } = attempt;
       const started = now();
-      const outcome = await (position === undefined ? list(signal) : watch(position, signal)).catch(outcomeOf);
+      const outcome = await (position === undefined ? list(signal) : watch(position, signal)).catch(outcomeOfError);
       // `startOver` or `close` ended the attempt.
       if (signal.aborted) continue;
-      const delayMs = conclude(outcome, now() - started);
+      const delayMs = handleOutcome(outcome, now() - started);
       catchUp.notify(outcome.kind === "listed" ? undefined : failures.current());
       if (delayMs > 0) await sleep(delayMs);
     }
   }
 
-  async function list(signal: AbortSignal): Promise<Outcome> {
+  async function list(signal: AbortSignal): Promise<AttemptOutcome> {
     if (listing === undefined) {
       lists++;
       // If two lists in a row could not be completed, read the next one without pages.
-      listing = createListing(pageSize, brokenLists > 1);
+      listing = createPagedList(pageSize, brokenLists > 1);
     }
     const { query, read, seen, resourceVersion } = listing;
     /** What the first page must not be older than. */
@@ -139,17 +141,17 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     const nextPage = () => api.request({ ...requestOf(query(), signal, "List"), parse, timeoutMs: listTimeoutMs });
     for (let response: ApiResponse | undefined = await nextPage(); response !== undefined; ) {
       signal.throwIfAborted();
-      if (!isSuccess(response)) return answered(response);
+      if (!isSuccess(response)) return outcomeOfResponse(response);
       const page = read(response);
       if (page === undefined) return { kind: "unreadable", message: "the response is not a list" };
       failures.settled();
       pageFailures = 0;
       lastPageMs = now();
-      if (isOlder(resourceVersion(), floor)) {
+      if (isOlderVersion(resourceVersion(), floor)) {
         // Do this even if the next list is new enough: a restored etcd may have passed our version by then.
         forget();
-        const pauseMs = latePausesMs[lateLists++];
-        if (pauseMs !== undefined) return { kind: "late", pauseMs };
+        const waitMs = staleListDelaysMs[lateLists++];
+        if (waitMs !== undefined) return { kind: "late", pauseMs: waitMs };
         logger.info(
           {},
           `${name}: the API server has gone back to an earlier state, as after a restore of etcd; listing again`,
@@ -162,20 +164,20 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       // is thrown only after this page is finished.
       const next = page.isLast ? undefined : nextPage();
       next?.catch(() => undefined);
-      await tellPage(page.objects, signal);
+      await emitPage(page.objects, signal);
       response = await next;
     }
     signal.throwIfAborted();
-    tell([...known.keys()].filter((key) => !seen.has(key)).map((key) => ({ kind: "gone", key })));
+    emit([...known.keys()].filter((key) => !seen.has(key)).map((key) => ({ kind: "gone", key })));
     signal.throwIfAborted();
     position = resourceVersion();
     return { kind: "listed" };
   }
 
-  async function tellPage(objects: readonly RawObject[], signal: AbortSignal): Promise<void> {
+  async function emitPage(objects: readonly RawObject[], signal: AbortSignal): Promise<void> {
     let since = now();
     for (let at = 0; at < objects.length; at += batchSize) {
-      tell(objects.slice(at, at + batchSize).flatMap(presence));
+      emit(objects.slice(at, at + batchSize).flatMap(presentEvent));
       if (now() - since < sliceMs) continue;
       await setImmediate();
       signal.throwIfAborted();
@@ -183,43 +185,46 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     }
   }
 
-  async function watch(from: string, signal: AbortSignal): Promise<Outcome> {
+  async function watch(from: string, signal: AbortSignal): Promise<AttemptOutcome> {
     watches++;
     const seconds = times.nextSeconds(known.size <= fewObjects);
     let hadBookmark = false;
     const endMs = now() + seconds * 1_000;
     const onLine = (line: string) => {
       if (signal.aborted) return;
-      if (now() > endMs + overtimeMs) throw new Interruption({ kind: "untimely" });
+      if (now() > endMs + overtimeMs) throw new WatchInterruption({ kind: "untimely" });
       lastLineMs = now();
       const event = parseWatchEvent(line, parse);
       hadBookmark ||= event.kind === "bookmark" && event.resourceVersion !== position;
       take(event, ahead);
     };
     const response = await api.stream(watchRequest(from, seconds, signal), onLine, failures.settled);
-    if (!isSuccess(response)) return answered(response);
+    if (!isSuccess(response)) return outcomeOfResponse(response);
     if (now() < endMs - 1_000 || now() > endMs + overtimeMs) return { kind: "untimely" };
     times.ended(hadBookmark);
     return { kind: "ended" };
   }
 
   /**
-   * Opens a second watch. The first one keeps running, because only the way it ends tells whether the server's history
-   * is still the same.
+   * Opens a second watch. The first one keeps running, because only how it ends shows whether the server's history is
+   * still the same.
    */
-  async function watchBeside(seconds: number, signal: AbortSignal): Promise<void> {
+  async function openSecondWatch(seconds: number, signal: AbortSignal): Promise<void> {
     const listsBefore = lists;
     let hadBookmark = false;
     const onLine = (line: string) => {
-      if (signal.aborted || position === undefined || lists !== listsBefore) throw new Interruption({ kind: "ended" });
+      if (signal.aborted || position === undefined || lists !== listsBefore)
+        throw new WatchInterruption({ kind: "ended" });
       const event = parseWatchEvent(line, parse);
       hadBookmark ||= event.kind === "bookmark";
       take(event, position);
       ahead = position;
     };
     if (position === undefined) return;
-    const outcome = await api.stream(watchRequest(position, seconds, signal), onLine).then(answered, outcomeOf);
-    if (outcome.kind === "answer") sendsBookmarks = hadBookmark;
+    const outcome = await api
+      .stream(watchRequest(position, seconds, signal), onLine)
+      .then(outcomeOfResponse, outcomeOfError);
+    if (outcome.kind === "response") sendsBookmarks = hadBookmark;
     if (outcome.kind === "failed" && !signal.aborted) startOver();
   }
 
@@ -229,11 +234,11 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     return { ...requestOf(query, signal, ""), timeoutMs: silenceMs };
   }
 
-  function listMetadata(scope: Scope | undefined, limit: number): Promise<ApiResponse> {
+  function listMetadata(scope: CatchUpScope | undefined, limit: number): Promise<ApiResponse> {
     const query = { limit, ...(scope?.name !== undefined && { fieldSelector: `metadata.name=${scope.name}` }) };
     return api.request({
       ...requestOf(query, closing.signal, "List", true),
-      ...(scope !== undefined && { path: pathIn(scope.namespace, path) }),
+      ...(scope !== undefined && { path: namespacedPath(scope.namespace, path) }),
       parse,
       timeoutMs: catchUpTimeoutMs,
     });
@@ -241,23 +246,23 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   /** Processes an event of a watch, unless the other watch has already `reached` that version and delivered it. */
   function take(event: WatchEvent, reached: string | undefined): void {
-    if (event.kind === "unreadable") throw new Interruption(event);
-    if (event.kind === "error") throw new Interruption(answered(event.response));
+    if (event.kind === "unreadable") throw new WatchInterruption(event);
+    if (event.kind === "error") throw new WatchInterruption(outcomeOfResponse(event.response));
     lastSign = Date.now();
-    sawSign = true;
+    sawActivity = true;
     const version = event.kind === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion;
     sendsBookmarks ||= event.kind === "bookmark";
-    if (isOlder(reached, version) === false) return;
+    if (isOlderVersion(reached, version) === false) return;
     see(version);
     if (event.kind !== "bookmark")
-      tell(event.kind === "present" ? presence(event.object) : absence(keyOfRaw(event.object)), "watch");
+      emit(event.kind === "present" ? presentEvent(event.object) : goneEvent(keyOfRaw(event.object)), "watch");
     // The consumer may have asked for a new list.
     if (position !== undefined) position = version;
     catchUp.notify();
   }
 
   function see(version: string | undefined): void {
-    newest = newestOf([newest, version]);
+    newest = newestVersionOf([newest, version]);
   }
 
   /** After a restore of etcd, a resourceVersion may stand for other content, so the next list reports every object. */
@@ -265,14 +270,14 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     for (const key of known.keys()) known.set(key, "");
   }
 
-  function presence(object: RawObject): readonly ObjectEvent[] {
+  function presentEvent(object: RawObject): readonly ObjectEvent[] {
     const key = keyOfRaw(object);
     return known.get(key) === object.metadata.resourceVersion ? [] : [{ kind: "present", key, object }];
   }
 
-  const absence = (key: string): readonly ObjectEvent[] => (known.has(key) ? [{ kind: "gone", key }] : []);
+  const goneEvent = (key: string): readonly ObjectEvent[] => (known.has(key) ? [{ kind: "gone", key }] : []);
 
-  function tell(events: readonly ObjectEvent[], origin?: "watch"): void {
+  function emit(events: readonly ObjectEvent[], origin?: "watch"): void {
     if (events.length === 0) return;
     lastSign = Date.now();
     // Record the versions first, because `onEvents` may change the objects.
@@ -286,36 +291,36 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       // The callback may have processed part of the events, so everything is reported again, deletions included.
       for (const { key } of events) known.set(key, "");
       forget();
-      throw new Interruption({ kind: "failed", error });
+      throw new WatchInterruption({ kind: "failed", error });
     }
   }
 
   /** Decides what follows an attempt. Returns how long to wait before the next one. */
-  function conclude(outcome: Outcome, tookMs: number): number {
+  function handleOutcome(outcome: AttemptOutcome, tookMs: number): number {
     // Reset the backoff only after a watch has received something or lasted a while: lists may succeed while watches
     // fail.
-    if (sawSign || (position !== undefined && tookMs >= shortMs)) {
+    if (sawActivity || (position !== undefined && tookMs >= shortMs)) {
       backoff.reset();
-      patience.reset();
+      slowBackoff.reset();
       deferrals = 0;
     }
-    if (outcome.kind === "untimely" || outcome.kind === "unreachable") noteCut(tookMs);
+    if (outcome.kind === "untimely" || outcome.kind === "unreachable") recordCutOff(tookMs);
     switch (outcome.kind) {
       case "listed":
-        return concludeList();
+        return handleList();
       case "late":
         restart();
         return outcome.pauseMs;
       case "ended":
-        return pauseAfter(tookMs);
+        return delayAfter(tookMs);
       case "untimely":
       case "expired":
         logger.debug({}, `${name}: the watch cannot continue, listing again`);
         if (position === undefined) brokenLists++;
         restart();
-        return pauseAfter(tookMs);
-      case "answer":
-        return concludeAnswer(outcome.response);
+        return delayAfter(tookMs);
+      case "response":
+        return handleResponse(outcome.response);
       case "unreadable":
       case "unreachable":
         countFailure();
@@ -325,11 +330,11 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         restart();
         logger.error({ err: outcome.error }, `${name}: failed to process objects; this is a bug; listing again`);
         failures.note("failed", String(outcome.error));
-        return patience.next();
+        return slowBackoff.next();
     }
   }
 
-  function noteCut(ageMs: number): void {
+  function recordCutOff(ageMs: number): void {
     if (position === undefined) return times.excuse();
     const limitMs = times.cut(ageMs, Math.min(ageMs, now() - lastLineMs));
     if (limitMs !== undefined)
@@ -337,15 +342,15 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   }
 
   /**
-   * How long to pause before the next attempt. There is no pause after a long watch, but always one after a short
-   * attempt, whatever the server answered.
+   * How long to wait before the next attempt. There is no delay after a long watch, but always one after a short
+   * attempt, whatever the response was.
    */
-  function pauseAfter(tookMs: number): number {
+  function delayAfter(tookMs: number): number {
     if (tookMs >= shortMs) return 0;
-    return sawSign ? minPauseMs : backoff.next();
+    return sawActivity ? minDelayMs : backoff.next();
   }
 
-  function concludeList(): number {
+  function handleList(): number {
     listing = undefined;
     brokenLists = 0;
     const isFirst = listedVersion === undefined;
@@ -354,7 +359,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     return 0;
   }
 
-  function concludeAnswer(response: ApiResponse): number {
+  function handleResponse(response: ApiResponse): number {
     const { status, retryAfterMs = 0 } = response;
     const isDeferred = status === 429 && ++deferrals <= maxQuietDeferrals;
     if (isDeferred) logger.debug({}, `${name}: ${apiFailure(response)}`);
@@ -362,7 +367,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     // A missing kind is listed anew, because it may return with other objects, and a watch would miss the deletions.
     if (status === 404) restart();
     else if (!isDeferred || position === undefined) countFailure();
-    const delayMs = status >= 401 && status <= 404 ? patience.next() : backoff.next();
+    const delayMs = status >= 401 && status <= 404 ? slowBackoff.next() : backoff.next();
     return Math.max(delayMs, Math.min(retryAfterMs, maxRetryAfterMs));
   }
 

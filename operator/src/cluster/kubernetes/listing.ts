@@ -26,11 +26,11 @@ export function createPageSize(): PageSize {
 }
 
 /** Reads one list, page by page. */
-export type Listing = {
+export type PagedList = {
   /** The query for the next page. A page that failed can be requested again. */
   readonly query: () => NonNullable<ApiRequest["query"]>;
   /** Processes a page; undefined if the response is not a list. */
-  readonly read: (response: ApiResponse) => Page | undefined;
+  readonly read: (response: ApiResponse) => ListPage | undefined;
   /** Keys of all objects so far. */
   readonly seen: ReadonlySet<string>;
   /** The resourceVersion that all pages have; known after the first page. */
@@ -38,13 +38,13 @@ export type Listing = {
   readonly isWhole: boolean;
 };
 
-export type Page = { readonly objects: readonly RawObject[]; readonly isLast: boolean };
+export type ListPage = { readonly objects: readonly RawObject[]; readonly isLast: boolean };
 
 /**
  * Tracks one list of a kind through its pages. With `whole`, it reads everything at once, since a continue token can
  * expire.
  */
-export function createListing(pageSize: PageSize, whole: boolean): Listing {
+export function createPagedList(pageSize: PageSize, whole: boolean): PagedList {
   const seen = new Set<string>();
   let resourceVersion: string | undefined;
   let continueToken: string | undefined;

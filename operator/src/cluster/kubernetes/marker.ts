@@ -4,10 +4,10 @@ import { randomUUID } from "node:crypto";
 import { isSuccess } from "./api-failure.ts";
 import { type ApiServer, ApiUnreachableError } from "./api-server.ts";
 import { resourceVersionOf } from "./raw-object.ts";
-import { pathIn } from "./resource-path.ts";
+import { namespacedPath } from "./resource-path.ts";
 
 /** An object without any effect, to which we may write. The first write creates it. */
-export type Marker = {
+export type MarkerObject = {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: {
@@ -18,16 +18,16 @@ export type Marker = {
   readonly spec: object;
 };
 
-export type Mark = { readonly key: string; readonly version: string };
+export type MarkerWrite = { readonly key: string; readonly version: string };
 
 const timeoutMs = 2_000;
 /** A role or an admission policy may forbid the write, and each refusal is an entry in the audit log. */
 const retryMs = 60_000;
 
 /** Returns a function that writes to the marker below the path of its kind. It resolves with undefined if that fails. */
-export function createMarking(api: ApiServer, marker: Marker | undefined, now: () => number) {
+export function createMarkerWriter(api: ApiServer, marker: MarkerObject | undefined, now: () => number) {
   let failedMs = Number.NEGATIVE_INFINITY;
-  return async (path: string): Promise<Mark | undefined> => {
+  return async (path: string): Promise<MarkerWrite | undefined> => {
     if (marker === undefined || now() - failedMs < retryMs) return undefined;
     const { namespace, name } = marker.metadata;
     // A write that changes nothing would get no new version.
@@ -35,7 +35,7 @@ export function createMarking(api: ApiServer, marker: Marker | undefined, now: (
     try {
       const response = await api.request({
         method: "PATCH",
-        path: `${pathIn(namespace, path)}/${name}`,
+        path: `${namespacedPath(namespace, path)}/${name}`,
         query: { fieldManager: "gatewright", force: true },
         contentType: "application/apply-patch+yaml",
         body: { ...marker, metadata: { ...marker.metadata, annotations } },

@@ -3,9 +3,9 @@ import type { ApiServer } from "./api-server.ts";
 import type { CatchUpOptions } from "./catch-up.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchState } from "./list-watch.ts";
 import type { RawObject } from "./raw-object.ts";
-import type { Failure } from "./read-failure.ts";
-import { pathIn } from "./resource-path.ts";
-import { newestOf } from "./versions.ts";
+import type { ReadError } from "./read-failure.ts";
+import { namespacedPath } from "./resource-path.ts";
+import { newestVersionOf } from "./versions.ts";
 
 export type NamespacedWatchOptions = ListWatchOptions & {
   /** Set if a namespace counts as watched even if this kind may not be read there. */
@@ -15,7 +15,7 @@ export type NamespacedWatchOptions = ListWatchOptions & {
 };
 
 /** The namespaces that an operator watches. */
-export type Namespaces = {
+export type WatchedNamespaces = {
   /** Whether a namespace is chosen, and all watches have listed their objects in it. */
   readonly has: (namespace: string) => boolean;
   /** The chosen namespaces, in order. Undefined if all are watched. */
@@ -30,7 +30,7 @@ export type Namespaces = {
   readonly close: () => void;
 };
 
-export const allNamespaces: Namespaces = {
+export const allNamespaces: WatchedNamespaces = {
   has: () => true,
   list: () => undefined,
   watch: createListWatch,
@@ -38,7 +38,7 @@ export const allNamespaces: Namespaces = {
   close: () => undefined,
 };
 
-export type SomeNamespacesOptions = {
+export type SelectedNamespacesOptions = {
   readonly api: ApiServer;
   readonly logger: Logger;
   /** The operator's namespace, without which it cannot start. */
@@ -57,24 +57,24 @@ const forbiddenGraceMs = 5_000;
 export const lingerMs = 60_000;
 
 /** One kind, with a watch for each namespace. */
-type Kind = {
+type KindWatches = {
   options: NamespacedWatchOptions;
   readonly watches: Map<string, ListWatch>;
   isListed: boolean;
-  told: string;
+  lastReported: string;
 };
 
 /** The state of one namespace. In the phase `forbidden` it is still being listed, but nothing waits for it. */
-type Member = { phase: "listing" | "forbidden" | "watched"; cancelGrace?: () => void };
+type NamespaceState = { phase: "listing" | "forbidden" | "watched"; cancelGrace?: () => void };
 
 /**
  * Follows the namespaces that are named or have a label. Their objects are read with the permissions that each
  * namespace grants.
  */
-export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces {
+export function createSelectedNamespaces(options: SelectedNamespacesOptions): WatchedNamespaces {
   const { api, logger, own, names, label, clock = systemClock } = options;
-  const kinds = new Set<Kind>();
-  const members = new Map<string, Member>();
+  const kinds = new Set<KindWatches>();
+  const members = new Map<string, NamespaceState>();
   const lingering = new Map<string, () => void>();
   const listeners = new Set<(namespace: string) => void>();
   const has = (namespace: string) => members.get(namespace)?.phase === "watched";
@@ -92,12 +92,12 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     for (const kind of kinds) open(kind, namespace);
   }
 
-  function open(kind: Kind, namespace: string): void {
+  function open(kind: KindWatches, namespace: string): void {
     if (kind.watches.has(namespace)) return;
     const { path, name, marker } = kind.options;
     const watch = createListWatch({
       ...kind.options,
-      path: pathIn(namespace, path),
+      path: namespacedPath(namespace, path),
       name: `${name} in namespace ${namespace}`,
       marker: marker?.metadata.namespace === namespace ? marker : undefined,
       // Until the namespace is watched, failures are logged at level debug, because `review` warns once for all kinds.
@@ -110,7 +110,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
       },
       onState: () => {
         review(namespace, watch);
-        tell(kind);
+        notifyState(kind);
       },
     });
     kind.watches.set(namespace, watch);
@@ -122,7 +122,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     if (member === undefined || member.phase === "watched") return;
     const unread = [...kinds].flatMap(({ watches, options: { isDispensable = false } }) => {
       const watch = watches.get(namespace);
-      return watch === undefined || isSettled(watch.state(), isDispensable) ? [] : [watch];
+      return watch === undefined || isInitialListDone(watch.state(), isDispensable) ? [] : [watch];
     });
     if (unread.length === 0) {
       member.cancelGrace?.();
@@ -142,10 +142,10 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     });
   }
 
-  function enter(namespace: string, member: Member, phase: Member["phase"]): void {
+  function enter(namespace: string, member: NamespaceState, phase: NamespaceState["phase"]): void {
     member.phase = phase;
     if (phase === "watched") for (const listener of listeners) listener(namespace);
-    for (const kind of kinds) tell(kind);
+    for (const kind of kinds) notifyState(kind);
   }
 
   function leave(namespace: string): void {
@@ -163,14 +163,14 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     for (const listener of listeners) listener(namespace);
   }
 
-  function shut({ watches, options: { onEvents } }: Kind, namespace: string): void {
+  function shut({ watches, options: { onEvents } }: KindWatches, namespace: string): void {
     const keys = [...(watches.get(namespace)?.keys() ?? [])];
     watches.get(namespace)?.close();
     watches.delete(namespace);
     if (keys.length > 0) onEvents(keys.map((key) => ({ kind: "gone", key })));
   }
 
-  function stateOf(kind: Kind): ListWatchState {
+  function stateOf(kind: KindWatches): ListWatchState {
     const chosen = choice.state();
     const counted = [...members].filter(([, { phase }]) => phase !== "forbidden");
     const states = counted.flatMap(([namespace]) => kind.watches.get(namespace)?.state() ?? []);
@@ -181,7 +181,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     return {
       isListed: kind.isListed,
       ...([chosen, ...states].some((state) => state.isListingAgain) && { isListingAgain: true }),
-      newestVersion: newestOf(states.map(({ newestVersion }) => newestVersion)),
+      newestVersion: newestVersionOf(states.map(({ newestVersion }) => newestVersion)),
       objects: sum("objects"),
       lists: sum("lists"),
       watches: sum("watches"),
@@ -190,7 +190,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
   }
 
   /** A namespace that has revoked our permissions must not hold up the others. We cannot read its routes either. */
-  async function catchUp({ watches }: Kind, wanted: CatchUpOptions = {}): Promise<Failure | undefined> {
+  async function catchUp({ watches }: KindWatches, wanted: CatchUpOptions = {}): Promise<ReadError | undefined> {
     const failures = [...watches].map(async ([namespace, watch]) => {
       const within = wanted.scopes?.filter((scope) => scope.namespace === namespace);
       if (!has(namespace) || within?.length === 0) return undefined;
@@ -200,11 +200,11 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     return (await Promise.all(failures)).find((failure) => failure !== undefined);
   }
 
-  function tell(kind: Kind): void {
+  function notifyState(kind: KindWatches): void {
     const { isListed, trouble } = stateOf(kind);
     const now = `${isListed} ${trouble?.kind}`;
-    if (now === kind.told) return;
-    kind.told = now;
+    if (now === kind.lastReported) return;
+    kind.lastReported = now;
     kind.options.onState?.();
   }
 
@@ -219,10 +219,10 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
       for (const event of events)
         if (event.kind === "present" && isChosen(event.key, event.object)) join(event.key);
         else leave(event.key);
-      for (const kind of kinds) tell(kind);
+      for (const kind of kinds) notifyState(kind);
     },
     onState: () => {
-      for (const kind of kinds) tell(kind);
+      for (const kind of kinds) notifyState(kind);
     },
   });
 
@@ -230,7 +230,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
     has,
     list: () => [...members.keys()].filter(has).toSorted(),
     watch: (given) => {
-      const kind: Kind = { options: given, watches: new Map(), isListed: false, told: "" };
+      const kind: KindWatches = { options: given, watches: new Map(), isListed: false, lastReported: "" };
       kinds.add(kind);
       for (const namespace of members.keys()) open(kind, namespace);
       return {
@@ -239,7 +239,7 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
         doubt: (key) => kind.watches.get(namespaceOf(key))?.doubt(key),
         moveTo: (path) => {
           kind.options = { ...kind.options, path };
-          for (const [namespace, watch] of kind.watches) watch.moveTo(pathIn(namespace, path));
+          for (const [namespace, watch] of kind.watches) watch.moveTo(namespacedPath(namespace, path));
         },
         retry: () => {
           for (const watch of kind.watches.values()) watch.retry();
@@ -268,5 +268,5 @@ export function createSomeNamespaces(options: SomeNamespacesOptions): Namespaces
  * is dispensable, because Envoy would lose everything that depends on it. The cause may be only a mistake in a role, or
  * a starting API server.
  */
-export const isSettled = ({ isListed, trouble }: ListWatchState, isDispensable: boolean): boolean =>
+export const isInitialListDone = ({ isListed, trouble }: ListWatchState, isDispensable: boolean): boolean =>
   isListed || trouble?.kind === "missing" || (trouble?.kind === "forbidden" && isDispensable);

@@ -13,13 +13,13 @@ export type ReadFailure = {
   readonly since: number;
 };
 
-export type Failure = Pick<ReadFailure, "kind" | "message">;
+export type ReadError = Pick<ReadFailure, "kind" | "message">;
 
-export const failureKindOf = ({ status }: ApiResponse): Failure["kind"] =>
+export const failureKindOf = ({ status }: ApiResponse): ReadError["kind"] =>
   status === 403 ? "forbidden" : status === 404 ? "missing" : "refused";
 
 /** The logger for a kind whose failures do not matter. */
-export const quiet = (logger: Logger): Logger => ({
+export const quietLogger = (logger: Logger): Logger => ({
   ...silentLogger,
   debug: (fields, message) => logger.debug(fields, message),
   info: (fields, message) => logger.debug(fields, message),

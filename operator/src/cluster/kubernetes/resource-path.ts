@@ -24,5 +24,5 @@ export function resourcePath({ group, version, plural, namespace, name, subresou
 }
 
 /** The path of a list in one namespace. A path that names a namespace already stays as it is. */
-export const pathIn = (namespace: string, path: string): string =>
+export const namespacedPath = (namespace: string, path: string): string =>
   path.includes("/namespaces/") ? path : path.replace(/(?=\/[^/]+$)/, `/namespaces/${namespace}`);

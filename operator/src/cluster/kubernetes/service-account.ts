@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
-import type { Access } from "./credentials.ts";
-import { readText } from "./read-text.ts";
+import type { RequestCredentials } from "./credentials.ts";
+import { readTextFile } from "./read-text.ts";
 
 /** Where kubelets mount the service account: https://kubernetes.io/docs/tasks/run-application/access-api-from-pod/ */
 export const serviceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -17,13 +17,13 @@ export function inClusterServer(env: Env, folder: string): string | undefined {
   return `https://${isIPv6(host) ? `[${host}]` : host}:${env["KUBERNETES_SERVICE_PORT"] || "443"}`;
 }
 
-export async function readServiceAccount(folder: string): Promise<Access> {
+export async function readServiceAccount(folder: string): Promise<RequestCredentials> {
   const [token, ca] = await Promise.all([readToken(join(folder, "token")), readFile(join(folder, "ca.crt"))]);
   return { headers: { authorization: `Bearer ${token}` }, tls: { ca } };
 }
 
 export async function readToken(file: string): Promise<string> {
-  const token = (await readText(file)).trim();
+  const token = (await readTextFile(file)).trim();
   if (token === "") throw new Error(`${file} is empty`);
   return token;
 }

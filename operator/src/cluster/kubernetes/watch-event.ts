@@ -12,7 +12,7 @@ export type WatchEvent =
   | { readonly kind: "unreadable"; readonly message: string };
 
 export function parseWatchEvent(line: string, parse: (text: string) => unknown = JSON.parse): WatchEvent {
-  const event = parseJson(line, parse);
+  const event = tryParse(line, parse);
   if (!isFields(event)) return { kind: "unreadable", message: "a line of the watch is not JSON" };
   const { type, object } = event;
   switch (type) {
@@ -34,7 +34,7 @@ export function parseWatchEvent(line: string, parse: (text: string) => unknown =
 
 const unnamed: WatchEvent = { kind: "unreadable", message: "an object of the watch has no name or no resourceVersion" };
 
-function parseJson(text: string, parse: (text: string) => unknown): unknown {
+function tryParse(text: string, parse: (text: string) => unknown): unknown {
   try {
     return parse(text);
   } catch {

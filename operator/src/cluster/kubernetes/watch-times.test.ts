@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { createWatchTimes, type WatchTimes } from "./watch-times.ts";
+import { createWatchTimeouts, type WatchTimeouts } from "./watch-times.ts";
 
 describe("the time of a watch", () => {
   let nowMs = 0;
-  let times: WatchTimes;
-  beforeEach(() => void (times = createWatchTimes(() => nowMs)));
+  let times: WatchTimeouts;
+  beforeEach(() => void (times = createWatchTimeouts(() => nowMs)));
 
   it("is long only for a small kind whose last two watches have brought bookmarks", () => {
     const seconds = [true, false, true, true].map((hadBookmark) => {

@@ -2,7 +2,7 @@
 // that Kubernetes promises is the end of a watch, so watches are short. But restarting them is half of an idle
 // operator's work. So where bookmarks keep coming, they serve as the sign of life, and watches are long. An idle kind
 // gets bookmarks only if etcd sends progress notifications, as kubeadm configures it.
-export type WatchTimes = {
+export type WatchTimeouts = {
   /**
    * How long the next watch should last. Only a kind with few objects gets a long watch, since a missing bookmark costs
    * a new list.
@@ -38,7 +38,7 @@ const holdMs = { once: 10 * 60_000, repeated: 24 * 3_600_000 };
  * Chooses the timeouts of one kind's watches. After a watch is cut off, later ones end before a proxy could cut them
  * off again.
  */
-export function createWatchTimes(now: () => number): WatchTimes {
+export function createWatchTimeouts(now: () => number): WatchTimeouts {
   let last: { readonly limitMs: number; readonly untilMs: number; readonly isRepeated: boolean } | undefined;
   let withBookmarks = 0;
   return {

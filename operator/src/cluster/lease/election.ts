@@ -9,8 +9,8 @@ import {
   resourcePath,
 } from "../kubernetes/index.ts";
 import type { Clock, Logger } from "../../core/lib/index.ts";
-import { furtherLeaseName, isElder, isOfAnother, marked } from "./lease-owner.ts";
-import { claimed, holderOf, released } from "./lease-spec.ts";
+import { hashedLeaseName, isLeaseOfAnother, isOlderLease, withOwnerAnnotations } from "./lease-owner.ts";
+import { acquiredLeaseSpec, leaseHolder, releasedLeaseSpec } from "./lease-spec.ts";
 import type { OtherOperators } from "./other-operators.ts";
 
 export type LeaderElectionOptions = {
@@ -75,7 +75,7 @@ export type LeaderElectionStats = {
   readonly failures: number;
 };
 
-type Attempt =
+type LeaseAttempt =
   /** `sentMs` is when the write that took or renewed the Lease was sent. */
   | { readonly kind: "held"; readonly sentMs: number }
   | { readonly kind: "taken"; readonly holder: string }
@@ -105,9 +105,9 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   /** The last content of the Lease, and when this replica first saw it. */
   let observed = { text: "", atMs: 0 };
   let leadsUntilMs = -Infinity;
-  let toldToLead = false;
-  let toldFailure = "";
-  let toldHolder = "";
+  let reportedLeading = false;
+  let loggedFailure = "";
+  let loggedHolder = "";
   let acquired = 0;
   let failures = 0;
   let isStopped = false;
@@ -123,61 +123,61 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     const startedMs = monotonicMs();
     attempt = tryToLead()
       .catch(unreachable)
-      .then(conclude)
+      .then(handleAttempt)
       .catch((error: unknown) => lead.error({ err: error }, "leader election failed; this is a bug"))
       .finally(() => {
         attempt = undefined;
         if (isStopped) return;
-        // A slow response has already used up part of the leader's term, so it shortens the pause.
+        // A slow response has already used up part of the time until the deadline, so it shortens the delay.
         const leaderMs = Math.max(0, Math.ceil(startedMs + retryPeriodMs - monotonicMs()));
         const delayMs = isLeader() ? leaderMs : retryPeriodMs * (1 + random() * jitterFactor);
         cancelRetry = clock.after(delayMs, run);
       });
   }
 
-  function conclude(result: Attempt): void {
+  function handleAttempt(result: LeaseAttempt): void {
     if (result.kind === "failed") {
       failures++;
       // Log a failure once until it changes or ends.
-      if (toldFailure !== result.scope)
+      if (loggedFailure !== result.scope)
         lead.warn({ err: result.message }, "the Lease cannot be acquired or renewed; retrying");
-      toldFailure = result.scope;
+      loggedFailure = result.scope;
     } else {
-      if (toldFailure !== "") lead.info({}, "the Lease is accessible again");
-      toldFailure = "";
+      if (loggedFailure !== "") lead.info({}, "the Lease is accessible again");
+      loggedFailure = "";
     }
     // Count from when we sent the renewal. Other replicas count from when they see it, which is later, so we stop
     // leading before they can take over.
     if (result.kind === "held" && !isStopped) leadsUntilMs = result.sentMs + renewDeadlineMs;
     if (result.kind === "taken" || result.kind === "yielded") leadsUntilMs = -Infinity;
-    if (result.kind === "taken") tellOfHolder(result.holder);
-    if (result.kind === "yielded") tellOfNamesake(result.to);
-    tell();
+    if (result.kind === "taken") logHolder(result.holder);
+    if (result.kind === "yielded") logCompetingOperator(result.to);
+    notifyLeadership();
   }
 
-  function tellOfHolder(holder: string): void {
-    if (holder !== toldHolder) lead.info({ holder }, `${holder} leads`);
-    toldHolder = holder;
+  function logHolder(holder: string): void {
+    if (holder !== loggedHolder) lead.info({ holder }, `${holder} leads`);
+    loggedHolder = holder;
   }
 
-  function tellOfNamesake(lease: Lease): void {
-    const holder = `${lease.metadata.namespace}/${holderOf(lease)}`;
-    if (holder !== toldHolder)
+  function logCompetingOperator(lease: Lease): void {
+    const holder = `${lease.metadata.namespace}/${leaseHolder(lease)}`;
+    if (holder !== loggedHolder)
       lead.warn(
         { holder, controllerName },
         `an operator in namespace ${lease.metadata.namespace} has the same controller name, ${controllerName}, and is the leader: this operator writes nothing until that one terminates. To run both, give each its own --controller-name`,
       );
-    toldHolder = holder;
+    loggedHolder = holder;
   }
 
   /** Notifies listeners if leadership has changed, and checks again at the deadline. */
-  function tell(): void {
+  function notifyLeadership(): void {
     cancelDeadline?.();
     const leads = isLeader();
-    if (leads) cancelDeadline = clock.after(Math.max(1, Math.ceil(leadsUntilMs - monotonicMs())), tell);
-    if (leads === toldToLead) return;
-    toldToLead = leads;
-    toldHolder = leads ? identity : "";
+    if (leads) cancelDeadline = clock.after(Math.max(1, Math.ceil(leadsUntilMs - monotonicMs())), notifyLeadership);
+    if (leads === reportedLeading) return;
+    reportedLeading = leads;
+    loggedHolder = leads ? identity : "";
     if (leads) acquired++;
     if (leads) lead.info({ identity }, "this replica is the leader and writes from now on");
     else if (isStopped) lead.info({ identity }, "this replica is no longer the leader: it is shutting down");
@@ -193,7 +193,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     }
   }
 
-  async function tryToLead(): Promise<Attempt> {
+  async function tryToLead(): Promise<LeaseAttempt> {
     if (isAside) {
       leadsUntilMs = -Infinity;
       await release();
@@ -202,61 +202,61 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
     const to = others?.namesake();
     // Yield to another operator that leads for the same controller name. If both lead, the older Lease wins.
-    if (to === undefined || (isLeader() && known !== undefined && isElder(known, to))) return await takeOrRenew();
+    if (to === undefined || (isLeader() && known !== undefined && isOlderLease(known, to))) return await takeOrRenew();
     leadsUntilMs = -Infinity;
     await release();
     return { kind: "yielded", to };
   }
 
-  async function takeOrRenew(): Promise<Attempt> {
+  async function takeOrRenew(): Promise<LeaseAttempt> {
     // The leader renews without reading first. If the Lease has changed, it is read below.
     if (known !== undefined && isLeader()) {
-      const renewed = await put(known, claimed(known.spec, claim()));
+      const renewed = await put(known, acquiredLeaseSpec(known.spec, claim()));
       if (renewed.kind !== "missed") return renewed;
     }
     const response = await send({ method: "GET", path: leasePath() });
     if (response.status === 404) return await create();
     if (!isSuccess(response)) return refusal("get", response);
-    const lease = learn(response);
-    if (name === options.name && isOfAnother(lease, controllerName)) {
-      name = furtherLeaseName(name, controllerName);
+    const lease = observeLease(response);
+    if (name === options.name && isLeaseOfAnother(lease, controllerName)) {
+      name = hashedLeaseName(name, controllerName);
       lead = options.logger.child({ lease: `${namespace}/${name}` });
       known = undefined;
       return await takeOrRenew();
     }
-    const holder = holderOf(lease);
+    const holder = leaseHolder(lease);
     const lastsMs = (lease.spec?.leaseDurationSeconds ?? leaseDurationMs / 1_000) * 1_000;
     const isHeld = holder !== "" && holder !== identity && monotonicMs() < observed.atMs + lastsMs;
-    return isHeld ? { kind: "taken", holder } : await put(lease, claimed(lease.spec ?? {}, claim()));
+    return isHeld ? { kind: "taken", holder } : await put(lease, acquiredLeaseSpec(lease.spec ?? {}, claim()));
   }
 
-  async function create(): Promise<Attempt> {
-    const spec = claimed(undefined, claim());
+  async function create(): Promise<LeaseAttempt> {
+    const spec = acquiredLeaseSpec(undefined, claim());
     const body: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace }, spec };
     const sentMs = monotonicMs();
     const response = await send({
       method: "POST",
       path: resourcePath(path),
-      body: marked(body, controllerName, options.watched?.()),
+      body: withOwnerAnnotations(body, controllerName, options.watched?.()),
     });
     if (response.status === 409) return { kind: "missed" };
     if (response.status === 404)
       return { kind: "failed", scope: "namespace", message: `the namespace ${namespace} of the lease does not exist` };
     if (!isSuccess(response)) return refusal("create", response);
-    learn(response);
+    observeLease(response);
     return { kind: "held", sentMs };
   }
 
-  async function put(lease: Lease, spec: Lease["spec"]): Promise<Attempt> {
+  async function put(lease: Lease, spec: Lease["spec"]): Promise<LeaseAttempt> {
     const sentMs = monotonicMs();
     const response = await send({
       method: "PUT",
       path: leasePath(),
-      body: { ...marked(lease, controllerName, options.watched?.()), spec },
+      body: { ...withOwnerAnnotations(lease, controllerName, options.watched?.()), spec },
     });
     if (response.status === 409 || response.status === 404) return { kind: "missed" };
     if (!isSuccess(response)) return refusal("update", response);
-    learn(response);
+    observeLease(response);
     return { kind: "held", sentMs };
   }
 
@@ -269,7 +269,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     api.request({ ...request, timeoutMs: renewDeadlineMs / 2 });
 
   /** Remembers the Lease in a response. If its spec has changed, also notes when we saw that. */
-  function learn({ body }: ApiResponse): Lease {
+  function observeLease({ body }: ApiResponse): Lease {
     const lease = asLease(body);
     const text = JSON.stringify(lease.spec ?? {});
     if (text !== observed.text) observed = { text, atMs: monotonicMs() };
@@ -277,7 +277,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     return lease;
   }
 
-  function refusal(verb: "get" | "create" | "update", response: ApiResponse): Attempt {
+  function refusal(verb: "get" | "create" | "update", response: ApiResponse): LeaseAttempt {
     const message = apiFailure(response);
     const hint =
       response.status === 403
@@ -287,15 +287,15 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   }
 
   async function release(): Promise<void> {
-    for (let tries = 0; tries < 2 && known !== undefined && holderOf(known) === identity; tries++) {
-      const result = await put(known, released(known.spec, options.now())).catch(unreachable);
+    for (let tries = 0; tries < 2 && known !== undefined && leaseHolder(known) === identity; tries++) {
+      const result = await put(known, releasedLeaseSpec(known.spec, options.now())).catch(unreachable);
       if (result.kind === "failed")
         lead.warn({ err: result.message }, "the Lease could not be released: other replicas wait until it expires");
       if (result.kind !== "missed") return;
       // The Lease has changed: a renewal whose response was lost, or a new holder.
       const response = await send({ method: "GET", path: leasePath() }).catch(() => undefined);
       if (response === undefined || !isSuccess(response)) return;
-      learn(response);
+      observeLease(response);
     }
   }
 
@@ -309,7 +309,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     standAside: (is) => void (isAside = is),
     stats: () => ({
       leads: isLeader(),
-      holder: holderOf(known),
+      holder: leaseHolder(known),
       leaseTransitions: known?.spec?.leaseTransitions ?? 0,
       acquired,
       failures,
@@ -318,14 +318,14 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       isStopped = true;
       cancelRetry?.();
       leadsUntilMs = -Infinity;
-      tell();
+      notifyLeadership();
       await attempt;
       await release();
     },
   };
 }
 
-function unreachable(error: unknown): Attempt {
+function unreachable(error: unknown): LeaseAttempt {
   if (!(error instanceof ApiUnreachableError)) throw error;
   return { kind: "failed", scope: "unreachable", message: error.message };
 }

@@ -1,10 +1,10 @@
-export { announce } from "./announce.ts";
+export { createUnheldLease } from "./announce.ts";
 export {
   createLeaderElection,
   type LeaderElection,
   type LeaderElectionOptions,
   type LeaderElectionStats,
 } from "./election.ts";
-export { leaseIdentity } from "./identity.ts";
+export { leaseIdentity } from "./lease-spec.ts";
 export { createOtherOperators, type OtherOperators } from "./other-operators.ts";
 export { createReportExchange, type ExchangeReports } from "./replica-reports.ts";

@@ -10,7 +10,7 @@ export const leaseSelector = `${managedBy.name}=${managedBy.value}`;
 const namespacesAnnotation = "gatewright.dev/namespaces";
 
 /** Adds the controller name to a Lease, and the namespaces of an operator that does not watch all. */
-export function marked(lease: Lease, controllerName: string, namespaces?: readonly string[]): Lease {
+export function withOwnerAnnotations(lease: Lease, controllerName: string, namespaces?: readonly string[]): Lease {
   const { [namespacesAnnotation]: _, ...annotations } = lease.metadata.annotations ?? {};
   return {
     ...lease,
@@ -27,28 +27,28 @@ export function marked(lease: Lease, controllerName: string, namespaces?: readon
 }
 
 /** The namespaces that the Lease's operator watches; undefined: all. */
-export const namespacesOf = ({ metadata }: Lease): readonly string[] | undefined =>
+export const watchedNamespacesOf = ({ metadata }: Lease): readonly string[] | undefined =>
   metadata.annotations?.[namespacesAnnotation]?.split(",");
 
-export const isOf = ({ metadata }: Lease, controllerName: string): boolean =>
+export const isLeaseOf = ({ metadata }: Lease, controllerName: string): boolean =>
   metadata.annotations?.[controllerAnnotation] === controllerName;
 
 /**
  * Whether a Lease belongs to another controller. One without the annotation was written by release 0.1, and belongs to
  * the operator in its namespace.
  */
-export const isOfAnother = (lease: Lease, controllerName: string): boolean =>
-  lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isOf(lease, controllerName);
+export const isLeaseOfAnother = (lease: Lease, controllerName: string): boolean =>
+  lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isLeaseOf(lease, controllerName);
 
 /** The Lease's name if another controller in the namespace already uses the default one. */
-export const furtherLeaseName = (name: string, controllerName: string): string =>
+export const hashedLeaseName = (name: string, controllerName: string): string =>
   `${name}-${createHash("sha256").update(controllerName).digest("hex").slice(0, 8)}`;
 
 /**
  * Whether one Lease is older than another: by the API server's `creationTimestamp`, which has a resolution of seconds,
  * and then by uid.
  */
-export function isElder({ metadata: one }: Lease, { metadata: other }: Lease): boolean {
+export function isOlderLease({ metadata: one }: Lease, { metadata: other }: Lease): boolean {
   const ageOf = ({ creationTimestamp = "", uid = "" }: Lease["metadata"]) => `${creationTimestamp} ${uid}`;
   return ageOf(one) < ageOf(other);
 }

@@ -1,16 +1,20 @@
+import { randomUUID } from "node:crypto";
 import type { Lease, LeaseSpec } from "@gatewright/crd-types/coordination/v1";
 
-export type Claim = {
+export type LeaseClaim = {
   readonly identity: string;
   readonly leaseDurationMs: number;
   readonly now: Date;
 };
 
 /** The identity of the Lease's holder. Empty if nobody holds it. */
-export const holderOf = (lease: Lease | undefined): string => lease?.spec?.holderIdentity ?? "";
+export const leaseHolder = (lease: Lease | undefined): string => lease?.spec?.holderIdentity ?? "";
 
 /** The spec of a Lease that this replica acquires or renews. */
-export function claimed(previous: LeaseSpec | undefined, { identity, leaseDurationMs, now }: Claim): LeaseSpec {
+export function acquiredLeaseSpec(
+  previous: LeaseSpec | undefined,
+  { identity, leaseDurationMs, now }: LeaseClaim,
+): LeaseSpec {
   const isRenewal = previous?.holderIdentity === identity;
   const transitions = previous?.leaseTransitions ?? 0;
   return {
@@ -25,7 +29,7 @@ export function claimed(previous: LeaseSpec | undefined, { identity, leaseDurati
 }
 
 /** The spec of a released Lease, which others can acquire at once. */
-export const released = (previous: LeaseSpec | undefined, now: Date): LeaseSpec => ({
+export const releasedLeaseSpec = (previous: LeaseSpec | undefined, now: Date): LeaseSpec => ({
   ...previous,
   holderIdentity: "",
   leaseDurationSeconds: 1,
@@ -34,3 +38,6 @@ export const released = (previous: LeaseSpec | undefined, now: Date): LeaseSpec 
 });
 
 const microTime = (time: Date): string => time.toISOString().replace("Z", "000Z");
+
+/** A unique name for this process in the Lease; it begins with the name of the host (the pod). */
+export const leaseIdentity = (host: string): string => `${host}_${randomUUID()}`;

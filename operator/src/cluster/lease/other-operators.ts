@@ -8,8 +8,8 @@ import {
   resourcePath,
 } from "../kubernetes/index.ts";
 import type { Clock, Logger } from "../../core/lib/index.ts";
-import { isElder, isOf, leaseSelector, namespacesOf } from "./lease-owner.ts";
-import { holderOf } from "./lease-spec.ts";
+import { isLeaseOf, isOlderLease, leaseSelector, watchedNamespacesOf } from "./lease-owner.ts";
+import { leaseHolder } from "./lease-spec.ts";
 
 export type OtherOperatorsOptions = {
   readonly api: ApiServer;
@@ -47,7 +47,7 @@ export type OtherOperators = {
   readonly close: () => void;
 };
 
-type Seen = { readonly lease: Lease; readonly text: string; readonly atMs: number };
+type ObservedLease = { readonly lease: Lease; readonly text: string; readonly atMs: number };
 
 /** A running operator renews its Lease every two seconds; this long without a change means that it is gone. */
 const absenceMs = 60_000;
@@ -55,19 +55,19 @@ const absenceMs = 60_000;
 export function createOtherOperators(options: OtherOperatorsOptions): OtherOperators {
   const { api, namespace, controllerName, logger, clock, watch = createListWatch } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
-  const others = new Map<string, Seen>();
+  const others = new Map<string, ObservedLease>();
   const listeners = new Set<() => void>();
   let own: Lease | undefined;
-  let told = "";
-  let isTold = false;
+  let lastNotified = "";
+  let hasWarned = false;
 
   /**
    * Records another operator's Lease. A Lease's age counts from when this process sees it change, because the clocks of
    * different machines are not compared.
    */
-  function note(key: string, object: RawObject): void {
+  function observeLease(key: string, object: RawObject): void {
     if (!isLease(object)) return;
-    if (object.metadata.namespace === namespace && isOf(object, controllerName)) {
+    if (object.metadata.namespace === namespace && isLeaseOf(object, controllerName)) {
       own = object;
       return;
     }
@@ -76,34 +76,34 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
   }
 
   /** For each running operator whose Lease is older than ours, the namespaces that it watches; undefined for all. */
-  const elders = () =>
+  const olderOperators = () =>
     [...others.values()]
-      .filter(({ lease, atMs }) => monotonicMs() < atMs + absenceMs && (own === undefined || !isElder(own, lease)))
-      .map(({ lease }) => namespacesOf(lease));
+      .filter(({ lease, atMs }) => monotonicMs() < atMs + absenceMs && (own === undefined || !isOlderLease(own, lease)))
+      .map(({ lease }) => watchedNamespacesOf(lease));
 
   const isFirst = (where?: string): boolean =>
-    elders().every((watched) => watched !== undefined && (where === undefined || !watched.includes(where)));
+    olderOperators().every((watched) => watched !== undefined && (where === undefined || !watched.includes(where)));
 
   const homes = (): readonly string[] =>
     [...others.values()].flatMap(({ lease: { metadata } }) =>
       metadata.namespace === undefined || metadata.namespace === namespace ? [] : [metadata.namespace],
     );
 
-  function tell(): void {
-    const now = `${JSON.stringify(elders())} ${[...others.values()].map(({ lease }) => lease.metadata.namespace).join(" ")}`;
-    if (now === told) return;
-    told = now;
+  function notify(): void {
+    const now = `${JSON.stringify(olderOperators())} ${[...others.values()].map(({ lease }) => lease.metadata.namespace).join(" ")}`;
+    if (now === lastNotified) return;
+    lastNotified = now;
     for (const listener of listeners) listener();
   }
 
   let cancel = clock.after(absenceMs, function look() {
-    tell();
+    notify();
     cancel = clock.after(absenceMs, look);
   });
 
-  function tellOfRights(): void {
-    if (isTold || leases.state().trouble?.kind !== "forbidden") return;
-    isTold = true;
+  function warnOfMissingRights(): void {
+    if (hasWarned || leases.state().trouble?.kind !== "forbidden") return;
+    hasWarned = true;
     logger.warn(
       {},
       "cannot look for other operators in the cluster: a ClusterRole must allow list and watch on leases in coordination.k8s.io",
@@ -120,11 +120,11 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
     isOptional: true,
     onEvents: (events) => {
       for (const event of events)
-        if (event.kind === "present") note(event.key, event.object);
+        if (event.kind === "present") observeLease(event.key, event.object);
         else others.delete(event.key);
-      tell();
+      notify();
     },
-    onState: tellOfRights,
+    onState: warnOfMissingRights,
   });
 
   return {
@@ -135,8 +135,8 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
     namesake: () =>
       [...others.values()].find(
         ({ lease, atMs }) =>
-          isOf(lease, controllerName) &&
-          holderOf(lease) !== "" &&
+          isLeaseOf(lease, controllerName) &&
+          leaseHolder(lease) !== "" &&
           monotonicMs() < atMs + (lease.spec?.leaseDurationSeconds ?? 15) * 1_000,
       )?.lease,
     isHome: (where) => homes().includes(where),

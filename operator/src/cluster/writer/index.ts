@@ -1,3 +1,3 @@
 export { createStatusFiles, type StatusFiles, type StatusFilesOptions } from "./files/status-files.ts";
-export { mergeStatus, sameStatus, type Status } from "./merge.ts";
+export { mergeStatus, sameStatus, type StoredStatus } from "./merge.ts";
 export * from "./kubernetes/index.ts";

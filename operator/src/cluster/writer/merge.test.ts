@@ -5,7 +5,7 @@ import {
   mergeStatus,
   observedGenerationOf,
   sameStatus,
-  type Status,
+  type StoredStatus,
   withoutEntriesOf,
 } from "./merge.ts";
 import { statusPatch } from "./status-patch.ts";
@@ -169,7 +169,7 @@ describe("mergeStatus()", () => {
     const previous = {
       conditions: "none",
       listeners: [undefined, 3, { name: "a", conditions: [{ type: 1 }] }],
-    } as Status;
+    } as StoredStatus;
     const merged = mergeStatus(
       previous,
       {

@@ -3,9 +3,9 @@ import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { ownConditions } from "./own-conditions.ts";
 
 /** A `status` as it is stored: with transition times, and possibly with entries of other controllers. */
-export type Status = Readonly<Record<string, unknown>>;
+export type StoredStatus = Readonly<Record<string, unknown>>;
 
-export type Condition = {
+export type StoredCondition = {
   readonly type: string;
   readonly status: string;
   readonly reason?: string;
@@ -13,7 +13,7 @@ export type Condition = {
   readonly lastTransitionTime?: string;
   readonly observedGeneration?: number;
 };
-export type Entry = Readonly<Record<string, unknown>> & { readonly controllerName?: string };
+export type StatusEntry = Readonly<Record<string, unknown>> & { readonly controllerName?: string };
 
 /** Lists that several controllers share, with the field that identifies an entry and the API's limit. */
 const sharedLists: ReadonlyMap<string, { readonly key: string; readonly max: number }> = new Map([
@@ -32,38 +32,40 @@ const maxConditions = 8;
  * forever. If others have filled a list, our last entries are omitted. `now` is an RFC 3339 time.
  */
 export function mergeStatus(
-  previous: Status | undefined,
+  previous: StoredStatus | undefined,
   desired: DesiredStatus["status"],
   controllerName: string,
   now: string,
-): Status {
+): StoredStatus {
   const merged: Record<string, unknown> = { ...previous };
   for (const [field, value] of Object.entries(desired)) {
     const before = previous?.[field];
     const shared = sharedLists.get(field);
     if (field === "conditions") merged[field] = mergeConditions(conditionsOf(before), conditionsOf(value), now);
     else if (shared !== undefined)
-      merged[field] = mergeShared(entriesOf(before), entriesOf(value), { ...shared, controllerName, now });
-    else if (field === "listeners") merged[field] = withTimes(entriesOf(before), entriesOf(value), "name", now);
+      merged[field] = mergeShared(statusEntriesOf(before), statusEntriesOf(value), { ...shared, controllerName, now });
+    else if (field === "listeners")
+      merged[field] = withTimes(statusEntriesOf(before), statusEntriesOf(value), "name", now);
     else merged[field] = value;
   }
   return merged;
 }
 
 /** Whether storing `after` would change nothing. */
-export const sameStatus = (before: Status | undefined, after: Status): boolean => deepEqual(before ?? {}, after);
+export const sameStatus = (before: StoredStatus | undefined, after: StoredStatus): boolean =>
+  deepEqual(before ?? {}, after);
 
 /** Removes our entries from the status of an object that no longer refers to us. */
-export function withoutEntriesOf(controllerName: string, status: Status): Status {
+export function withoutEntriesOf(controllerName: string, status: StoredStatus): StoredStatus {
   const rest: Record<string, unknown> = { ...status };
   for (const field of sharedLists.keys())
     if (Array.isArray(status[field]))
-      rest[field] = entriesOf(status[field]).filter((entry) => entry.controllerName !== controllerName);
+      rest[field] = statusEntriesOf(status[field]).filter((entry) => entry.controllerName !== controllerName);
   return rest;
 }
 
 /** The highest `observedGeneration` of our own conditions. */
-export function observedGenerationOf(status: Status | undefined, controllerName: string): number {
+export function observedGenerationOf(status: StoredStatus | undefined, controllerName: string): number {
   const generations = ownConditionsIn(status, controllerName).map(({ condition }) => condition.observedGeneration ?? 0);
   return Math.max(0, ...generations);
 }
@@ -72,19 +74,19 @@ export function observedGenerationOf(status: Status | undefined, controllerName:
  * A condition of ours and its subject: the reference of an entry, the name of a listener, or undefined for the object
  * itself.
  */
-export type PlacedCondition = { readonly place: unknown; readonly condition: Condition };
+export type SubjectCondition = { readonly subject: unknown; readonly condition: StoredCondition };
 
-export function ownConditionsIn(status: Status | undefined, controllerName: string): readonly PlacedCondition[] {
+export function ownConditionsIn(status: StoredStatus | undefined, controllerName: string): readonly SubjectCondition[] {
   if (status === undefined) return [];
-  const placed = (place: unknown, value: unknown): readonly PlacedCondition[] =>
+  const placed = (subject: unknown, value: unknown): readonly SubjectCondition[] =>
     conditionsOf(value)
       .filter(({ type }) => ownConditions.has(type))
-      .map((condition) => ({ place, condition }));
+      .map((condition) => ({ subject, condition }));
   return [
     ...placed(undefined, status["conditions"]),
-    ...entriesOf(status["listeners"]).flatMap((entry) => placed(entry["name"], entry["conditions"])),
+    ...statusEntriesOf(status["listeners"]).flatMap((entry) => placed(entry["name"], entry["conditions"])),
     ...[...sharedLists].flatMap(([field, { key }]) =>
-      entriesOf(status[field])
+      statusEntriesOf(status[field])
         .filter((entry) => entry.controllerName === controllerName)
         .flatMap((entry) => placed(entry[key], entry["conditions"])),
     ),
@@ -92,26 +94,31 @@ export function ownConditionsIn(status: Status | undefined, controllerName: stri
 }
 
 /** How many of our entries are missing because others have filled the list. */
-export function entriesWithoutRoom(desired: DesiredStatus["status"], merged: Status, controllerName: string): number {
-  const ours = (value: unknown) => entriesOf(value).filter((entry) => entry.controllerName === controllerName).length;
+export function entriesWithoutRoom(
+  desired: DesiredStatus["status"],
+  merged: StoredStatus,
+  controllerName: string,
+): number {
+  const ours = (value: unknown) =>
+    statusEntriesOf(value).filter((entry) => entry.controllerName === controllerName).length;
   const fields = [...sharedLists.keys()].filter((field) => field in desired);
   return sumOf(fields, (field) => ours(desired[field]) - ours(merged[field]));
 }
 
 function mergeConditions(
-  before: readonly Condition[],
-  desired: readonly Condition[],
+  before: readonly StoredCondition[],
+  desired: readonly StoredCondition[],
   now: string,
-): readonly Condition[] {
+): readonly StoredCondition[] {
   const wanted = new Map(desired.map((condition) => [condition.type, condition]));
-  const isForeign = ({ type }: Condition) => !ownConditions.has(type) && !wanted.has(type);
+  const isForeign = ({ type }: StoredCondition) => !ownConditions.has(type) && !wanted.has(type);
   const room = maxConditions - before.filter(isForeign).length;
   const kept = new Set(desired.slice(0, Math.max(0, room)).map(({ type }) => type));
-  const timed = (condition: Condition, last?: Condition): Condition => ({
+  const timed = (condition: StoredCondition, last?: StoredCondition): StoredCondition => ({
     ...condition,
     lastTransitionTime: (last?.status === condition.status ? last.lastTransitionTime : undefined) ?? now,
   });
-  const merged: Condition[] = [];
+  const merged: StoredCondition[] = [];
   for (const last of before) {
     const condition = wanted.get(last.type);
     if (isForeign(last)) merged.push(last);
@@ -128,15 +135,15 @@ type SharedOptions = {
 };
 
 function mergeShared(
-  before: readonly Entry[],
-  desired: readonly Entry[],
+  before: readonly StatusEntry[],
+  desired: readonly StatusEntry[],
   { key, max, controllerName, now }: SharedOptions,
-): readonly Entry[] {
-  const isForeign = (entry: Entry) => entry.controllerName !== controllerName;
+): readonly StatusEntry[] {
+  const isForeign = (entry: StatusEntry) => entry.controllerName !== controllerName;
   const room = max - before.filter(isForeign).length;
   const ours = before.filter((entry) => !isForeign(entry));
   const waiting = withTimes(ours, desired.slice(0, Math.max(0, room)), key, now).slice();
-  const merged: Entry[] = [];
+  const merged: StatusEntry[] = [];
   for (const entry of before) {
     if (isForeign(entry)) {
       merged.push(entry);
@@ -149,7 +156,12 @@ function mergeShared(
 }
 
 /** Merges the conditions of entries, which are matched by the value at `key`. */
-function withTimes(before: readonly Entry[], desired: readonly Entry[], key: string, now: string): readonly Entry[] {
+function withTimes(
+  before: readonly StatusEntry[],
+  desired: readonly StatusEntry[],
+  key: string,
+  now: string,
+): readonly StatusEntry[] {
   return desired.map((entry) => {
     const last = before.find((candidate) => deepEqual(candidate[key], entry[key]));
     return {
@@ -161,14 +173,15 @@ function withTimes(before: readonly Entry[], desired: readonly Entry[], key: str
 
 // Any client may have written the stored status, so malformed entries and conditions are dropped.
 
-function conditionsOf(value: unknown): readonly Condition[] {
-  return entriesOf(value).filter(
-    (entry): entry is Entry & Condition => typeof entry["type"] === "string" && typeof entry["status"] === "string",
+function conditionsOf(value: unknown): readonly StoredCondition[] {
+  return statusEntriesOf(value).filter(
+    (entry): entry is StatusEntry & StoredCondition =>
+      typeof entry["type"] === "string" && typeof entry["status"] === "string",
   );
 }
 
-export function entriesOf(value: unknown): readonly Entry[] {
+export function statusEntriesOf(value: unknown): readonly StatusEntry[] {
   return Array.isArray(value)
-    ? value.filter((entry): entry is Entry => typeof entry === "object" && entry !== null)
+    ? value.filter((entry): entry is StatusEntry => typeof entry === "object" && entry !== null)
     : [];
 }

@@ -1,5 +1,5 @@
 import { deepEqual } from "../../core/lib/index.ts";
-import type { Status } from "./merge.ts";
+import type { StoredStatus } from "./merge.ts";
 
 export type StatusPatch = Readonly<Record<string, unknown>>;
 
@@ -7,7 +7,7 @@ export type StatusPatch = Readonly<Record<string, unknown>>;
  * The JSON merge patch from `before` to `after`, or undefined if they are equal. It contains only changed fields, so
  * that concurrent changes of others are kept. https://www.rfc-editor.org/rfc/rfc7396
  */
-export function statusPatch(before: Status | undefined, after: Status): StatusPatch | undefined {
+export function statusPatch(before: StoredStatus | undefined, after: StoredStatus): StatusPatch | undefined {
   const patch = mergePatch(before ?? {}, after);
   return Object.keys(patch).length === 0 ? undefined : patch;
 }

@@ -1,4 +1,9 @@
-import { type Cluster, type ConnectOptions, connectToCluster, retryWhenBusy } from "../../cluster/kubernetes/index.ts";
+import {
+  type ClusterConnection,
+  type ConnectOptions,
+  connectToCluster,
+  retryWhenBusy,
+} from "../../cluster/kubernetes/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { Io } from "./io.ts";
 
@@ -6,7 +11,7 @@ import type { Io } from "./io.ts";
 export async function connectForCommand(
   where: Pick<ConnectOptions, "context" | "kubeconfig">,
   io: Io,
-): Promise<Cluster> {
+): Promise<ClusterConnection> {
   const cluster = await connectToCluster({ ...where, env: io.env, logger: silentLogger });
   // Get the credentials before the first request, because signing in can take longer than a request's timeout.
   await cluster.credentials.current();

@@ -11,13 +11,13 @@ import {
   isBlank,
   isStdin,
   isStream,
-  pathsProblem,
-  readStream,
-  type Loaded,
+  type LoadedFiles,
   loadFiles,
   loadText,
   maxFileBytes,
   memoryProblem,
+  pathsProblem,
+  readStream,
 } from "../../cluster/source/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import type { Io } from "./io.ts";
@@ -49,7 +49,7 @@ export async function loadManifests(
   const files = paths.filter((path) => !isStream(path));
   const message = pathsProblem(paths);
   if (message !== undefined) return { kind: "unreadable", message };
-  const parts: Loaded[] = [];
+  const parts: LoadedFiles[] = [];
   const texts: { readonly name: string; readonly bytes: Uint8Array }[] = [];
   if (files.length > 0) parts.push(await loadFiles(files));
   for (const path of streams) {

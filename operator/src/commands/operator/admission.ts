@@ -7,8 +7,8 @@ import {
   createTrustedCredentials,
   type ReviewOutcome,
 } from "../../serve/admission/index.ts";
-import type { Identity } from "../../cluster/identity/index.ts";
-import type { ApiServer, Namespaces } from "../../cluster/kubernetes/index.ts";
+import type { OperatorIdentity } from "../../cluster/identity/index.ts";
+import type { ApiServer, WatchedNamespaces } from "../../cluster/kubernetes/index.ts";
 import type { LeaderElection, OtherOperators } from "../../cluster/lease/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -21,8 +21,8 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 export type AdmissionOptions = {
   readonly api: ApiServer;
   readonly namespace: string;
-  readonly namespaces: Namespaces;
-  readonly identity: Identity;
+  readonly namespaces: WatchedNamespaces;
+  readonly identity: OperatorIdentity;
   readonly election: Pick<LeaderElection, "isLeader">;
   readonly others?: OtherOperators;
   readonly events: Pick<EventRecorder, "tell">;

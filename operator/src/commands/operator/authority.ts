@@ -1,4 +1,9 @@
-import { createIdentity, type Identity, type ObservedSecret, type TrustUpkeep } from "../../cluster/identity/index.ts";
+import {
+  createIdentity,
+  type ObservedSecret,
+  type OperatorIdentity,
+  type TrustUpkeep,
+} from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { type Clock, type Logger, messageOf, onEachTick } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -12,7 +17,7 @@ export async function findIdentity(
   api: ApiServer,
   { namespace, serverNames }: { readonly namespace: string; readonly serverNames: readonly string[] },
   signal: AbortSignal,
-): Promise<Identity> {
+): Promise<OperatorIdentity> {
   const apiAtStart = retryAtStart(api, { logger, signal });
   try {
     return await createIdentity({ api, apiAtStart, logger, namespace, secretName: identitySecret, serverNames });

@@ -1,10 +1,10 @@
 import { compareReleases, supportedReleases } from "@gatewright/crd-types";
 import {
   checkApiServer,
-  type Cluster,
+  type ClusterConnection,
   ClusterError,
-  connectToCluster,
   type ConnectOptions,
+  connectToCluster,
 } from "../../cluster/kubernetes/index.ts";
 import { withCommonLabels } from "./common-labels.ts";
 import type { OperatorOptions } from "./options.ts";
@@ -14,7 +14,7 @@ import { retryAtStart } from "./retry-at-start.ts";
 export async function reachCluster(
   options: ConnectOptions & Pick<OperatorOptions, "commonLabels">,
   signal: AbortSignal,
-): Promise<Cluster> {
+): Promise<ClusterConnection> {
   const { logger, commonLabels } = options;
   const cluster = await connectToCluster(options);
   const check = await checkApiServer(retryAtStart(cluster.api, { logger, signal }));

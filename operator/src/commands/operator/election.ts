@@ -1,11 +1,11 @@
 import { hostname } from "node:os";
-import type { ApiServer, Namespaces } from "../../cluster/kubernetes/index.ts";
+import type { ApiServer, WatchedNamespaces } from "../../cluster/kubernetes/index.ts";
 import {
-  announce,
   createLeaderElection,
   createOtherOperators,
-  leaseIdentity,
+  createUnheldLease,
   type LeaderElection,
+  leaseIdentity,
   type OtherOperators,
 } from "../../cluster/lease/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
@@ -27,12 +27,12 @@ export function candidacyOf(
   options: OperatorOptions,
   api: ApiServer,
   namespace: string,
-  namespaces: Namespaces,
+  namespaces: WatchedNamespaces,
 ): Candidacy {
   if (!options.leaderElection) return { election: leadingAlone() };
   const common = { api, namespace, controllerName: options.controllerName, logger: options.logger, clock: systemClock };
   const others = createOtherOperators(common);
   const lease = { ...common, watched: namespaces.list, name: "gatewright", now: () => new Date() };
   const election = createLeaderElection({ ...lease, others, identity: leaseIdentity(instanceOf(options)) });
-  return { election, others, announce: () => announce(lease) };
+  return { election, others, announce: () => createUnheldLease(lease) };
 }

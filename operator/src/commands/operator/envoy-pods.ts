@@ -1,6 +1,6 @@
 import { get } from "node:http";
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { labelValue } from "../../cluster/infra/index.ts";
+import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import type { Answers, EnvoyPod } from "../../serve/delivery/index.ts";
 import type { RuntimeOf } from "./proxy-crashes.ts";
@@ -43,7 +43,7 @@ export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
     },
     podsOf: (gateway) => {
       const [namespace, name = ""] = gateway.split("/");
-      const pods = [...(groups.get(`${namespace}/${labelValue(name)}`)?.values() ?? [])];
+      const pods = [...(groups.get(`${namespace}/${toLabelValue(name)}`)?.values() ?? [])];
       return pods.map(({ spec, ...pod }) => ({ ...pod, runtime: runtimeOf(gateway, spec) }));
     },
   };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { changesOf } from "../../../../test/e2e/support/control-plane.ts";
 import { checkExtension } from "../../../../test/support/translation.ts";
 import { createFakeApiServer, createManualTime, failure } from "../../cluster/kubernetes/testing/index.ts";
-import { announce } from "../../cluster/lease/index.ts";
+import { createUnheldLease } from "../../cluster/lease/index.ts";
 import { fieldAt, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { type Kept, keptConfig } from "../../gatewayapi/index.ts";
@@ -70,7 +70,10 @@ describe("createFirstClass()", () => {
 
   it("first creates a Lease without a holder, by which other operators know the namespace", async () => {
     const lease = { namespace: "root", name: "gatewright", controllerName, now: () => new Date() };
-    const { api, create } = await open({ ...named, announce: (): Promise<void> => announce({ ...lease, api }) });
+    const { api, create } = await open({
+      ...named,
+      announce: (): Promise<void> => createUnheldLease({ ...lease, api }),
+    });
     await create();
     const created = api.requests.filter(({ method }) => method === "POST").map((each) => each.path.split("/").at(-1));
     assert.deepEqual(created, ["leases", "meshconfigs", "gatewayclasses"]);

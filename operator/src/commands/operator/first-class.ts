@@ -3,7 +3,7 @@ import { kinds } from "@gatewright/crd-types";
 import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
-import { createApplyQueue, outcomeOf } from "../../cluster/writer/kubernetes/index.ts";
+import { classifyResponse, createApplyQueue } from "../../cluster/writer/kubernetes/index.ts";
 import { type Clock, fieldOf, fieldsOf, listOf, type Logger } from "../../core/lib/index.ts";
 import { classesThatServed, recall } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
@@ -72,7 +72,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
     const { apiVersion, kind } = kinds.MeshConfig;
     const body = { apiVersion, kind, metadata: { name: parametersRef.name, namespace }, spec: {} };
     const path = resourcePath({ ...kinds.MeshConfig, namespace });
-    const outcome = await outcomeOf(api.request({ method: "POST", path, body }));
+    const outcome = await classifyResponse(api.request({ method: "POST", path, body }));
     if (outcome.kind === "done" || outcome.kind === "conflict") return "done";
     const why = outcome.kind === "gone" ? "the MeshConfig CRD is not installed" : outcome.message;
     logger.warn({ err: why }, "cannot create the first MeshConfig");
@@ -113,11 +113,11 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
       owned.reduce((rest, path) => without(rest, ["fieldsV1", ...path]), entry),
     );
     if (owned.length === 0 || managedFields.length === 0) return;
-    const { kind } = await outcomeOf(patch(name, { metadata: { resourceVersion, managedFields } }));
+    const { kind } = await classifyResponse(patch(name, { metadata: { resourceVersion, managedFields } }));
     if (kind === "done") return;
     // The leader writes the status of the class at the same time.
     const path = resourcePath({ ...kinds.GatewayClass, name });
-    const read = kind === "conflict" && tries > 1 && (await outcomeOf(api.request({ method: "GET", path })));
+    const read = kind === "conflict" && tries > 1 && (await classifyResponse(api.request({ method: "GET", path })));
     if (read && read.kind === "done") await disown(name, read.object, names, refers, tries - 1);
     else logger.warn({ gatewayClass: name, err: kind }, "cannot release the field ownership of the class's settings");
   }
@@ -140,7 +140,7 @@ export function createFirstClass(options: FirstClassOptions): FirstClass {
 
   /** Returns false if it has to be tried again. */
   async function save(name: string, existing: GatewayClass | undefined, names: boolean, refers: boolean) {
-    const outcome = await outcomeOf(write(name, existing, names, refers));
+    const outcome = await classifyResponse(write(name, existing, names, refers));
     if (outcome.kind === "done") {
       await disown(name, outcome.object, names, refers);
       logger.info(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { createIdentity, type Identity } from "../../cluster/identity/index.ts";
+import { createIdentity, type OperatorIdentity } from "../../cluster/identity/index.ts";
 import { createFakeApiServer, createManualTime } from "../../cluster/kubernetes/testing/index.ts";
-import type { View } from "../../cluster/source/kubernetes/index.ts";
+import type { ViewFreshness } from "../../cluster/source/kubernetes/index.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
 import { createAdsServer } from "../../serve/ads/index.ts";
 import { createHandOver } from "./hand-over.ts";
@@ -11,7 +11,7 @@ import { viewMethods } from "./view-service.ts";
 describe("createHandOver()", () => {
   function replica() {
     const clock = createManualTime();
-    const world = { view: { kind: "current" } as View, peer: Promise.resolve(true), questions: 0 };
+    const world = { view: { kind: "current" } as ViewFreshness, peer: Promise.resolve(true), questions: 0 };
     const told: (string | undefined)[] = [];
     let listener = () => {};
     createHandOver({
@@ -24,7 +24,7 @@ describe("createHandOver()", () => {
       clock,
       logger: silentLogger,
     });
-    const turn = (kind: View["kind"]) => {
+    const turn = (kind: ViewFreshness["kind"]) => {
       world.view = kind === "current" ? { kind } : { kind, sinceMs: 0, reason: "cut off" };
       listener();
       return clock.settle();
@@ -79,7 +79,7 @@ describe("askPeer()", () => {
     const names = { namespace: "system", secretName: "ca", serverNames: ["a.test"] };
     const identity = await createIdentity({ api: createFakeApiServer(), logger: silentLogger, ...names });
     const { "tls.crt": certificate = "", "tls.key": key = "" } = await identity.proxySecretData("a/b", undefined);
-    const envoy: Pick<Identity, "bundle" | "replicaCertificate"> = {
+    const envoy: Pick<OperatorIdentity, "bundle" | "replicaCertificate"> = {
       bundle: identity.bundle,
       replicaCertificate: async () => ({ certificate: atob(certificate), privateKey: new Sensitive(atob(key)) }),
     };

@@ -1,5 +1,5 @@
 import type { AdsServer } from "../../serve/ads/index.ts";
-import type { Identity } from "../../cluster/identity/index.ts";
+import type { OperatorIdentity } from "../../cluster/identity/index.ts";
 import type { Endpoints } from "../../core/telemetry/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { StartError } from "./options.ts";
@@ -17,7 +17,7 @@ export async function listenOn(option: string, listen: () => Promise<Endpoints>)
 export async function listenForProxies(
   ads: Pick<AdsServer, "listen">,
   port: number,
-  credentials: Identity["credentials"],
+  credentials: OperatorIdentity["credentials"],
 ): Promise<number> {
   try {
     return await ads.listen(`[::]:${port}`, credentials);

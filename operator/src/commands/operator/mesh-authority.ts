@@ -1,4 +1,4 @@
-import { openStoredTrust, type Trust } from "../../cluster/identity/index.ts";
+import { type CaTrust, openStoredTrust } from "../../cluster/identity/index.ts";
 import type { ApiServer, ServedKinds } from "../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../cluster/lease/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
@@ -17,7 +17,7 @@ export type MeshAuthorityOptions = Pick<AuthorityKeeperOptions, "events" | "logg
 
 export type MeshAuthority = {
   /** The mesh's CA. Undefined until its Secret has been read or created. */
-  readonly current: () => Trust | undefined;
+  readonly current: () => CaTrust | undefined;
   /** Calls `listener` when the CA changes, and when there is one for the first time. */
   readonly onChange: (listener: () => void) => void;
   readonly observe: (changes: readonly Change[]) => void;
@@ -45,7 +45,7 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
   const { namespace, discovery, election, logger, clock } = options;
   const secret = objectKey(namespace, meshSecretName);
   const listeners = new Set<() => void>();
-  let opened: { readonly current: () => Trust; readonly keeper: AuthorityKeeper } | undefined;
+  let opened: { readonly current: () => CaTrust; readonly keeper: AuthorityKeeper } | undefined;
   /** What the watch has reported while the Secret was being opened. */
   let missed: readonly Change[] = [];
   let isWanted: boolean | undefined;

@@ -13,7 +13,7 @@ import {
   type EnvoyReport,
   type TryModule,
 } from "../../serve/delivery/index.ts";
-import { authorizeProxy, type Identity, isReplica } from "../../cluster/identity/index.ts";
+import { authorizeProxy, isReplicaCertificate, type OperatorIdentity } from "../../cluster/identity/index.ts";
 import { defaultImage } from "../../cluster/infra/index.ts";
 import { fieldOf, parseJson } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
@@ -33,7 +33,7 @@ export function createOperatorDelivery(
     env,
     proxyImage = defaultImage,
   }: OperatorOptions,
-  { adsName, identity }: { readonly adsName: string; readonly identity: Identity },
+  { adsName, identity }: { readonly adsName: string; readonly identity: OperatorIdentity },
   {
     isServing,
     ...cluster
@@ -46,7 +46,7 @@ export function createOperatorDelivery(
     logger,
     cacheFolder: moduleCache,
     authorize: authorizeProxy,
-    isReplica,
+    isReplica: isReplicaCertificate,
     cluster: { ...cluster, defaultImage: proxyImage },
     ...(tryModule && { tryModule }),
     peer: () => (isServing() || !isPod ? undefined : peer),
@@ -56,13 +56,13 @@ export function createOperatorDelivery(
 /** Returns a function that fetches an entry from the module cache of the other replicas, which are behind `server`. */
 export function createPeerCache(
   server: Pick<OperatorAccess, "address" | "servername">,
-  identity: Pick<Identity, "bundle" | "replicaCertificate" | "proxySecretData">,
+  identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate" | "proxySecretData">,
 ) {
   async function asReplica() {
     const { certificate, privateKey } = await identity.replicaCertificate();
     return { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
   }
-  let earlier: ReturnType<Identity["proxySecretData"]> | undefined;
+  let earlier: ReturnType<OperatorIdentity["proxySecretData"]> | undefined;
   /** Returns the certificate by which replicas of earlier releases recognize each other. */
   async function asEarlierReplica() {
     earlier ??= identity.proxySecretData("replica", undefined);

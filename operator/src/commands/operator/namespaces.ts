@@ -1,8 +1,8 @@
 import {
   allNamespaces,
   type ApiServer,
-  createSomeNamespaces,
-  type Namespaces,
+  createSelectedNamespaces,
+  type WatchedNamespaces,
 } from "../../cluster/kubernetes/index.ts";
 import type { OperatorOptions } from "./options.ts";
 
@@ -13,8 +13,8 @@ export const watchesSomeNamespaces = ({ watchNamespaces, watchNamespaceLabel }: 
  * The namespaces that the operator watches. Callers must open all watches in the same turn of the event loop, because a
  * namespace counts as read once the watches that exist so far have listed it.
  */
-export function namespacesOf(options: OperatorOptions, api: ApiServer, own: string): Namespaces {
+export function namespacesOf(options: OperatorOptions, api: ApiServer, own: string): WatchedNamespaces {
   if (!watchesSomeNamespaces(options)) return allNamespaces;
   const { logger, watchNamespaces = [], watchNamespaceLabel: label, meshNamespace = own } = options;
-  return createSomeNamespaces({ api, logger, own, names: [...watchNamespaces, meshNamespace], label });
+  return createSelectedNamespaces({ api, logger, own, names: [...watchNamespaces, meshNamespace], label });
 }

@@ -2,7 +2,7 @@
 // directly, at the address to which its Envoys would reconnect.
 import { connect } from "node:http2";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
-import type { Identity } from "../../cluster/identity/index.ts";
+import type { OperatorIdentity } from "../../cluster/identity/index.ts";
 import { frameMessage } from "../../serve/ads/index.ts";
 import { viewMethod } from "./view-service.ts";
 
@@ -18,7 +18,7 @@ const timeoutMs = 3_000;
 /** Whether the replica that a new connection to this address reaches has a current view. It may be this replica. */
 export async function askPeer(
   { address, servername }: PeerAddress,
-  identity: Pick<Identity, "bundle" | "replicaCertificate">,
+  identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate">,
 ): Promise<boolean> {
   const { certificate, privateKey } = await identity.replicaCertificate();
   const tls = { servername, ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal() };

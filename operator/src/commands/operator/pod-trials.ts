@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from "@gatewright/crd-types/core/v1";
-import type { Identity } from "../../cluster/identity/index.ts";
-import { patched, trialFiles, type TrialPod, trialPodSpec } from "../../cluster/infra/index.ts";
+import type { OperatorIdentity } from "../../cluster/identity/index.ts";
+import { applyProxyPatches, trialFiles, type TrialPod, trialPodSpec } from "../../cluster/infra/index.ts";
 import {
   apiFailure,
   type ApiResponse,
@@ -31,7 +31,7 @@ export type PodTrialsOptions = Pick<TrialPod, "assignsUsers"> & {
   readonly api: ApiServer;
   readonly namespace: string;
   readonly controllerName: string;
-  readonly identity: Pick<Identity, "proxySecretData">;
+  readonly identity: Pick<OperatorIdentity, "proxySecretData">;
   /** The operator's own image, for the pods of trials. Undefined if the operator does not know it. */
   readonly operator: TrialPod["operator"] | undefined;
   /** This replica's pod. It owns the objects of trials, so that leftovers are deleted with it. */
@@ -112,7 +112,7 @@ async function runPod(run: Run, candidate: Candidate) {
   const data = { ...(await run.identity.proxySecretData(trialConfiguration, undefined)), "envoy.json": bootstrap };
   const objects = {
     secrets: { apiVersion: "v1", kind: "Secret", metadata, data },
-    pods: patched({ apiVersion: "v1", kind: "Pod", metadata, spec }, "TrialPod", patches),
+    pods: applyProxyPatches({ apiVersion: "v1", kind: "Pod", metadata, spec }, "TrialPod", patches),
   };
   const pathOf = (plural: string) => resourcePath({ group: "", version: "v1", plural, namespace });
   let ownPods = 0;

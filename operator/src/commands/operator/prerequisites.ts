@@ -1,5 +1,5 @@
 import { createDiscovery, type Discovery } from "../../cluster/discovery/index.ts";
-import type { Identity } from "../../cluster/identity/index.ts";
+import type { OperatorIdentity } from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { serverNameIn } from "../../serve/admission/index.ts";
@@ -16,7 +16,7 @@ export type Prerequisites = {
   readonly api: ApiServer;
   readonly namespace: string;
   readonly adsName: string;
-  readonly identity: Identity;
+  readonly identity: OperatorIdentity;
   readonly sessionKey: SecretValue;
   readonly discovery: Discovery;
 };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Proxy } from "../../core/ir/index.ts";
 import { createGraph, silentLogger } from "../../core/lib/index.ts";
-import type { Wanted } from "../../cluster/writer/index.ts";
+import type { DesiredProxyObjects } from "../../cluster/writer/index.ts";
 import { createProxies } from "./proxies.ts";
 
 describe("createProxies()", () => {
@@ -9,7 +9,7 @@ describe("createProxies()", () => {
     const graph = createGraph();
     const proxies = graph.source<Proxy>("proxies");
     const waiting = graph.source<true>("waiting");
-    const wants: (Wanted | undefined)[] = [];
+    const wants: (DesiredProxyObjects | undefined)[] = [];
     const { update } = createProxies({
       reconciler: { ir: { proxies }, waiting } as never,
       applier: {
@@ -36,8 +36,8 @@ describe("createProxies()", () => {
   it("holds the objects that an invalid patch is for, and still writes the others", async () => {
     const patches = [{ kind: "Deployment", value: { metadata: null } }];
     const proxy = { namespace: "a", name: "gw", uid: "u", className: "gatewright", ports: [], deployment: { patches } };
-    const { promise, resolve } = Promise.withResolvers<Wanted & { kind: "objects" }>();
-    const want = (_: string, wanted: Wanted) => wanted.kind === "objects" && resolve(wanted);
+    const { promise, resolve } = Promise.withResolvers<DesiredProxyObjects & { kind: "objects" }>();
+    const want = (_: string, wanted: DesiredProxyObjects) => wanted.kind === "objects" && resolve(wanted);
     createProxies({
       reconciler: { ir: { proxies: new Map([["a/gw", proxy]]) } } as never,
       applier: { want, secretData: () => undefined, service: () => undefined } as never,

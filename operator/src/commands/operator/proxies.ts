@@ -1,11 +1,11 @@
-import { type Identity, proxyTermOf, type SecretData } from "../../cluster/identity/index.ts";
+import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../../cluster/identity/index.ts";
 import {
   addressServices,
   infraName,
   isAsDeployed,
   keepInternal,
   loadDesiredInfra,
-  type ServiceSurroundings,
+  type ServiceContext,
   withoutPatchedEnv,
   withSafeHttp3,
 } from "../../cluster/infra/index.ts";
@@ -21,7 +21,7 @@ import { type AdsLocation, keyModuleData, proxyFiles } from "./proxy-files.ts";
 export type ProxiesOptions = {
   readonly reconciler: Pick<Reconciler, "ir" | "waiting">;
   readonly applier: Pick<Applier, "want" | "compareAll" | "secretData" | "service" | "synced">;
-  readonly identity: Pick<Identity, "proxySecretData">;
+  readonly identity: Pick<OperatorIdentity, "proxySecretData">;
   readonly isLeader: () => boolean;
   readonly crdHasRoutability: () => Promise<boolean>;
   readonly controllerName: string;
@@ -103,7 +103,7 @@ export function createProxies(options: ProxiesOptions): Proxies {
         { gateway: key },
         "the Gateway's CRD has dropped routability, so the Gateway stays internal: install the experimental channel and apply the Gateway again, or remove spec.addresses to expose it",
       );
-    const services: ServiceSurroundings = {
+    const services: ServiceContext = {
       standing: (name) => serviceOf(name)?.spec,
       clusterFamily: ads.prefersIPv6 === true ? "IPv6" : "IPv4",
     };
@@ -142,7 +142,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
     },
     renew: () => {
       if (!isLeader()) return;
-      for (const [key, each] of issued) if (isDue((each.term ??= proxyTermOf(each.data)), Date.now())) update(key);
+      for (const [key, each] of issued)
+        if (isDue((each.term ??= proxyRenewalPeriod(each.data)), Date.now())) update(key);
     },
     replaceKey: (key) => {
       if (issued.delete(key)) update(key);

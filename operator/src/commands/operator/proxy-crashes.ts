@@ -1,4 +1,4 @@
-import { labelValue } from "../../cluster/infra/index.ts";
+import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
 import { configurationOf, type GatewayKey } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
@@ -35,7 +35,7 @@ export function crashesIn(
     const label = fieldOf(labels, "gateway.networking.k8s.io/gateway-name");
     const gateway = [...gateways()].find((key) => {
       const [where, own = ""] = key.split("/");
-      return where === namespace && labelValue(own) === label;
+      return where === namespace && toLabelValue(own) === label;
     });
     if (gateway === undefined) return [];
     // The time is rounded up, because Kubernetes drops the fraction of a second.

@@ -1,4 +1,4 @@
-import { isReplica } from "../../cluster/identity/index.ts";
+import { isReplicaCertificate } from "../../cluster/identity/index.ts";
 import { type Call, type CallHandlers, status } from "../../serve/ads/index.ts";
 
 export const viewMethod = "/gatewright.v1.Replica/IsCurrent";
@@ -7,7 +7,8 @@ export const viewMethod = "/gatewright.v1.Replica/IsCurrent";
 export const viewMethods = (isCurrent: () => boolean) => ({
   [viewMethod]: (call: Call): CallHandlers => ({
     onMessage: () => {
-      if (!isReplica(call.peer().certificate?.subjectaltname)) call.end(status.permissionDenied, "only for replicas");
+      if (!isReplicaCertificate(call.peer().certificate?.subjectaltname))
+        call.end(status.permissionDenied, "only for replicas");
       else call.end(isCurrent() ? status.ok : status.unavailable, "");
     },
     onEnd: () => undefined,

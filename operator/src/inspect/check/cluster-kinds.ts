@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { findKindInGroup, kinds, versionOf } from "@gatewright/crd-types";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { allKinds, type CustomKind, parseText, type ServedKinds } from "../../cluster/source/index.ts";
+import { allKinds, type CustomKind, type KindSchemas, parseText } from "../../cluster/source/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { isFields, textOf } from "../../core/lib/index.ts";
 import { parseCrd } from "./crds.ts";
@@ -16,7 +16,7 @@ export type Channel = (typeof channels)[number];
 export const kubernetesMinors = { oldest: 30, newest: 37 } as const;
 
 /** The kinds that a cluster serves, given its release and the channel of its CRDs. */
-export type ClusterKinds = ServedKinds & {
+export type ClusterKinds = KindSchemas & {
   /** Looks up a kind that has a schema but is not translated. Undefined if it is unknown; it has no versions if it is not served. */
   readonly otherKind: (group: string, kind: string) => KnownKind | undefined;
   /** Stored kinds that this cluster lacks. */

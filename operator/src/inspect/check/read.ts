@@ -2,7 +2,6 @@ import { dirname } from "node:path";
 import { groupOf, versionOf } from "@gatewright/crd-types";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
 import {
-  countProblem,
   type CustomProblem,
   decode,
   type DocumentText,
@@ -10,12 +9,13 @@ import {
   guessObject,
   hintFor,
   itemsOfList,
+  type LineMessage,
   maxFileBytes,
+  objectCountProblem,
   type ObjectProblem,
   overlaidFieldsOf,
   overlayAdvice,
   parseDocument,
-  type LineMessage,
   readCustom,
   readObjects,
   splitDocuments,
@@ -101,7 +101,7 @@ function createReader(
     const text = decode(input.bytes);
     if (typeof text !== "string") return refuse("file", text.message, text.line);
     const parts = splitDocuments(text);
-    const tooMany = countProblem(parts.length);
+    const tooMany = objectCountProblem(parts.length);
     if (tooMany !== undefined) return refuse("file", tooMany);
     for (const part of parts) readDocument(file, part);
   }

@@ -1,4 +1,4 @@
-import type { Place, SourceProblem } from "../../cluster/source/index.ts";
+import type { FilePosition, SourceProblem } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import type { Problem, RowContext } from "./rows.ts";
 
@@ -25,7 +25,7 @@ function withNamespace(object: string): string {
 
 /** Returns a function that gives an object's `file:line`. */
 export const createFileLocator =
-  (source: { readonly place: (kind: string, key: string) => Place | undefined }): RowContext["place"] =>
+  (source: { readonly place: (kind: string, key: string) => FilePosition | undefined }): RowContext["place"] =>
   (kind, key) => {
     const place = source.place(kind, key);
     return place && `${place.file}:${place.line}`;

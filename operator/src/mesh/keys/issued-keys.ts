@@ -1,5 +1,5 @@
 // The keys with which Envoys prove identities in the mesh. Each replica issues them in memory, for the Envoys that are connected to it.
-import { issueCertificate, type KeyPair, lifetimeFrom } from "../../cluster/identity/index.ts";
+import { issueCertificate, type KeyPair, validityFrom } from "../../cluster/identity/index.ts";
 import {
   gatewayId,
   gatewayOf,
@@ -78,7 +78,7 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: IssuedKeysOp
       // An SVID must have both usages: https://github.com/spiffe/spiffe/blob/main/standards/X509-SVID.md#44-extended-key-usage
       const subject = { commonName: "gatewright", uris: [key.id], use: "both" } as const;
       const nowMs = now();
-      const lifetime = lifetimeFrom(nowMs, lifetimeMs);
+      const lifetime = validityFrom(nowMs, lifetimeMs);
       const { certificate, privateKey } = await issueCertificate(authority, subject, lifetime);
       const { encoded } = buildSecret({ name, certificateChain: certificate, privateKey });
       if (encoded === undefined || !isWanted()) return;

@@ -1,7 +1,7 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { AdsServer } from "../../serve/ads/index.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";
-import { createListWatch, type ListWatch, type Namespaces } from "../../cluster/kubernetes/index.ts";
+import { createListWatch, type ListWatch, type WatchedNamespaces } from "../../cluster/kubernetes/index.ts";
 import { systemClock } from "../../core/lib/index.ts";
 import { meshPodOf, meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
@@ -20,7 +20,7 @@ import { testersOf } from "./node-reports.ts";
 export type MeshNodeManagerOptions = SharedCertificateOptions & {
   /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
   readonly meshNamespace?: string;
-  readonly namespaces: Namespaces;
+  readonly namespaces: WatchedNamespaces;
   readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
   readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes" | "translation" | "reportNodes">;
   readonly ads: Pick<AdsServer, "publish" | "adapt" | "reauthorize">;

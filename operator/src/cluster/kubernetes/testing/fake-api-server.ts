@@ -13,7 +13,8 @@ export type FakeObject = JsonObject & {
 };
 
 /**
- * Replaces the response to a request, or makes it fail; undefined lets the server answer. A promise delays the request.
+ * Replaces the response to a request, or makes it fail; undefined lets the server respond. A promise delays the
+ * request.
  */
 export type Interceptor = (
   request: ApiRequest,
@@ -21,7 +22,7 @@ export type Interceptor = (
 
 /**
  * An API server in memory. It stores objects by path (`/apis/apps/v1/namespaces/web/deployments/front`) with
- * resourceVersion, uid and generation, keeps status apart, and answers 404, and 409 for stale versions and existing
+ * resourceVersion, uid and generation, keeps status apart, and returns 404, and 409 for stale versions and existing
  * names. It has no schemas, field managers or watches; `onChange` reports changes instead.
  */
 export type FakeApiServer = ApiServer & {
@@ -62,7 +63,7 @@ export function createFakeApiServer(): FakeApiServer {
   const listeners = new Set<(path: string, object: FakeObject | undefined) => void>();
   let version = 1_000;
 
-  function tell(path: string): void {
+  function notify(path: string): void {
     for (const listener of listeners) listener(path, objects.get(path));
   }
 
@@ -83,15 +84,15 @@ export function createFakeApiServer(): FakeApiServer {
     version++;
     const next = { ...stored, metadata: { ...stored.metadata, resourceVersion: String(version) } };
     objects.set(path, next);
-    tell(path);
+    notify(path);
     return next;
   }
 
   function remove(path: string): void {
-    if (objects.delete(path)) tell(path);
+    if (objects.delete(path)) notify(path);
   }
 
-  function answer(request: ApiRequest): ApiResponse {
+  function respond(request: ApiRequest): ApiResponse {
     const isStatus = request.path.endsWith("/status");
     const path = isStatus ? request.path.slice(0, -"/status".length) : request.path;
     const { method } = request;
@@ -164,7 +165,7 @@ export function createFakeApiServer(): FakeApiServer {
       requests.push(request);
       // Always asynchronous, as a real server is.
       await Promise.resolve();
-      return (await intercepted(request)) ?? answer(request);
+      return (await intercepted(request)) ?? respond(request);
     },
     stream: () => Promise.reject(new Error("this API server has no watches")),
     close: () => undefined,

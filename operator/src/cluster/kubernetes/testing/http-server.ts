@@ -20,7 +20,7 @@ export type SeenRequest = {
 };
 
 /** Replaces the response to a request. `hang`: never respond. `raw`: the test writes the response. */
-export type Reply =
+export type ScriptedReply =
   | { readonly status: number; readonly body?: unknown; readonly headers?: Readonly<Record<string, string>> }
   | { readonly hang: true }
   | { readonly raw: (response: ServerResponse) => void };
@@ -53,7 +53,7 @@ export type HttpServer = {
   readonly send: (plural: string, text: string) => void;
   readonly watches: (plural?: string) => number;
   /** The first interceptor that returns something wins. Returns a function that removes it. */
-  readonly intercept: (interceptor: (request: SeenRequest) => Reply | undefined) => () => void;
+  readonly intercept: (interceptor: (request: SeenRequest) => ScriptedReply | undefined) => () => void;
   readonly close: () => Promise<void>;
   /** How watches get a 410. */
   expiry: "status" | "event";
@@ -67,7 +67,12 @@ type Watch = {
   readonly namespace: string | undefined;
   readonly response: ServerResponse;
 };
-type Past = { readonly version: number; readonly plural: string; readonly type: string; readonly object: StoredObject };
+type PastEvent = {
+  readonly version: number;
+  readonly plural: string;
+  readonly type: string;
+  readonly object: StoredObject;
+};
 
 const isIn = (namespace: string | undefined, { metadata }: StoredObject) =>
   namespace === undefined || metadata.namespace === namespace;
@@ -87,10 +92,10 @@ export async function startHttpServer(): Promise<HttpServer> {
   const collections = new Map<string, Map<string, StoredObject>>();
   const watches = new Set<Watch>();
   const sockets = new Set<Socket>();
-  const interceptors = new Set<(request: SeenRequest) => Reply | undefined>();
+  const interceptors = new Set<(request: SeenRequest) => ScriptedReply | undefined>();
   const pages = new Map<string, { readonly version: number; readonly items: readonly StoredObject[] }>();
   const requests: SeenRequest[] = [];
-  let past: Past[] = [];
+  let past: PastEvent[] = [];
   let version = 1_000;
   let forgotten = 0;
 
@@ -101,9 +106,9 @@ export async function startHttpServer(): Promise<HttpServer> {
     request.resume();
     for (const interceptor of interceptors) {
       const reply = interceptor(seen);
-      if (reply !== undefined) return give(response, reply);
+      if (reply !== undefined) return sendJson(response, reply);
     }
-    answer(seen, response);
+    respond(seen, response);
   });
   server.on("connection", (socket) => {
     sockets.add(socket);
@@ -114,25 +119,25 @@ export async function startHttpServer(): Promise<HttpServer> {
   const address = server.address();
   assert.ok(isRecord(address));
 
-  function give(response: ServerResponse, reply: Reply): void {
+  function sendJson(response: ServerResponse, reply: ScriptedReply): void {
     if ("hang" in reply) return;
     if ("raw" in reply) return reply.raw(response);
     const text = typeof reply.body === "string" ? reply.body : JSON.stringify(reply.body ?? {});
     response.writeHead(reply.status, { "content-type": "application/json", ...reply.headers }).end(text);
   }
 
-  function answer(request: SeenRequest, response: ServerResponse): void {
+  function respond(request: SeenRequest, response: ServerResponse): void {
     const [part = "", namespace] = /\/namespaces\/([^/]+)(?=\/)/.exec(request.path) ?? [];
     const found = find(request.path.replace(part, ""));
     const [, group = "", name = ""] = /^(.*)\/([^/]+)$/.exec(request.path) ?? [];
     const single = collections.get(find(group)?.resource.plural ?? "")?.get(name);
-    if (single !== undefined) return give(response, { status: 200, body: single });
+    if (single !== undefined) return sendJson(response, { status: 200, body: single });
     if (found === undefined)
-      return give(response, discover(request) ?? { status: 404, body: statusOf(404, "NotFound", "not found") });
+      return sendJson(response, discover(request) ?? { status: 404, body: statusOf(404, "NotFound", "not found") });
     const { resource, version: apiVersion } = found;
     if (request.query.get("watch") === "true")
       watch({ plural: resource.plural, version: apiVersion, namespace, response }, request);
-    else give(response, list(resource, apiVersion, request.query, namespace));
+    else sendJson(response, list(resource, apiVersion, request.query, namespace));
   }
 
   function find(path: string): { readonly resource: ServedResource; readonly version: string } | undefined {
@@ -147,7 +152,7 @@ export async function startHttpServer(): Promise<HttpServer> {
     apiVersion: string,
     query: URLSearchParams,
     namespace?: string,
-  ): Reply {
+  ): ScriptedReply {
     const token = query.get("continue");
     const name = /^metadata\.name=(.*)/.exec(query.get("fieldSelector") ?? "")?.[1];
     const isChosen = (each: StoredObject) =>
@@ -169,7 +174,7 @@ export async function startHttpServer(): Promise<HttpServer> {
   function watch(entry: Watch, { query }: SeenRequest): void {
     const { plural, namespace, response } = entry;
     const from = Number(query.get("resourceVersion"));
-    if (from < forgotten && api.expiry === "status") return give(response, { status: 410, body: expired });
+    if (from < forgotten && api.expiry === "status") return sendJson(response, { status: 410, body: expired });
     response.writeHead(200, { "content-type": "application/json" });
     response.flushHeaders();
     if (from < forgotten) return void response.end(lineOf("ERROR", expired));
@@ -183,7 +188,7 @@ export async function startHttpServer(): Promise<HttpServer> {
     response.on("close", () => watches.delete(entry));
   }
 
-  function discover({ path, headers }: SeenRequest): Reply | undefined {
+  function discover({ path, headers }: SeenRequest): ScriptedReply | undefined {
     const isAggregated = api.discovery === "aggregated" && headers.accept?.includes("APIGroupDiscoveryList");
     const all = [...resources.values()];
     const names = [...new Set(all.map(({ group }) => group).filter((group) => group !== ""))];
@@ -216,7 +221,7 @@ export async function startHttpServer(): Promise<HttpServer> {
     return found;
   };
 
-  function happen(type: string, plural: string, object: StoredObject): void {
+  function recordEvent(type: string, plural: string, object: StoredObject): void {
     past.push({ version, plural, type, object });
     for (const { plural: watched, namespace, response } of watches)
       if (watched === plural && isIn(namespace, object)) response.write(lineOf(type, object));
@@ -236,7 +241,7 @@ export async function startHttpServer(): Promise<HttpServer> {
       const key = keyOf(stored);
       const isNew = !collection(plural).has(key);
       collection(plural).set(key, stored);
-      happen(isNew ? "ADDED" : "MODIFIED", plural, stored);
+      recordEvent(isNew ? "ADDED" : "MODIFIED", plural, stored);
       return stored;
     },
     remove: (plural, key) => {
@@ -244,7 +249,7 @@ export async function startHttpServer(): Promise<HttpServer> {
       if (object === undefined) return;
       collection(plural).delete(key);
       const metadata = { ...object.metadata, resourceVersion: String(++version) };
-      happen("DELETED", plural, { ...object, metadata });
+      recordEvent("DELETED", plural, { ...object, metadata });
     },
     objects: collection,
     bookmark: () => {

@@ -11,7 +11,7 @@ export { applyMergePatch, isRecord, type JsonObject } from "./merge-patch.ts";
 export { createManualTime, type ManualTime } from "./manual-time.ts";
 export {
   type HttpServer,
-  type Reply,
+  type ScriptedReply,
   type SeenRequest,
   type ServedResource,
   startHttpServer,

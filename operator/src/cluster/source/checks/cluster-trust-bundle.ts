@@ -32,11 +32,11 @@ export function clusterTrustBundleViolations(bundle: Fields): readonly Violation
 function textViolations(text: string): readonly Violation[] {
   const path = ["spec", "trustBundle"];
   if (Buffer.byteLength(text) > maxTrustBundleBytes) return [tooLong(path, maxTrustBundleBytes)];
-  const reading = readTrustBundle(text);
+  const parsed = readTrustBundle(text);
   // Never quote the text: it may contain a private key by mistake.
-  return reading.kind === "certificates"
+  return parsed.kind === "certificates"
     ? []
-    : reading.problems.map((problem) => violationAt(path, `Invalid value: "<value omitted>": ${problem}`));
+    : parsed.problems.map((problem) => violationAt(path, `Invalid value: "<value omitted>": ${problem}`));
 }
 
 function signerViolations(signer: string): readonly Violation[] {

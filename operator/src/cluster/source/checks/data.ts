@@ -1,16 +1,15 @@
 import type { Path } from "@gatewright/crd-types/schema";
-import { type Fields, fieldsOf, isFields, textOf, sumOf } from "../../../core/lib/index.ts";
-import { decodeBase64 } from "./base64.ts";
-import { type Violation, violationAt, invalid, required, tooLong } from "./violation.ts";
+import { type Fields, fieldsOf, isFields, sumOf, textOf } from "../../../core/lib/index.ts";
 import { dataKeyViolations } from "./names.ts";
+import { invalid, required, tooLong, type Violation, violationAt } from "./violation.ts";
 
 /** An object in the form in which the API server would store it, and the violations for which it would refuse to. */
-export type Completed = { readonly object: Fields; readonly violations: readonly Violation[] };
+export type CompletedObject = { readonly object: Fields; readonly violations: readonly Violation[] };
 
 const maxDataBytes = 1024 * 1024;
 
 /** Merges `stringData` into `data` and re-encodes the base64, as the API server does. */
-export function completeSecret({ stringData, ...secret }: Fields): Completed {
+export function completeSecret({ stringData, ...secret }: Fields): CompletedObject {
   const { bytes, violations } = readBytes(secret["data"], ["data"]);
   const texts = Object.entries(fieldsOf(stringData));
   const wrong = texts.filter(([, text]) => typeof text !== "string" && text !== null);
@@ -31,7 +30,7 @@ export function completeSecret({ stringData, ...secret }: Fields): Completed {
   };
 }
 
-export function completeConfigMap(configMap: Fields): Completed {
+export function completeConfigMap(configMap: Fields): CompletedObject {
   const { bytes, violations } = readBytes(configMap["binaryData"], ["binaryData"]);
   return {
     object: Object.keys(bytes).length === 0 ? configMap : { ...configMap, binaryData: bytes },
@@ -129,3 +128,30 @@ const keyViolation = (path: readonly string[], key: string, violation: string): 
 
 const sizeOf = (data: Fields, encoding: "utf8" | "base64"): number =>
   sumOf(Object.values(data), (text) => Buffer.byteLength(textOf(text), encoding));
+
+/**
+ * The result of Go's `encoding/base64.StdEncoding`, which the API server uses; `failedAt` is the offset of the first
+ * invalid character.
+ */
+type Base64Result =
+  { readonly kind: "bytes"; readonly bytes: Buffer } | { readonly kind: "corrupt"; readonly failedAt: number };
+
+/** Ignores line breaks, and rejects blanks and missing padding, as Go does. */
+function decodeBase64(text: string): Base64Result {
+  const compact = text.replaceAll(/[\r\n]/g, "");
+  const good = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?/.exec(compact)?.[0].length ?? 0;
+  if (good === compact.length) return { kind: "bytes", bytes: Buffer.from(compact, "base64") };
+  return { kind: "corrupt", failedAt: firstInvalidOffset(text) };
+}
+
+/** The offset in Go's error: the first invalid character, or the incomplete group at the end. */
+function firstInvalidOffset(text: string): number {
+  let inQuad = 0;
+  for (let at = 0; at < text.length; at++) {
+    const char = text.charAt(at);
+    if (char === "\r" || char === "\n") continue;
+    if (/[A-Za-z0-9+/]/.test(char)) inQuad = (inQuad + 1) % 4;
+    else return at;
+  }
+  return Math.max(0, text.length - inQuad);
+}

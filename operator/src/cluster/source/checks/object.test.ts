@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { applyDefaults, validate } from "@gatewright/crd-types/schema";
 import type { Fields } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
-import { completeBuiltin, objectViolations, schemaOf } from "./object.ts";
+import { completeBuiltin, objectViolations, schemaOfKind } from "./object.ts";
 
 describe("the checks of built-in kinds", () => {
   const ports = [{ port: 80, protocol: "" }];
@@ -18,7 +18,7 @@ describe("the checks of built-in kinds", () => {
   ];
   for (const [title, kind, given] of stored)
     it(`accept ${title} in the kind ${kind}, as the API server does`, () => {
-      const schema = schemaOf(kind, given);
+      const schema = schemaOfKind(kind, given);
       const { object, violations } = completeBuiltin(kind, given);
       const problems = validate(schema, applyDefaults(schema, object));
       assert.deepEqual([...violations, ...problems, ...objectViolations(kind, object)], []);

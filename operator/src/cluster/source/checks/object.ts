@@ -1,16 +1,37 @@
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
+import { type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { type StoredKind, storedKinds } from "../../../core/store/index.ts";
-import type { Fields } from "../../../core/lib/index.ts";
 import { bundleNameViolations, clusterTrustBundleViolations } from "./cluster-trust-bundle.ts";
-import { type Completed, completeConfigMap, completeSecret, configMapViolations, secretViolations } from "./data.ts";
+import {
+  completeConfigMap,
+  type CompletedObject,
+  completeSecret,
+  configMapViolations,
+  secretViolations,
+} from "./data.ts";
 import { endpointSliceViolations } from "./endpoint-slice.ts";
-import type { Violation } from "./violation.ts";
 import { metadataViolations } from "./metadata.ts";
-import { labelViolations } from "./names.ts";
-import { namespaceViolations } from "./namespace.ts";
+import { labelViolations, qualifiedNameViolations } from "./names.ts";
 import { overlaySchemaOf } from "./overlay.ts";
 import { completeService, serviceViolations } from "./service.ts";
+import { invalid, type Violation } from "./violation.ts";
+
+const standardFinalizer = "kubernetes";
+
+/** The API server's checks of a Namespace beyond its schema. */
+const namespaceViolations = ({ spec }: Fields): readonly Violation[] =>
+  listOf(fieldsOf(spec)["finalizers"]).flatMap((finalizer) => {
+    const name = textOf(finalizer);
+    const violations = qualifiedNameViolations(name);
+    const isStandard = name === standardFinalizer || name.includes("/");
+    return [
+      ...violations,
+      ...(isStandard || violations.length > 0
+        ? []
+        : ["name is neither a standard finalizer name nor is it fully qualified"]),
+    ].map((violation) => invalid(["spec", "finalizers"], name, violation));
+  });
 
 /**
  * Removes `format: byte` from a schema. The API server decodes the base64 of built-in kinds in Go, not by their schema:
@@ -40,7 +61,7 @@ const adjusted: Readonly<Partial<Record<StoredKind, Schema>>> = {
   EndpointSlice: withLenientEndpoints(schemas.EndpointSlice),
 };
 
-export const schemaOf = (kind: StoredKind, object: unknown): Schema =>
+export const schemaOfKind = (kind: StoredKind, object: unknown): Schema =>
   adjusted[kind] ?? overlaySchemaOf(kind, object) ?? known[kind];
 
 /** Kinds whose names must be DNS labels. */
@@ -54,7 +75,7 @@ export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly
   });
 
 /** Completes an object as the API server does before it validates the schema. */
-export function completeBuiltin(kind: StoredKind, object: Fields): Completed {
+export function completeBuiltin(kind: StoredKind, object: Fields): CompletedObject {
   if (kind === "Secret") return completeSecret(object);
   if (kind === "Service") return { object: completeService(object), violations: [] };
   // In Go `spec` is a struct, which is always present.

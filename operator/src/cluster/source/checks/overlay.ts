@@ -13,7 +13,7 @@ export function overlaySchemaOf(kind: StoredKind, object: unknown): Schema | und
   return kind !== "Pod" && overlaidFieldsOf(kind, object).length > 0 ? overlaySchemas[kind] : undefined;
 }
 
-/** The places where an object uses that field. */
+/** The paths at which an object uses that field. */
 export const overlaidFieldsOf = (kind: StoredKind | undefined, object: unknown): readonly Path[] =>
   kind !== undefined && kind in overlaySchemas ? pathsIn(fieldOf(object, "spec"), ["spec"]) : [];
 

@@ -19,7 +19,7 @@ const families = ["IPv4", "IPv6"];
 const familyPolicies = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 const trafficPolicies = ["Cluster", "Local"];
 
-/** Leaves out the empty values that Go cannot tell from missing ones, as templates often write them. */
+/** Leaves out the empty values that Go cannot distinguish from missing ones, as templates often write them. */
 export function completeService(service: Fields): Fields {
   const { spec } = service;
   if (!isFields(spec)) return service;
@@ -94,7 +94,7 @@ function portViolations(spec: Fields, type: string): readonly Violation[] {
     return [
       ...nameViolations(textOf(port["name"]), ports.length > 1, names, [...path, "name"]),
       ...onePortViolations(port, path),
-      ...(takes(numbers, `${protocol} ${String(port["port"])}`)
+      ...(addIfNew(numbers, `${protocol} ${String(port["port"])}`)
         ? []
         : [duplicate(path, { port: port["port"], protocol })]),
       ...nodePortViolations(port, protocol, type, nodePorts, [...path, "nodePort"]),
@@ -106,7 +106,7 @@ function nameViolations(name: string, isNeeded: boolean, names: Set<string>, pat
   if (name === "") return isNeeded ? [required(path)] : [];
   return [
     ...labelViolations(name).map((violation) => invalid(path, name, violation)),
-    ...(takes(names, name) ? [] : [duplicate(path, name)]),
+    ...(addIfNew(names, name) ? [] : [duplicate(path, name)]),
   ];
 }
 
@@ -146,12 +146,12 @@ function nodePortViolations(
   if (typeof nodePort !== "number" || nodePort === 0) return [];
   return [
     ...(type === "ClusterIP" ? [forbidden(path, "may not be used when `type` is 'ClusterIP'")] : []),
-    ...(takes(seen, `${protocol} ${nodePort}`) ? [] : [duplicate(path, nodePort)]),
+    ...(addIfNew(seen, `${protocol} ${nodePort}`) ? [] : [duplicate(path, nodePort)]),
   ];
 }
 
 /** Adds a value to a set; false if it was there already. */
-function takes(set: Set<string>, value: string): boolean {
+function addIfNew(set: Set<string>, value: string): boolean {
   const isNew = !set.has(value);
   set.add(value);
   return isNew;

@@ -1,6 +1,6 @@
 import { deepEqual, more } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, storedKinds } from "../../../core/store/index.ts";
-import { type FileContent, maxToldProblems, objectName, type Place } from "./file-content.ts";
+import { type FileContent, type FilePosition, formatObjectName, maxDetailedProblems } from "./file-content.ts";
 import { mayGuard } from "./invalid-guard.ts";
 import type { SourceProblem } from "./problem.ts";
 import type { ReadObject } from "./read-object.ts";
@@ -11,7 +11,7 @@ import type { ReadObject } from "./read-object.ts";
  * keeps its last valid version, and so do the objects of a file with a syntax error. An invalid guard without such a
  * version takes effect all the same, and makes its targets fail closed.
  */
-export type Catalog = {
+export type FileCatalog = {
   /** Sets the content of a file. */
   readonly put: (file: string, content: FileContent) => void;
   readonly remove: (file: string) => void;
@@ -20,28 +20,28 @@ export type Catalog = {
   /** Whether an unchanged object has moved to another line or file since the last call. */
   readonly hasMoved: () => boolean;
   readonly problems: () => readonly SourceProblem[];
-  /** The place of an object, by kind and key. */
-  readonly place: (kind: string, key: string) => Place | undefined;
+  /** The position of an object, by kind and key. */
+  readonly place: (kind: string, key: string) => FilePosition | undefined;
 };
 
-type Entry = { readonly object: ReadObject; readonly place: Place; readonly isInvalid: boolean };
-type File = {
+type CatalogEntry = { readonly object: ReadObject; readonly place: FilePosition; readonly isInvalid: boolean };
+type CatalogFile = {
   readonly content: FileContent;
   /** Keyed by object name; a name has several entries if the file repeats it. */
-  readonly entries: ReadonlyMap<string, readonly Entry[]>;
+  readonly entries: ReadonlyMap<string, readonly CatalogEntry[]>;
 };
-type Standing = { readonly object: ReadObject; readonly place: Place; readonly change: Change };
+type EffectiveObject = { readonly object: ReadObject; readonly place: FilePosition; readonly change: Change };
 
-const isValid = ({ isInvalid }: Entry): boolean => !isInvalid;
+const isValid = ({ isInvalid }: CatalogEntry): boolean => !isInvalid;
 
 /** Whoever empties a bundle intends to stop trusting its CAs, and GEP-5075 forbids falling back to earlier ones. */
 const isTrust = (name: string): boolean => name.startsWith("ClusterTrustBundle ");
 
-export function createCatalog(): Catalog {
-  const files = new Map<string, File>();
+export function createFileCatalog(): FileCatalog {
+  const files = new Map<string, CatalogFile>();
   /** Files that contain an object, by object name. */
-  const holders = new Map<string, Set<string>>();
-  const standing = new Map<string, Standing>();
+  const filesByObject = new Map<string, Set<string>>();
+  const effective = new Map<string, EffectiveObject>();
   const generations = new Map<string, number>();
   const touched = new Set<string>();
   let moved = false;
@@ -51,17 +51,17 @@ export function createCatalog(): Catalog {
 
   function put(file: string, content: FileContent): void {
     const before = files.get(file);
-    const own = new Map<string, Entry[]>();
+    const own = new Map<string, CatalogEntry[]>();
     // Objects whose new version in this file is invalid.
     const invalid = new Set<string>();
-    for (const { linesBefore, reading } of content.documents) {
-      for (const { line, isInvalid = false, ...object } of reading.objects) {
-        const name = objectName(object.kind, object.key);
+    for (const { linesBefore, content: parsed } of content.documents) {
+      for (const { line, isInvalid = false, ...object } of parsed.objects) {
+        const name = formatObjectName(object.kind, object.key);
         const entries = own.get(name) ?? [];
         entries.push({ object, place: { file, line: linesBefore + line }, isInvalid });
         own.set(name, entries);
       }
-      for (const { object, severity } of reading.problems)
+      for (const { object, severity } of parsed.problems)
         if (severity === "error" && object !== undefined && !isTrust(object)) invalid.add(withNamespace(object));
     }
     // Keep objects that may be missing only because something in the file is invalid.
@@ -74,13 +74,13 @@ export function createCatalog(): Catalog {
     replace(file, before, { content, entries: own });
   }
 
-  function replace(file: string, before: File | undefined, after: File | undefined): void {
+  function replace(file: string, before: CatalogFile | undefined, after: CatalogFile | undefined): void {
     for (const [name, entries] of before?.entries ?? []) {
       const now = after?.entries.get(name);
       if (now === undefined) {
-        const left = holders.get(name);
+        const left = filesByObject.get(name);
         left?.delete(file);
-        if (left?.size === 0) holders.delete(name);
+        if (left?.size === 0) filesByObject.delete(name);
       } else if (
         now.length === entries.length &&
         now.every(
@@ -92,8 +92,8 @@ export function createCatalog(): Catalog {
     }
     for (const name of after?.entries.keys() ?? []) {
       if (before?.entries.has(name)) continue;
-      const found = holders.get(name) ?? new Set();
-      holders.set(name, found.add(file));
+      const found = filesByObject.get(name) ?? new Set();
+      filesByObject.set(name, found.add(file));
       touched.add(name);
     }
     if (after === undefined) files.delete(file);
@@ -104,24 +104,24 @@ export function createCatalog(): Catalog {
   }
 
   function settle(name: string): Change | undefined {
-    const candidates = [...(holders.get(name) ?? [])]
+    const candidates = [...(filesByObject.get(name) ?? [])]
       .sort()
       .flatMap((file) => files.get(file)?.entries.get(name) ?? []);
     const [chosen = candidates[0], ...others] = candidates.filter(isValid);
     noteDuplicates(name, chosen, others);
-    const before = standing.get(name);
+    const before = effective.get(name);
     if (chosen === undefined) {
-      standing.delete(name);
+      effective.delete(name);
       return before === undefined ? undefined : { ...before.change, object: undefined };
     }
     if (before?.object.object === chosen.object.object) {
       moved ||= before.place.line !== chosen.place.line || before.place.file !== chosen.place.file;
-      standing.set(name, { ...before, place: chosen.place });
+      effective.set(name, { ...before, place: chosen.place });
       return undefined;
     }
     const generation = generationOf(name, before, chosen.object);
     const change = withGeneration(chosen.object, generation);
-    standing.set(name, { object: chosen.object, place: chosen.place, change });
+    effective.set(name, { object: chosen.object, place: chosen.place, change });
     return before !== undefined && deepEqual(before.change.object, change.object) ? undefined : change;
   }
 
@@ -129,7 +129,7 @@ export function createCatalog(): Catalog {
    * The `metadata.generation` of an object. As in the API server, it increases when anything but metadata changes. It
    * continues after a removal, so that a new object does not match the status of an old one.
    */
-  function generationOf(name: string, before: Standing | undefined, { object }: ReadObject): number {
+  function generationOf(name: string, before: EffectiveObject | undefined, { object }: ReadObject): number {
     const last = generations.get(name) ?? 0;
     const { metadata: _, ...content } = object;
     const { metadata: __, ...contentBefore } = before?.change.object ?? { metadata: {} };
@@ -138,7 +138,7 @@ export function createCatalog(): Catalog {
     return generation;
   }
 
-  function noteDuplicates(name: string, chosen: Entry | undefined, others: readonly Entry[]): void {
+  function noteDuplicates(name: string, chosen: CatalogEntry | undefined, others: readonly CatalogEntry[]): void {
     duplicates.delete(name);
     const [other] = others;
     if (chosen === undefined || other === undefined) return;
@@ -160,44 +160,47 @@ export function createCatalog(): Catalog {
       return changes;
     },
     hasMoved: () => {
-      const answer = moved;
+      const result = moved;
       moved = false;
-      return answer;
+      return result;
     },
     problems: () => [...[...fileProblems.values()].flat(), ...duplicates.values()],
-    place: (kind, key) => standing.get(`${kind} ${key}`)?.place,
+    place: (kind, key) => effective.get(`${kind} ${key}`)?.place,
   };
 }
 
-function problemsOf(file: string, { content, entries }: File): readonly SourceProblem[] {
-  const all = content.documents.flatMap(({ linesBefore, reading }) =>
-    reading.problems.map((problem) => ({ linesBefore, problem })),
+function problemsOf(file: string, { content, entries }: CatalogFile): readonly SourceProblem[] {
+  const all = content.documents.flatMap(({ linesBefore, content: parsed }) =>
+    parsed.problems.map((problem) => ({ linesBefore, problem })),
   );
-  const told = all.slice(0, maxToldProblems).map(({ linesBefore, problem: { line, ...problem } }) => ({
+  const reported = all.slice(0, maxDetailedProblems).map(({ linesBefore, problem: { line, ...problem } }) => ({
     ...problem,
     file,
     line: linesBefore + line,
-    message: explain(problem, entries),
+    message: problemMessage(problem, entries),
   }));
-  const others = all.slice(maxToldProblems);
+  const others = all.slice(maxDetailedProblems);
   const severity = others.some(({ problem }) => problem.severity === "error") ? "error" : "warning";
   const them = others.length === 1 ? "it" : "them";
   const message = `… and ${more(others.length, "problem")} in this file: fix some of these to see ${them}, or run \`gatewright check\``;
   const hidesGuard = others.some(({ problem }) => problem.hidesGuard);
   const rest: readonly SourceProblem[] =
     others.length === 0 ? [] : [{ severity, file, message, ...(hidesGuard && { hidesGuard }) }];
-  return [...content.problems, ...told, ...rest];
+  return [...content.problems, ...reported, ...rest];
 }
 
 /**
  * The message of a problem. For an error it adds that the object's last valid version stays in effect, or that the
  * object is a guard which now protects nothing.
  */
-function explain({ object, severity, message }: Omit<SourceProblem, "file">, entries: File["entries"]): string {
+function problemMessage(
+  { object, severity, message }: Omit<SourceProblem, "file">,
+  entries: CatalogFile["entries"],
+): string {
   if (severity !== "error" || object === undefined) return message;
-  const standing = entries.get(withNamespace(object));
-  if (standing?.some(isValid)) return `${message} (its last valid version stays in effect)`;
-  const isOpen = standing === undefined && mayGuard(object.split(" ")[0] ?? "");
+  const effective = entries.get(withNamespace(object));
+  if (effective?.some(isValid)) return `${message} (its last valid version stays in effect)`;
+  const isOpen = effective === undefined && mayGuard(object.split(" ")[0] ?? "");
   return isOpen ? `${message} (it protects no target until this is fixed)` : message;
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { decode } from "@gatewright/crd-types/text";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
-import type { Place } from "./file-content.ts";
+import type { FilePosition } from "./file-content.ts";
 import { maxFileBytes } from "./limits.ts";
 import { createLocator } from "./locate.ts";
 import { parseDocument } from "./parse.ts";
@@ -12,13 +12,13 @@ import { type DocumentText, splitDocuments } from "./split.ts";
  * locator reads a file again when it first needs it. `streams` has the bytes of inputs that cannot be read twice.
  */
 export function createFieldLocator(
-  placeOf: (kind: string, key: string) => Place | undefined,
+  positionOf: (kind: string, key: string) => FilePosition | undefined,
   streams: ReadonlyMap<string, Uint8Array> = new Map(),
 ): (kind: string, key: string, field?: string) => string | undefined {
   const files = new Map<string, readonly DocumentText[]>();
   const lists = new Map<DocumentText, readonly string[]>();
   return (kind, key, field = "") => {
-    const place = placeOf(kind, key);
+    const place = positionOf(kind, key);
     if (place === undefined) return undefined;
     const { file, line } = place;
     const documents = files.get(file) ?? documentsOf(file, streams.get(file));

@@ -2,8 +2,8 @@ import { hash } from "node:crypto";
 import type { StoredKind } from "../../../core/store/index.ts";
 import { decode } from "@gatewright/crd-types/text";
 import { hintFor } from "./hints.ts";
-import { seemsToGuard } from "./invalid-guard.ts";
-import { countProblem, maxFileBytes } from "./limits.ts";
+import { looksLikeGuard } from "./invalid-guard.ts";
+import { maxFileBytes, objectCountProblem } from "./limits.ts";
 import { createLocator, lineOfFirstContent } from "./locate.ts";
 import { parseDocument, type LineMessage } from "./parse.ts";
 import type { SourceProblem } from "./problem.ts";
@@ -11,26 +11,26 @@ import { type ReadObject, readObjects } from "./read-object.ts";
 import { type DocumentText, splitDocuments } from "./split.ts";
 
 /** At most this many problems of a file are reported in detail; the rest is counted. */
-export const maxToldProblems = 100;
+export const maxDetailedProblems = 100;
 
 /** The content of a file. `byHash` lets the next read of the file reuse the documents whose text is unchanged. */
 export type FileContent = {
-  readonly documents: readonly Document[];
-  readonly byHash: ReadonlyMap<string, Document>;
+  readonly documents: readonly ParsedFileDocument[];
+  readonly byHash: ReadonlyMap<string, ParsedFileDocument>;
   /** The file has a syntax error, so objects may be missing from it. */
   readonly isBroken: boolean;
   /** Problems of the file as a whole. */
   readonly problems: readonly SourceProblem[];
 };
 
-export type Document = {
+export type ParsedFileDocument = {
   readonly linesBefore: number;
   readonly hash: string;
-  readonly reading: Reading;
+  readonly content: DocumentContent;
 };
 
 /** What was read from one document. Lines are counted from 1 within the document. */
-type Reading = {
+type DocumentContent = {
   /**
    * The objects of the document. One with `isInvalid` is an invalid guard, which is kept so that its targets fail
    * closed.
@@ -38,63 +38,66 @@ type Reading = {
   readonly objects: readonly (ReadObject & { readonly line: number; readonly isInvalid?: true })[];
   readonly problems: readonly (Omit<SourceProblem, "file" | "line"> & { readonly line: number })[];
   readonly isBroken: boolean;
-  /** Whether its problems lack an exact place, because enough other problems were reported before them. */
+  /** Whether its problems lack an exact position, because enough other problems were reported before them. */
   readonly isBrief: boolean;
 };
 
 const nothing: FileContent = { documents: [], byHash: new Map(), isBroken: true, problems: [] };
 
 /** A file that could not be read. */
-export const unreadable = (file: string, message: string): FileContent => ({
+export const unreadableContent = (file: string, message: string): FileContent => ({
   ...nothing,
   problems: [{ severity: "error", file, message }],
 });
 
-export const tooLarge = (file: string): FileContent =>
-  unreadable(file, `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
+export const tooLargeContent = (file: string): FileContent =>
+  unreadableContent(file, `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
 
-export function readContent(file: string, bytes: Uint8Array, previous?: FileContent): FileContent {
-  if (bytes.length > maxFileBytes) return tooLarge(file);
+export function readFileContent(file: string, bytes: Uint8Array, previous?: FileContent): FileContent {
+  if (bytes.length > maxFileBytes) return tooLargeContent(file);
   const text = decode(bytes);
   if (typeof text !== "string") return { ...nothing, problems: [{ severity: "error", file, ...text }] };
   const parts = splitDocuments(text);
-  const tooMany = countProblem(parts.length);
-  if (tooMany !== undefined) return unreadable(file, tooMany);
+  const tooMany = objectCountProblem(parts.length);
+  if (tooMany !== undefined) return unreadableContent(file, tooMany);
   const documents = readDocuments(parts, previous);
   return {
     documents,
     byHash: new Map(documents.map((document) => [document.hash, document])),
-    isBroken: documents.some(({ reading }) => reading.isBroken),
+    isBroken: documents.some(({ content }) => content.isBroken),
     problems: [],
   };
 }
 
-function readDocuments(parts: readonly DocumentText[], previous: FileContent | undefined): readonly Document[] {
+function readDocuments(
+  parts: readonly DocumentText[],
+  previous: FileContent | undefined,
+): readonly ParsedFileDocument[] {
   let problemCount = 0;
   return parts.map((part) => {
     const { text, linesBefore, refusal = "" } = part;
     const digest = hash("sha1", refusal + text, "base64");
-    const isBrief = problemCount >= maxToldProblems;
-    const known = previous?.byHash.get(digest)?.reading;
-    const reading =
+    const isBrief = problemCount >= maxDetailedProblems;
+    const known = previous?.byHash.get(digest)?.content;
+    const content =
       known !== undefined && (isBrief || !known.isBrief) ? known : markHiddenGuard(readDocument(part, isBrief), part);
-    problemCount += reading.problems.length;
-    return { linesBefore, hash: digest, reading };
+    problemCount += content.problems.length;
+    return { linesBefore, hash: digest, content };
   });
 }
 
-function markHiddenGuard(reading: Reading, { text }: DocumentText): Reading {
-  const { objects, problems } = reading;
+function markHiddenGuard(content: DocumentContent, { text }: DocumentText): DocumentContent {
+  const { objects, problems } = content;
   const error = objects.length === 0 && problems.find(({ severity }) => severity === "error");
-  if (!error || !seemsToGuard(text)) return reading;
-  return { ...reading, problems: problems.map((each) => (each === error ? { ...each, hidesGuard: true } : each)) };
+  if (!error || !looksLikeGuard(text)) return content;
+  return { ...content, problems: problems.map((each) => (each === error ? { ...each, hidesGuard: true } : each)) };
 }
 
-function readDocument(part: DocumentText, isBrief: boolean): Reading {
+function readDocument(part: DocumentText, isBrief: boolean): DocumentContent {
   const { text } = part;
   const parsed = parseDocument(part, isBrief);
   if (parsed.kind === "problem")
-    return { objects: [], problems: [tellRemark("error", text, parsed)], isBroken: true, isBrief };
+    return { objects: [], problems: [toLineProblem("error", text, parsed)], isBroken: true, isBrief };
   const { objects, invalidGuards = [], problems } = readObjects(parsed.value);
   const firstLine = lineOfFirstContent(text);
   const locate = isBrief ? () => ({ line: firstLine, column: 1, lineText: "" }) : createLocator(text);
@@ -104,7 +107,7 @@ function readDocument(part: DocumentText, isBrief: boolean): Reading {
       line: firstLine,
     })),
     problems: [
-      ...parsed.warnings.map((warning) => tellRemark("warning", text, warning)),
+      ...parsed.warnings.map((warning) => toLineProblem("warning", text, warning)),
       ...problems.map((each) => {
         const { path, rule: _, message, ...problem } = each;
         const place = locate(path);
@@ -116,11 +119,11 @@ function readDocument(part: DocumentText, isBrief: boolean): Reading {
   };
 }
 
-function tellRemark(
+function toLineProblem(
   severity: "error" | "warning",
   text: string,
   { message, line, column }: LineMessage,
-): Reading["problems"][number] {
+): DocumentContent["problems"][number] {
   const object = guessObject(text);
   return { severity, message, line, column, ...(object !== undefined && { object }) };
 }
@@ -136,6 +139,6 @@ export function guessObject(text: string): string | undefined {
   return name === "" ? kind : `${kind} ${name}`;
 }
 
-export type Place = { readonly file: string; readonly line: number };
+export type FilePosition = { readonly file: string; readonly line: number };
 
-export const objectName = (kind: StoredKind, key: string): string => `${kind} ${key}`;
+export const formatObjectName = (kind: StoredKind, key: string): string => `${kind} ${key}`;

@@ -2,10 +2,16 @@ import { readFile, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, normalize } from "node:path";
 import { type Clock, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
-import { createCatalog } from "./catalog.ts";
-import { type FileContent, type Place, readContent, tooLarge, unreadable } from "./file-content.ts";
+import { createFileCatalog } from "./catalog.ts";
+import {
+  type FileContent,
+  type FilePosition,
+  readFileContent,
+  tooLargeContent,
+  unreadableContent,
+} from "./file-content.ts";
 import { maxFileBytes } from "./limits.ts";
-import { isManifestName, isVisible, listFolder } from "./list-files.ts";
+import { isManifestName, isVisibleName, listFolder } from "./list-files.ts";
 import type { SourceProblem } from "./problem.ts";
 import { type FolderWatch, watchFolders } from "./watch-folders.ts";
 
@@ -35,22 +41,22 @@ export type FileSource = {
   /** Reads everything again. Resolves when the changes are reported. */
   readonly reload: () => Promise<void>;
   readonly problems: () => readonly SourceProblem[];
-  /** The place of an object, by kind and key. */
-  readonly place: (kind: string, key: string) => Place | undefined;
+  /** The position of an object, by kind and key. */
+  readonly place: (kind: string, key: string) => FilePosition | undefined;
   readonly close: () => Promise<void>;
 };
 
 /** Limits how often folders are listed again while new ones keep appearing. */
 const maxListings = 10;
 
-type Known = { readonly signature: string; readonly content: FileContent };
+type KnownFile = { readonly signature: string; readonly content: FileContent };
 
 /** Reads objects from files and watches for changes. Unchanged files and documents are not read again. */
 export function createFileSource(options: FileSourceOptions): FileSource {
   const { logger, clock = systemClock, settleMs = 10, pollMs = 1_000, emptyMs = 1_000 } = options;
   const roots = options.paths.map((path) => normalize(path).replace(/(?<=.)\/+$/, ""));
-  const catalog = createCatalog();
-  const known = new Map<string, Known>();
+  const catalog = createFileCatalog();
+  const known = new Map<string, KnownFile>();
   const folders = new Set<string>();
   /** Folders that cannot be listed, and given paths that do not exist. */
   const listing = new Map<string, SourceProblem>();
@@ -58,7 +64,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   /** Files that were truncated and may be written again in a moment. */
   const emptied = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
   let everything = false;
-  let toldProblems = "[]";
+  let reportedProblems = "[]";
   let work: Promise<void> = Promise.resolve();
   let cancelTimer: (() => void) | undefined;
   let cancelPoll: (() => void) | undefined;
@@ -74,20 +80,20 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       const some = [...changed];
       everything = false;
       changed.clear();
-      const looked = all ? [] : await Promise.all(some.map(look));
+      const looked = all ? [] : await Promise.all(some.map(checkPath));
       if (all || looked.includes(true)) await scan();
-      handOver();
+      emitChanges();
     });
     return work;
   }
 
   /** Processes a path that may have changed. Returns true if the folders must be listed again. */
-  async function look(path: string): Promise<boolean> {
+  async function checkPath(path: string): Promise<boolean> {
     const name = basename(path);
     if (known.has(path)) await refresh(path);
     // Kubernetes updates a mounted volume by switching a link named `..data`, which changes every file below it.
     else if (name.startsWith("..") || folders.has(path) || listing.size > 0) return true;
-    else if (isVisible(name)) {
+    else if (isVisibleName(name)) {
       const kind = await kindOf(path);
       if (kind === "folder") return true;
       if (kind === "file" && isManifestName(name)) await refresh(path);
@@ -160,7 +166,8 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       if (signature === before?.signature) return;
       if (size === 0 && isHeldBack(file, before)) return;
       fill(file);
-      const content = size > maxFileBytes ? tooLarge(file) : readContent(file, await readFile(file), before?.content);
+      const content =
+        size > maxFileBytes ? tooLargeContent(file) : readFileContent(file, await readFile(file), before?.content);
       take(file, { signature, content });
     } catch (error) {
       if (isGone(error)) forget(file);
@@ -168,13 +175,13 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       else
         take(file, {
           signature: "",
-          content: unreadable(file, messageOf(error)),
+          content: unreadableContent(file, messageOf(error)),
         });
     }
   }
 
   /** Whether a truncated file keeps its objects for the moment. */
-  function isHeldBack(file: string, before: Known | undefined): boolean {
+  function isHeldBack(file: string, before: KnownFile | undefined): boolean {
     if (!options.watch || before === undefined || before.content.documents.length === 0) return false;
     const waiting = emptied.get(file);
     if (waiting !== undefined) return !waiting.isOver;
@@ -192,20 +199,20 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     emptied.delete(file);
   }
 
-  function take(file: string, now: Known): void {
+  function take(file: string, now: KnownFile): void {
     // Remember the content, so that the next read can skip the file, or those of its documents that are unchanged.
     known.set(file, now);
     catalog.put(file, now.content);
   }
 
-  function handOver(): void {
+  function emitChanges(): void {
     const changes = catalog.take();
     if (changes.length > 0) options.onChanges(changes);
     if (catalog.hasMoved()) options.onMoved?.();
     const problems = currentProblems();
-    const told = JSON.stringify(problems);
-    if (told !== toldProblems) options.onProblems(problems);
-    toldProblems = told;
+    const reported = JSON.stringify(problems);
+    if (reported !== reportedProblems) options.onProblems(problems);
+    reportedProblems = reported;
   }
 
   const currentProblems = (): readonly SourceProblem[] => [...listing.values(), ...catalog.problems()];

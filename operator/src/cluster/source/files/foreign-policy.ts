@@ -53,9 +53,9 @@ function impliedTargets(group: string, { kind, metadata, spec }: Fields, namespa
   // Istio selects a Gateway by the labels of its pods. A policy in its root namespace applies to all namespaces.
   const labels = fieldsOf(fieldsOf(selector)["matchLabels"]);
   const name = textOf(labels[`${gatewayApi}/gateway-name`] ?? labels["istio.io/gateway-name"]);
-  const place = namespace === "istio-system" ? {} : { namespace };
-  if (name !== "") return [{ kind: "Gateway", ...place, name }];
-  return Object.keys(labels).length === 0 ? [{ ...everywhere, ...place }] : [];
+  const scope = namespace === "istio-system" ? {} : { namespace };
+  if (name !== "") return [{ kind: "Gateway", ...scope, name }];
+  return Object.keys(labels).length === 0 ? [{ ...everywhere, ...scope }] : [];
 }
 
 /** Reads the targets of another implementation's policy. Returns undefined if it targets nothing of the Gateway API. */

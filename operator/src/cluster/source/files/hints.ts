@@ -1,12 +1,12 @@
 import { overlayAdvice } from "../checks/index.ts";
-import type { Placed } from "./locate.ts";
+import type { LocatedField } from "./locate.ts";
 
 /**
  * Returns a hint to append to an error whose likely cause is a mistake in YAML, or one that published manifests often
  * have. https://yaml.org/type/bool.html lists the words that YAML reads as booleans. A hint never shows the value,
  * because it may be a password.
  */
-export function hintFor(message: string, { source, lineText }: Placed): string {
+export function hintFor(message: string, { source, lineText }: LocatedField): string {
   const mismatch = /must be of type (\w+): "(\w+)"$/.exec(message);
   if (mismatch !== null) {
     const [, wanted, found = ""] = mismatch;

@@ -21,7 +21,7 @@ describe("an invalid guard in a file", () => {
     "no code": `apiVersion: extensions.istio.io/v1alpha1\nkind: TrafficExtension\nmetadata: {name: a}\nspec: {targetRefs: [${web}], lau: {}}`,
   };
   for (const [what, text] of Object.entries(closing))
-    it(`with ${what} stands as unread, with its targets`, () => {
+    it(`with ${what} is kept as unread, with its targets`, () => {
       const { changes, problems } = load(text);
       const object = changes[0]?.object;
       assert.equal(problems[0]?.severity, "error");
@@ -32,7 +32,7 @@ describe("an invalid guard in a file", () => {
   const selecting = (kind: string) =>
     filter(valid.replace(`targetRefs: [${web}]`, `targetSelectors: [{kind: ${kind}}]`));
   for (const kind of ["HttpRoute", "httproute", "HTTPRoutes", "HTTPRuote"])
-    it(`with a selector for ${kind} stands as unread, and selects HTTPRoutes`, () => {
+    it(`with a selector for ${kind} is kept as unread, and selects HTTPRoutes`, () => {
       const object = load(selecting(kind)).changes[0]?.object;
       assert.equal(object && unreadFieldsOf(object).length, 1);
       assert.match(JSON.stringify(fieldOf(object, "spec")), /"kind":"HTTPRoute"/);
@@ -52,7 +52,7 @@ describe("an invalid guard in a file", () => {
       assert.equal(problems[0]?.hidesGuard, true);
     });
 
-  it("is told from other documents that cannot be read", () => {
+  it("is distinguished from other documents that cannot be read", () => {
     const hides = (text: string) => load(text).problems.some(({ hidesGuard }) => hidesGuard);
     assert.ok(hides(filter(valid).replace("HTTPFilter", "HTTPFiltre")));
     assert.ok(hides(`{"apiVersion": "config.aether.io/v1", "kind": "HTTPFilter", "spec": {"targetRefs": [}`));
@@ -61,7 +61,7 @@ describe("an invalid guard in a file", () => {
     assert.ok(!Object.values(closing).some(hides));
   });
 
-  it("gives way to a valid object of the same name", () => {
+  it("yields to a valid object of the same name", () => {
     const { changes } = load(`${closing["an unknown field"]}---\n${filter(valid)}`);
     assert.deepEqual(
       changes.map(({ object }) => object && unreadFieldsOf(object)),

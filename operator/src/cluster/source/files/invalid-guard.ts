@@ -14,7 +14,7 @@ import {
   type StoredKind,
   type UnreadField,
 } from "../../../core/store/index.ts";
-import { schemaOf } from "../checks/index.ts";
+import { schemaOfKind } from "../checks/index.ts";
 import { withTypesOf } from "../kubernetes/index.ts";
 
 /**
@@ -32,7 +32,7 @@ export const mayGuard = (kind: string): boolean => Object.hasOwn(guardKinds, kin
 /**
  * Whether an unreadable document looks like a guard with targets, even if its kind or its target field is misspelled.
  */
-export function seemsToGuard(text: string): boolean {
+export function looksLikeGuard(text: string): boolean {
   const content = text.replaceAll(/#.*/g, "");
   const [, kind = ""] = /^kind: *["']?(\w+)/m.exec(content) ?? /\bkind["']?: *["']?(\w+)/.exec(content) ?? [];
   if (kind === "TrafficExtension") return true;
@@ -71,7 +71,7 @@ export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | 
   if (needsTargets && targetRefs.length === 0 && !selects) return undefined;
   const targets = { targetRefs, ...(targetSelectors.length > 0 && { targetSelectors }) };
   const whole = { apiVersion: kinds[kind].apiVersion, kind, metadata, spec: { ...spec, ...targets } };
-  const schema = schemaOf(kind, whole);
+  const schema = schemaOfKind(kind, whole);
   const { status: _, ...typed } = fieldsOf(applyDefaults(schema, withTypesOf(schema, whole)));
   // `withTypesOf` has given it the types of its schema.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion

@@ -4,12 +4,12 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket] = ['"
   (char) => char.charCodeAt(0),
 );
 
-export type Extent = { readonly start: number; readonly end: number };
+export type TextRange = { readonly start: number; readonly end: number };
 
 /** The offset after the value that begins at `start`, or the end of the text if it is not closed. */
 export function endOfValue(text: string, start: number): number {
   if (text.charCodeAt(start) === quote) return endOfString(text, start);
-  if (!isOpening(text.charCodeAt(start))) return skip(text, start, /[^\s,\]}]*/y);
+  if (!isOpening(text.charCodeAt(start))) return skipMatch(text, start, /[^\s,\]}]*/y);
   let depth = 0;
   for (let at = start; at < text.length; at++) {
     const code = text.charCodeAt(at);
@@ -32,25 +32,29 @@ function endOfString(text: string, start: number): number {
 }
 
 /** The offset after the match of an expression with the flag `y`, or `start` if it does not match. */
-export function skip(text: string, start: number, expression: RegExp): number {
+export function skipMatch(text: string, start: number, expression: RegExp): number {
   expression.lastIndex = start;
   return expression.test(text) ? expression.lastIndex : start;
 }
 
 /** The items of an object's array `name`; undefined if it is not an array. The text must be valid JSON. */
-export function itemsOfMember(text: string, name: string): readonly Extent[] | undefined {
+export function itemsOfMember(text: string, name: string): readonly TextRange[] | undefined {
   const key = JSON.stringify(name);
-  for (let at = skip(text, 0, /\s*\{\s*/y); text.charCodeAt(at) === quote; at = skip(text, at, /\s*,\s*/y)) {
-    const value = skip(text, endOfString(text, at), /\s*:\s*/y);
+  for (let at = skipMatch(text, 0, /\s*\{\s*/y); text.charCodeAt(at) === quote; at = skipMatch(text, at, /\s*,\s*/y)) {
+    const value = skipMatch(text, endOfString(text, at), /\s*:\s*/y);
     if (text.startsWith(key, at) && text.charCodeAt(value) === openBracket) return itemsOfArray(text, value);
     at = endOfValue(text, value);
   }
   return undefined;
 }
 
-function itemsOfArray(text: string, start: number): readonly Extent[] {
-  const items: Extent[] = [];
-  for (let at = skip(text, start, /\[\s*/y); text.charCodeAt(at) !== closeBracket; at = skip(text, at, /\s*,?\s*/y)) {
+function itemsOfArray(text: string, start: number): readonly TextRange[] {
+  const items: TextRange[] = [];
+  for (
+    let at = skipMatch(text, start, /\[\s*/y);
+    text.charCodeAt(at) !== closeBracket;
+    at = skipMatch(text, at, /\s*,?\s*/y)
+  ) {
     const end = endOfValue(text, at);
     items.push({ start: at, end });
     at = end;

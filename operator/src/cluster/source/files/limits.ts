@@ -16,10 +16,10 @@ const maxObjects = 200_000;
  */
 const maxObjectLength = 4 * MiB;
 
-export const sizeProblem = (text: string): string | undefined =>
+export const objectSizeProblem = (text: string): string | undefined =>
   text.length > maxObjectLength ? `the object is larger than ${maxObjectLength / MiB} MiB` : undefined;
 
-export const countProblem = (count: number): string | undefined =>
+export const objectCountProblem = (count: number): string | undefined =>
   count > maxObjects ? `the file has ${count} objects, more than the limit of ${maxObjects}: split it` : undefined;
 
 /** Measured memory for translating a route with one rule, and for each further rule. */

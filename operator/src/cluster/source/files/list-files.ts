@@ -12,9 +12,9 @@ export const isManifestName = (name: string): boolean =>
  * Whether a name is not hidden. Kubernetes mounts a volume's files in the hidden folder `..data`, but they are also
  * visible through links.
  */
-export const isVisible = (name: string): boolean => !name.startsWith(".");
+export const isVisibleName = (name: string): boolean => !name.startsWith(".");
 
-export type Listing = {
+export type FolderListing = {
   readonly files: readonly string[];
   /** The folder and all folders below it. */
   readonly folders: readonly string[];
@@ -23,7 +23,7 @@ export type Listing = {
 };
 
 /** Lists the manifests in a folder and its subfolders by name, and follows links. */
-export async function listFolder(folder: string, seen: ReadonlySet<string> = new Set()): Promise<Listing> {
+export async function listFolder(folder: string, seen: ReadonlySet<string> = new Set()): Promise<FolderListing> {
   const files: string[] = [];
   const folders = [folder];
   const failures: { path: string; message: string }[] = [];
@@ -34,7 +34,7 @@ export async function listFolder(folder: string, seen: ReadonlySet<string> = new
     if (seen.has(identity)) return { files, folders: [], failures };
     const entries = await readdir(folder, { withFileTypes: true });
     for (const entry of entries.toSorted((left, right) => compareText(left.name, right.name))) {
-      if (!isVisible(entry.name)) continue;
+      if (!isVisibleName(entry.name)) continue;
       const path = join(folder, entry.name);
       const kind = entry.isSymbolicLink()
         ? await kindOfTarget(path)

@@ -1,19 +1,19 @@
 import { silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
-import { createCatalog } from "./catalog.ts";
-import { type Place, readContent } from "./file-content.ts";
+import { createFileCatalog } from "./catalog.ts";
+import { type FilePosition, readFileContent } from "./file-content.ts";
 import { createFileSource } from "./file-source.ts";
 import type { SourceProblem } from "./problem.ts";
 
-export type Loaded = {
+export type LoadedFiles = {
   readonly changes: readonly Change[];
   readonly problems: readonly SourceProblem[];
-  /** The place of an object, by kind and key. */
-  readonly place: (kind: string, key: string) => Place | undefined;
+  /** The position of an object, by kind and key. */
+  readonly place: (kind: string, key: string) => FilePosition | undefined;
 };
 
 /** Reads files and folders once. */
-export async function loadFiles(paths: readonly string[]): Promise<Loaded> {
+export async function loadFiles(paths: readonly string[]): Promise<LoadedFiles> {
   const changes: Change[] = [];
   const source = createFileSource({
     paths,
@@ -28,9 +28,9 @@ export async function loadFiles(paths: readonly string[]): Promise<Loaded> {
 }
 
 /** Reads text that is not in a file, such as standard input; problems show `name` as the file. */
-export function loadText(name: string, bytes: Uint8Array): Loaded {
-  const catalog = createCatalog();
-  catalog.put(name, readContent(name, bytes));
+export function loadText(name: string, bytes: Uint8Array): LoadedFiles {
+  const catalog = createFileCatalog();
+  catalog.put(name, readFileContent(name, bytes));
   const changes = catalog.take();
   return { changes, problems: catalog.problems(), place: catalog.place };
 }

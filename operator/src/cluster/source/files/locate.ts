@@ -2,8 +2,8 @@ import type { Path } from "@gatewright/crd-types/schema";
 import { firstContent } from "./split.ts";
 import { readYaml, type Spot } from "../../../core/text/index.ts";
 
-/** The place of a field in a document, or of its nearest parent that exists. */
-export type Placed = {
+/** The position of a field in a document, or of its nearest parent that exists. */
+export type LocatedField = {
   /** Counted from 1, within the document. */
   readonly line: number;
   readonly column: number;
@@ -17,15 +17,15 @@ export type Placed = {
 const maxLineText = 10_000;
 
 /**
- * Only the last document is cached. Callers ask about one document at a time, and the places of all its fields take
+ * Only the last document is cached. Callers ask about one document at a time, and the positions of all its fields take
  * more memory than its text.
  */
 let latest: { readonly text: string; readonly root: Spot | undefined; readonly lines: LineTable } | undefined;
 
-/** Finds the places of fields by their paths. Parses the document on first use. */
+/** Finds the positions of fields by their paths. Parses the document on first use. */
 export const createLocator =
   (text: string) =>
-  (path: Path): Placed => {
+  (path: Path): LocatedField => {
     if (latest?.text !== text) latest = { text, root: readSpots(text), lines: createLineTable(text) };
     const { root, lines } = latest;
     if (root === undefined) return { line: lineOfFirstContent(text), column: 1, lineText: "" };
@@ -52,7 +52,7 @@ function find(root: Spot, path: Path): Pick<Spot, "offset" | "source"> {
   return spot;
 }
 
-/** The place of a field, also if it is spelled in snake_case, as it may be in Istio's kinds and Envoy's messages. */
+/** The position of a field, also if it is spelled in snake_case, as it may be in Istio's kinds and Envoy's messages. */
 const fieldAt = ({ fields }: Spot, name: string): Spot | undefined =>
   fields?.get(name) ?? fields?.get(name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
 

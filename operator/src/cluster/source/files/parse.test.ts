@@ -3,7 +3,7 @@ import { createLocator } from "./locate.ts";
 import { parseText } from "./parse.ts";
 
 describe("parseText()", () => {
-  it("returns the value, or the first problem with its place", () => {
+  it("returns the value, or the first problem with its position", () => {
     assert.deepEqual(parseText("a: 1\nb: [x, z]\n"), { kind: "value", value: { a: 1, b: ["x", "z"] }, warnings: [] });
     assert.deepEqual(parseText("a: 1\nb: [x\nc: 2\n"), {
       kind: "problem",
@@ -21,7 +21,7 @@ describe("parseText()", () => {
     });
   });
 
-  it("reports the place of a number that JSON does not have", () => {
+  it("reports the position of a number that JSON does not have", () => {
     assert.deepEqual(parseText("a: 1\non:\n- 2\n- .nan\n"), {
       kind: "problem",
       message: "JSON does not allow this number",

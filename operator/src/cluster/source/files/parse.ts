@@ -1,13 +1,13 @@
-import { sizeProblem } from "./limits.ts";
+import { objectSizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
 import { explainSyntax, noComment } from "./syntax-errors.ts";
 import { readYaml, type OffsetMessage } from "../../../core/text/index.ts";
 
-/** A message with its place, counted from 1 within the document. */
+/** A message with its position, counted from 1 within the document. */
 export type LineMessage = { readonly message: string; readonly line: number; readonly column: number };
 
-export type Parsed =
+export type ParseResult =
   | {
       readonly kind: "value";
       readonly value: unknown;
@@ -20,23 +20,23 @@ export type Parsed =
  * Parses one document. Never throws because of its content, and limits time and memory. `isBrief`: skip the explanation
  * of syntax errors.
  */
-export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief = false): Parsed {
-  const obstacle = refusal ?? sizeProblem(text);
+export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief = false): ParseResult {
+  const obstacle = refusal ?? objectSizeProblem(text);
   if (obstacle !== undefined) return { kind: "problem", message: obstacle, line: lineOfFirstContent(text), column: 1 };
   const refused = findRefused(text);
-  if (refused !== undefined) return { kind: "problem", ...placed(text, refused) };
+  if (refused !== undefined) return { kind: "problem", ...withPosition(text, refused) };
   const read = readYaml(text, { isJson });
   // YAML reads a comment in JSON style as text that continues on the next lines.
   if (read.kind === "value" && typeof read.value === "string" && /^\/[/*]/.test(read.value))
     return { kind: "problem", message: noComment, line: lineOfFirstContent(text), column: 1 };
   if (read.kind === "value")
-    return { kind: "value", value: read.value, warnings: read.remarks.map((remark) => placed(text, remark)) };
-  const problem = placed(text, read);
+    return { kind: "value", value: read.value, warnings: read.remarks.map((remark) => withPosition(text, remark)) };
+  const problem = withPosition(text, read);
   return { kind: "problem", ...(isBrief ? problem : explainSyntax(text, problem)) };
 }
 
 /** Parses a text that is a single YAML document. */
-export const parseText = (text: string): Parsed => parseDocument({ text, linesBefore: 0, isJson: false });
+export const parseText = (text: string): ParseResult => parseDocument({ text, linesBefore: 0, isJson: false });
 
 /** Finds what js-yaml accepts but kubectl does not. */
 function findRefused(text: string): OffsetMessage | undefined {
@@ -47,7 +47,7 @@ function findRefused(text: string): OffsetMessage | undefined {
   return mark === -1 ? undefined : { message: "`---` must be on a line of its own", offset: mark };
 }
 
-const placed = (text: string, { message, offset }: OffsetMessage): LineMessage => ({
+const withPosition = (text: string, { message, offset }: OffsetMessage): LineMessage => ({
   message,
   ...createLineTable(text)(offset),
 });

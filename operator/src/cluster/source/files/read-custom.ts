@@ -2,7 +2,7 @@ import { applyDefaults, formatPath, type Schema, unknownFields, validate } from 
 import { type Fields, fieldsOf, isFields } from "../../../core/lib/index.ts";
 import { type Violation, metadataViolations } from "../checks/index.ts";
 import { ruleProblems } from "../rules/index.ts";
-import { canAskRules, type ObjectProblem, type ObjectRule } from "./read-object.ts";
+import { canEvaluateCel, type ObjectProblem, type ObjectRule } from "./read-object.ts";
 
 /** A kind that is known only by its CustomResourceDefinition. */
 export type CustomKind = { readonly schema: Schema; readonly isNamespaced: boolean };
@@ -23,14 +23,15 @@ export function readCustom(object: Fields, { schema, isNamespaced }: CustomKind)
         message,
       });
   };
-  const ofMetadata = metadataViolations(given, { isNamespaced });
-  note("metadata", ofMetadata);
+  const metadataProblems = metadataViolations(given, { isNamespaced });
+  note("metadata", metadataProblems);
   if (!isFields(given["metadata"] ?? {})) return problems;
   const defaulted = applyDefaults(schema, given);
   const unknown = unknownFields(schema, given);
-  const ofSchema = validate(schema, defaulted);
+  const schemaProblems = validate(schema, defaulted);
   note("unknown-field", unknown);
-  note("schema", ofSchema);
-  if (unknown.length === 0 && canAskRules(ofMetadata, ofSchema)) note("cel", ruleProblems(schema, fieldsOf(defaulted)));
+  note("schema", schemaProblems);
+  if (unknown.length === 0 && canEvaluateCel(metadataProblems, schemaProblems))
+    note("cel", ruleProblems(schema, fieldsOf(defaulted)));
   return problems;
 }

@@ -21,18 +21,17 @@ import {
 } from "../../../core/store/index.ts";
 import {
   completeBuiltin,
-  type Violation,
   metadataViolationsOf,
   objectViolations,
   readPod,
-  schemaOf,
+  schemaOfKind,
+  type Violation,
   withCurrentFields,
 } from "../checks/index.ts";
 import { ruleProblems } from "../rules/index.ts";
 import { type ForeignPolicy, readForeignPolicy } from "./foreign-policy.ts";
 import { asInvalidGuard } from "./invalid-guard.ts";
 import { itemsOfList } from "./split-list.ts";
-import { withCamelCase } from "./spelling.ts";
 
 /** An object from a document, complete except for its generation. */
 export type ReadObject = {
@@ -77,15 +76,15 @@ export type ReadResult = {
 };
 
 /** Which kinds and versions a cluster serves. */
-export type ServedKinds = {
+export type KindSchemas = {
   readonly schemaOf: (kind: StoredKind, object: Fields) => Schema;
   /** The served versions of a kind; empty if the cluster does not have the kind. */
   readonly versionsOf: (kind: StoredKind) => readonly string[];
 };
 
 /** All kinds and versions that we know. */
-export const allKinds: ServedKinds = {
-  schemaOf,
+export const allKinds: KindSchemas = {
+  schemaOf: schemaOfKind,
   versionsOf: (kind) =>
     (findKindInGroup(storedKinds[kind].group, kind)?.versions ?? [])
       .filter(({ served }) => served)
@@ -99,7 +98,7 @@ const ownGroups = new Set(["gateway.networking.k8s.io", "gateway.networking.x-k8
  * Reads an object, or a `List` of objects, from a parsed document. Everything invalid becomes a problem; nothing is
  * thrown.
  */
-export function readObjects(value: unknown, path: Path = [], served: ServedKinds = allKinds): ReadResult {
+export function readObjects(value: unknown, path: Path = [], served: KindSchemas = allKinds): ReadResult {
   if (value === null || value === undefined) return { objects: [], problems: [] };
   if (!isFields(value))
     return refused(path, "this is not a Kubernetes object: it must have apiVersion, kind and metadata");
@@ -128,7 +127,7 @@ function readStatedPod(value: Fields, path: Path): ReadResult {
   if (object === undefined) return { objects: [], problems: [] };
   const ofAddress = { path: ["status", "podIP"], message: "status.podIP: Invalid value: must be an IP address" };
   const violations = [...metadataViolationsOf("Pod", value), ...(isIP(object.status?.podIP ?? "") ? [] : [ofAddress])];
-  const problems = by("builtin", violations).map(problemIn(nameOf("Pod", value), path));
+  const problems = withRule("builtin", violations).map(problemIn(displayName("Pod", value), path));
   return { objects: violations.some(isError) ? [] : [{ kind: "Pod", key: keyOf(object), object }], problems };
 }
 
@@ -138,7 +137,7 @@ function wrongVersion(
   apiVersion: string,
   value: Fields,
   path: Path,
-  { versionsOf }: ServedKinds,
+  { versionsOf }: KindSchemas,
 ): ReadResult | undefined {
   const versions = versionsOf(kind);
   if (versions.includes(versionOf(apiVersion))) return undefined;
@@ -146,7 +145,7 @@ function wrongVersion(
   const problem: ObjectProblem = {
     severity: "error",
     rule: "unserved-version",
-    object: nameOf(kind, value),
+    object: displayName(kind, value),
     field: "apiVersion",
     path: [...path, "apiVersion"],
     message: `no matches for kind "${kind}" in version "${apiVersion}"${others}`,
@@ -154,7 +153,7 @@ function wrongVersion(
   return { objects: [], problems: [problem] };
 }
 
-function readList(items: readonly unknown[], path: Path, served: ServedKinds): ReadResult {
+function readList(items: readonly unknown[], path: Path, served: KindSchemas): ReadResult {
   const results = items.map((item, index) => readObjects(item, [...path, "items", index], served));
   const invalidGuards = results.flatMap((result) => result.invalidGuards ?? []);
   return {
@@ -169,7 +168,7 @@ function notServed(apiVersion: string, kind: string, value: Fields, path: Path):
   const policy = readForeignPolicy(value);
   // Istio's group is reported even without a target, because a WasmPlugin applies without one.
   if (!ownGroups.has(group) && group !== storedKinds.TrafficExtension.group && policy === undefined) return [];
-  const object = nameOf(kind, value);
+  const object = displayName(kind, value);
   const at = { object, path: [...path, "kind"] };
   return ownGroups.has(group) && findKindInGroup(group, kind) === undefined
     ? [{ ...at, severity: "error", rule: "unknown-kind", message: `${group} has no kind ${kind}` }]
@@ -184,10 +183,10 @@ function notServed(apiVersion: string, kind: string, value: Fields, path: Path):
       ];
 }
 
-function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: schemaFor }: ServedKinds): ReadResult {
+function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: schemaFor }: KindSchemas): ReadResult {
   const { whole, violations } = validateWhole(kind, given, schemaFor(kind, given));
   const objects = whole === undefined ? [] : [{ kind, key: keyOf(whole), object: whole }];
-  return { objects, problems: violations.map(problemIn(nameOf(kind, given), path)) };
+  return { objects, problems: violations.map(problemIn(displayName(kind, given), path)) };
 }
 
 const problemIn =
@@ -203,7 +202,7 @@ const problemIn =
 
 type RuledViolation = Violation & { readonly rule: ObjectRule };
 
-type Validation = {
+type ObjectValidation = {
   /** The object with its defaults. Undefined if the API server would reject it. */
   readonly whole: ReadObject["object"] | undefined;
   readonly violations: readonly RuledViolation[];
@@ -211,7 +210,7 @@ type Validation = {
 
 const isError = ({ isWarning }: Violation): boolean => isWarning !== true;
 
-const by = (rule: ObjectRule, violations: readonly Violation[]): readonly RuledViolation[] =>
+const withRule = (rule: ObjectRule, violations: readonly Violation[]): readonly RuledViolation[] =>
   violations.map((violation) => ({ ...violation, rule }));
 
 /** Removes duplicates, since the schema and the built-in checks can report the same problem. */
@@ -220,13 +219,13 @@ const unique = (violations: readonly RuledViolation[]): RuledViolation[] => [
 ];
 
 /** Completes and validates an object in the same order as the API server. */
-function validateWhole(kind: StoredKind, given: Fields, schema: Schema): Validation {
-  const ofMetadata = by("metadata", metadataViolationsOf(kind, given));
+function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectValidation {
+  const ofMetadata = withRule("metadata", metadataViolationsOf(kind, given));
   if (!isFields(given["metadata"] ?? {})) return { whole: undefined, violations: ofMetadata };
   const spelled = storedKinds[kind].group.endsWith(".istio.io")
     ? withCamelCase(given, schema)
     : withCurrentNames(kind, given);
-  const { object: completed, violations: ofData } = completeBuiltin(kind, place(kind, spelled.object));
+  const { object: completed, violations: ofData } = completeBuiltin(kind, withStoredIdentity(kind, spelled.object));
   const defaulted = applyDefaults(schema, completed);
   const fields = fieldsOf(defaulted);
   const unknown = unknownFields(schema, completed);
@@ -236,13 +235,13 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): Validat
   const ofKind = objectViolations(kind, fields).filter(({ path }) => !mistyped.has(formatPath(path)));
   const violations = unique([
     ...ofMetadata,
-    ...by("builtin", ofData),
-    ...by("unknown-field", [...spelled.violations, ...unknown]),
-    ...by("schema", ofSchema),
-    ...by("builtin", ofKind),
+    ...withRule("builtin", ofData),
+    ...withRule("unknown-field", [...spelled.violations, ...unknown]),
+    ...withRule("schema", ofSchema),
+    ...withRule("builtin", ofKind),
   ]);
-  if (unknown.length === 0 && canAskRules(ofMetadata, ofSchema))
-    violations.push(...by("cel", ruleProblems(schema, fields)));
+  if (unknown.length === 0 && canEvaluateCel(ofMetadata, ofSchema))
+    violations.push(...withRule("cel", ruleProblems(schema, fields)));
   // The schema has validated the type.
   return { whole: violations.some(isError) ? undefined : (defaulted as ReadObject["object"]), violations };
 }
@@ -261,17 +260,17 @@ function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; vi
 const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);
 
 /** The API server evaluates CEL rules only if the object has none of these problems. */
-export const canAskRules = (ofMetadata: readonly Violation[], ofSchema: readonly SchemaProblem[]): boolean =>
+export const canEvaluateCel = (ofMetadata: readonly Violation[], ofSchema: readonly SchemaProblem[]): boolean =>
   !ofSchema.some(({ kind }) => blocking.has(kind)) &&
   !ofMetadata.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
 
 /** Drops the status, except for what translation reads of a ServiceImport's, and sets version and namespace. */
-function place(kind: StoredKind, given: Fields): Fields {
+function withStoredIdentity(kind: StoredKind, given: Fields): Fields {
   const { status, ...stated } = given;
   const { endpointSliceObjects } = fieldsOf(kind === "ServiceImport" ? status : undefined);
   const object = endpointSliceObjects === undefined ? stated : { ...stated, status: { endpointSliceObjects } };
   const { namespace, ...metadata } = completeMetadata(fieldsOf(given["metadata"]));
-  const apiVersion = heldVersion(kind, String(given["apiVersion"]));
+  const apiVersion = storedVersion(kind, String(given["apiVersion"]));
   if (!storedKinds[kind].namespaced)
     return { ...object, apiVersion, metadata: kind === "Namespace" ? withNameLabel(metadata) : metadata };
   return { ...object, apiVersion, metadata: { ...metadata, namespace: namespace || "default" } };
@@ -292,7 +291,7 @@ function completeMetadata(metadata: Fields): Fields {
  * The API version in which an object is stored: the one that translation reads. All versions of a kind have the same
  * fields here.
  */
-function heldVersion(kind: StoredKind, apiVersion: string): string {
+function storedVersion(kind: StoredKind, apiVersion: string): string {
   return findKindInGroup(storedKinds[kind].group, kind)?.apiVersion ?? apiVersion;
 }
 
@@ -301,7 +300,7 @@ const withNameLabel = (metadata: Fields): Fields => ({
   labels: { ...fieldsOf(metadata["labels"]), "kubernetes.io/metadata.name": metadata["name"] },
 });
 
-function nameOf(kind: string, { metadata }: Fields): string {
+function displayName(kind: string, { metadata }: Fields): string {
   if (!isFields(metadata)) return kind;
   const { name, namespace } = metadata;
   const isNamespaced = !isStoredKind(kind) || storedKinds[kind].namespaced;
@@ -313,3 +312,42 @@ const refused = (path: Path, message: string): ReadResult => ({
   objects: [],
   problems: [{ severity: "error", rule: "not-an-object", path, message }],
 });
+
+/**
+ * Converts field names to camelCase. Istio's kinds are defined in protobuf, and examples spell their fields
+ * `filter_name`. Free-form configuration is left as it is.
+ */
+function withCamelCase(
+  object: Fields,
+  root: Schema,
+): { readonly object: Fields; readonly violations: readonly Violation[] } {
+  const violations: Violation[] = [];
+
+  function respellValue(value: unknown, schema: Schema | undefined, path: Violation["path"]): unknown {
+    if (schema === undefined) return value;
+    if (Array.isArray(value)) return value.map((item, index) => respellValue(item, schema.items, [...path, index]));
+    return isFields(value) ? respell(value, schema, path) : value;
+  }
+
+  const respell = (fields: Fields, { properties = {} }: Schema, parent: Violation["path"]): Fields =>
+    Object.fromEntries(
+      Object.entries(fields).map(([written, value]) => {
+        const name = written.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+        if (!Object.hasOwn(properties, name)) return [written, value];
+        const path = [...parent, written];
+        if (name !== written)
+          violations.push(
+            Object.hasOwn(fields, name)
+              ? { path, message: `${formatPath(path)}: is also set as ${name}` }
+              : {
+                  path,
+                  message: `${formatPath(path)}: write ${name}; a cluster rejects this spelling`,
+                  isWarning: true,
+                },
+          );
+        return [name, respellValue(value, properties[name], path)];
+      }),
+    );
+
+  return { object: respell(object, root, []), violations };
+}

@@ -1,4 +1,4 @@
-import { type Extent, itemsOfMember } from "./json-extents.ts";
+import { itemsOfMember, type TextRange } from "./json-extents.ts";
 import { fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 
 /**
@@ -18,7 +18,7 @@ export function itemsOfList(value: unknown): readonly unknown[] | undefined {
 export type ListText = {
   /** The List without its items, with the same number of lines. */
   readonly frame: string;
-  readonly items: readonly Extent[];
+  readonly items: readonly TextRange[];
 };
 
 /**
@@ -60,7 +60,7 @@ export function splitJsonList(text: string, value: unknown): ListText | undefine
   return first && last && { frame: without(text, { start: first.start, end: last.end }), items };
 }
 
-function without(text: string, { start, end }: Extent, instead = ""): string {
+function without(text: string, { start, end }: TextRange, instead = ""): string {
   let lines = 0;
   for (let at = text.indexOf("\n", start); at !== -1 && at < end; at = text.indexOf("\n", at + 1)) lines++;
   return text.slice(0, start) + instead + "\n".repeat(lines) + text.slice(end);

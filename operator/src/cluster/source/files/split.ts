@@ -1,4 +1,4 @@
-import { endOfValue, type Extent, skip } from "./json-extents.ts";
+import { endOfValue, skipMatch, type TextRange } from "./json-extents.ts";
 import { splitJsonList, splitYamlList } from "./split-list.ts";
 
 /** The text of a document, or of an item if the document is a List. */
@@ -20,7 +20,7 @@ export type DocumentText = {
 export function splitDocuments(text: string): readonly DocumentText[] {
   const documents: DocumentText[] = [];
   const countLines = createLineCounter(text);
-  const add: Add = (start, end, kind) => {
+  const add: AddDocument = (start, end, kind) => {
     const part = text.slice(start, end);
     if (firstContent(part) === -1) return;
     const isJson = kind !== undefined && "value" in kind;
@@ -37,29 +37,33 @@ export function splitDocuments(text: string): readonly DocumentText[] {
 /**
  * Adds the text from `start` to `end`; `kind` says that it is JSON with this value, or why kubectl does not read it.
  */
-type Add = (start: number, end: number, kind?: { readonly value: unknown } | { readonly refusal: string }) => void;
+type AddDocument = (
+  start: number,
+  end: number,
+  kind?: { readonly value: unknown } | { readonly refusal: string },
+) => void;
 
 /**
  * The text of a List's item as a document of its own. It is indented as in the file, with a space for its dash, so that
  * columns stay correct. The indentation is limited, because an item may start far into a long line of JSON.
  */
-function itemText(text: string, { start, end }: Extent): string {
+function itemText(text: string, { start, end }: TextRange): string {
   const before = text.slice(Math.max(0, start - 1_000), start);
   const indent = " ".repeat(before.length - before.lastIndexOf("\n") - 1);
   return text.startsWith("-", start) ? `${indent} ${text.slice(start + 1, end)}` : indent + text.slice(start, end);
 }
 
 /** Adds the JSON objects at the start of the text. Returns where YAML begins. */
-function splitJson(text: string, add: Add): number {
+function splitJson(text: string, add: AddDocument): number {
   let start = 0;
   for (let count = 0; ; count++) {
-    const begin = skip(text, start, /\s*/y);
+    const begin = skipMatch(text, start, /\s*/y);
     if (begin === text.length) return begin;
     const end = text.startsWith("{", begin) ? endOfValue(text, begin) : begin;
     const value = parseJson(text.slice(begin, end));
     if (value === undefined) {
       // After a single object the rest may still be YAML.
-      if (count < 2) return count === 0 ? 0 : skip(text, start, /[^\S\n]*\n/y);
+      if (count < 2) return count === 0 ? 0 : skipMatch(text, start, /[^\S\n]*\n/y);
       add(begin, text.length, { refusal: "only JSON may follow several JSON objects" });
       return text.length;
     }
@@ -77,7 +81,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-function splitYaml(text: string, from: number, add: Add): void {
+function splitYaml(text: string, from: number, add: AddDocument): void {
   const mark = /^---[ \t\r]*(?:#.*)?(?:\n|$)/gm;
   let start = from;
   mark.lastIndex = from;

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { readContent } from "./file-content.ts";
+import { readFileContent } from "./file-content.ts";
 
 const head = "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  namespace: b\nspec:\n";
 
 /** The first problem reported for a text. */
 function saidOf(text: string | Uint8Array): string {
-  const { problems, documents } = readContent("a.yaml", Buffer.from(text));
+  const { problems, documents } = readFileContent("a.yaml", Buffer.from(text));
   const [first] = [
     ...problems,
-    ...documents.flatMap(({ linesBefore, reading }) =>
-      reading.problems.map((problem) => ({ ...problem, line: linesBefore + problem.line })),
+    ...documents.flatMap(({ linesBefore, content }) =>
+      content.problems.map((problem) => ({ ...problem, line: linesBefore + problem.line })),
     ),
   ];
   if (first === undefined) return "nothing";

@@ -11,9 +11,9 @@ export type SyntaxProblem = {
 };
 
 /** Where the parser gave up, and its message. */
-export type Failure = SyntaxProblem;
+export type ParserFailure = SyntaxProblem;
 
-type Context = Failure & {
+type SyntaxContext = ParserFailure & {
   readonly text: string;
   readonly lines: readonly string[];
   /** The line where the parser gave up. */
@@ -22,16 +22,16 @@ type Context = Failure & {
   readonly offset: number;
 };
 
-type Diagnosis = (context: Context) => SyntaxProblem | undefined;
+type SyntaxDiagnosis = (context: SyntaxContext) => SyntaxProblem | undefined;
 
 /** The diagnoses take time in proportion to the text; larger texts get the parser's message. */
 const maxExplainedLength = 256 * 1024;
 
-export function explainSyntax(text: string, failure: Failure): SyntaxProblem {
+export function explainSyntax(text: string, failure: ParserFailure): SyntaxProblem {
   if (text.length > maxExplainedLength) return { ...failure, message: inWords(failure.message) };
   const lines = text.split("\n").map((line) => line.replace(/\r$/, ""));
   const offset = sumOf(lines.slice(0, failure.line - 1), (line) => line.length + 1) + failure.column - 1;
-  const context: Context = { ...failure, text, lines, here: lines[failure.line - 1] ?? "", offset };
+  const context: SyntaxContext = { ...failure, text, lines, here: lines[failure.line - 1] ?? "", offset };
   for (const diagnose of diagnoses) {
     const found = diagnose(context);
     if (found !== undefined) return found;
@@ -42,7 +42,7 @@ export function explainSyntax(text: string, failure: Failure): SyntaxProblem {
 const at = (line: number, column: number, message: string): SyntaxProblem => ({ line, column, message });
 
 /** The first diagnosis that matches wins. Those that explain all later errors come first. */
-const diagnoses: readonly Diagnosis[] = [
+const diagnoses: readonly SyntaxDiagnosis[] = [
   conflictMark,
   directive,
   fence,
@@ -63,7 +63,7 @@ const diagnoses: readonly Diagnosis[] = [
 
 /** Finds the first matching line, up to the one that failed. */
 function findLine(
-  { lines, line }: Context,
+  { lines, line }: SyntaxContext,
   expression: RegExp,
 ): { readonly line: number; readonly match: RegExpExecArray } | undefined {
   for (let index = 0; index < Math.min(line, lines.length); index++) {
@@ -73,7 +73,7 @@ function findLine(
   return undefined;
 }
 
-function conflictMark(context: Context): SyntaxProblem | undefined {
+function conflictMark(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^(?:<{7}|={7}|>{7})(?: |$)/);
   return found && at(found.line, 1, "a merge conflict was left in the file");
 }
@@ -82,22 +82,22 @@ function conflictMark(context: Context): SyntaxProblem | undefined {
  * Explains the error for a YAML directive. kubectl splits files at `---`, which leaves a directive alone in its
  * document.
  */
-function directive(context: Context): SyntaxProblem | undefined {
+function directive(context: SyntaxContext): SyntaxProblem | undefined {
   const found = context.message.includes("directives end mark") ? findLine(context, /^%/) : undefined;
   return found && at(found.line, 1, "kubectl takes no directives such as %YAML: remove this line");
 }
 
-function fence(context: Context): SyntaxProblem | undefined {
+function fence(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^\s*(?:```|~~~)/);
   return found && at(found.line, 1, "this line is a Markdown code fence: remove it");
 }
 
-function template(context: Context): SyntaxProblem | undefined {
+function template(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /(?:^|[\s:[,-])\{\{/);
   return found && at(found.line, 1, "this is a template, not YAML: render it first (as `helm template` does)");
 }
 
-function gluedMark(context: Context): SyntaxProblem | undefined {
+function gluedMark(context: SyntaxContext): SyntaxProblem | undefined {
   const glued = findLine(context, /^---(?=[A-Za-z"'{[])/);
   if (glued !== undefined) return at(glued.line, 1, "`---` must be on a line of its own");
   const indented = findLine(context, /^( +)---\s*$/);
@@ -106,12 +106,12 @@ function gluedMark(context: Context): SyntaxProblem | undefined {
 
 export const noComment = "this is not a comment: comments in YAML begin with #, and JSON has none";
 
-function lineComment(context: Context): SyntaxProblem | undefined {
+function lineComment(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^\s*(?=\/[/*])/);
   return found && at(found.line, found.match[0].length + 1, noComment);
 }
 
-function noBreakSpace({ lines, line }: Context): SyntaxProblem | undefined {
+function noBreakSpace({ lines, line }: SyntaxContext): SyntaxProblem | undefined {
   for (const index of [line, line - 1]) {
     const column = (lines[index - 1] ?? "").indexOf("\u00A0") + 1;
     if (column > 0) return at(index, column, "this is a no-break space, U+00A0: YAML takes only plain spaces");
@@ -119,13 +119,13 @@ function noBreakSpace({ lines, line }: Context): SyntaxProblem | undefined {
   return undefined;
 }
 
-function tab({ message, line, column, here }: Context): SyntaxProblem | undefined {
+function tab({ message, line, column, here }: SyntaxContext): SyntaxProblem | undefined {
   return message.includes("tab characters") || /^ *\t/.test(here)
     ? at(line, Math.max(1, here.indexOf("\t") + 1) || column, "a tab indents this line: YAML takes only spaces")
     : undefined;
 }
 
-function unknownAlias({ message, line, here }: Context): SyntaxProblem | undefined {
+function unknownAlias({ message, line, here }: SyntaxContext): SyntaxProblem | undefined {
   const name = /^unidentified alias "(.*)"$/.exec(message)?.[1];
   if (name === undefined) return undefined;
   const column = Math.max(1, here.indexOf(`*${name}`) + 1);
@@ -139,7 +139,7 @@ function unknownAlias({ message, line, here }: Context): SyntaxProblem | undefin
 }
 
 /** Reports a quote or bracket that is still open where the parser gave up. */
-function unclosed({ text, offset, message, line, column }: Context): SyntaxProblem | undefined {
+function unclosed({ text, offset, message, line, column }: SyntaxContext): SyntaxProblem | undefined {
   const lines = new LineCounter();
   const open = innermost(tokensOf(text, lines), offset);
   if (open === undefined) return undefined;
@@ -168,15 +168,15 @@ const isBracket = (char: string | undefined): boolean => char === "]" || char ==
 const beginsKey = (text: string, offset: number): boolean =>
   /^\s*(?:- )?[\w./-]+:(?:\s|$)/.test(text.slice(text.lastIndexOf("\n", offset - 1) + 1));
 
-type Open = { readonly sign: string; readonly offset: number };
+type OpenDelimiter = { readonly sign: string; readonly offset: number };
 
 function tokensOf(text: string, lines: LineCounter): readonly CST.Token[] {
   return [...new Parser(lines.addNewLine).parse(text)];
 }
 
 /** The innermost quote or bracket that opens before `offset` and is not closed before it. */
-function innermost(tokens: readonly CST.Token[], offset: number): Open | undefined {
-  let found: Open | undefined;
+function innermost(tokens: readonly CST.Token[], offset: number): OpenDelimiter | undefined {
+  let found: OpenDelimiter | undefined;
   const visit = (token: CST.Token | null | undefined): void => {
     if (token === null || token === undefined || token.offset > offset) return;
     if (token.type === "flow-collection") {
@@ -205,7 +205,7 @@ function innermost(tokens: readonly CST.Token[], offset: number): Open | undefin
  * Explains the error for text that spans lines where a key is expected: its first line lacks the colon, or the space
  * after it.
  */
-function missingColon(context: Context): SyntaxProblem | undefined {
+function missingColon(context: SyntaxContext): SyntaxProblem | undefined {
   const { text, lines, line } = context;
   const counter = new LineCounter();
   const { errors } = parseDocument(text, {
@@ -214,9 +214,9 @@ function missingColon(context: Context): SyntaxProblem | undefined {
     logLevel: "silent",
     uniqueKeys: false,
   });
-  const place = errors.find(({ code }) => code === "MULTILINE_IMPLICIT_KEY")?.pos[0];
-  if (place === undefined) return undefined;
-  const first = counter.linePos(place).line;
+  const position = errors.find(({ code }) => code === "MULTILINE_IMPLICIT_KEY")?.pos[0];
+  if (position === undefined) return undefined;
+  const first = counter.linePos(position).line;
   for (const index of [first, line, line - 1]) {
     const words = /^\s*(?:- +)*(.*?)\s*$/.exec(lines[index - 1] ?? "")?.[1] ?? "";
     const column = (lines[index - 1] ?? "").indexOf(words) + 1;
@@ -226,18 +226,18 @@ function missingColon(context: Context): SyntaxProblem | undefined {
   return undefined;
 }
 
-function strayBracket({ text, offset, line, column }: Context): SyntaxProblem | undefined {
+function strayBracket({ text, offset, line, column }: SyntaxContext): SyntaxProblem | undefined {
   return isBracket(text[offset]) ? at(line, column, `this ${text[offset]} has no matching opening bracket`) : undefined;
 }
 
-function reservedStart({ line, here, column }: Context): SyntaxProblem | undefined {
+function reservedStart({ line, here, column }: SyntaxContext): SyntaxProblem | undefined {
   const char = here.charAt(column - 1);
   return ["@", "`", "%"].includes(char)
     ? at(line, column, `a value that begins with ${char} must be in quotes`)
     : undefined;
 }
 
-function colonInValue({ line, here, message }: Context): SyntaxProblem | undefined {
+function colonInValue({ line, here, message }: SyntaxContext): SyntaxProblem | undefined {
   const [whole, start] = /^(\s*(?:- +)*[\w./-]+:\s+)[^"'[{|>&*!#\s][^#]*?:(?:\s|$)/.exec(here) ?? [];
   return whole !== undefined && start !== undefined && message.startsWith("bad indentation")
     ? at(line, start.length + 1, "a value with a colon and a space in it must be in quotes")
@@ -246,7 +246,7 @@ function colonInValue({ line, here, message }: Context): SyntaxProblem | undefin
 
 const indentOf = (line: string): number => /^ */.exec(line)?.[0].length ?? 0;
 
-function listIndentation({ line, here, lines, message }: Context): SyntaxProblem | undefined {
+function listIndentation({ line, here, lines, message }: SyntaxContext): SyntaxProblem | undefined {
   if (!message.startsWith("bad indentation") || !/^\s*- /.test(here)) return undefined;
   const indent = indentOf(here);
   const others = lines.slice(0, line - 1).filter((each) => /^\s*- /.test(each) && indentOf(each) !== indent);
@@ -260,7 +260,7 @@ function listIndentation({ line, here, lines, message }: Context): SyntaxProblem
   );
 }
 
-function keyIndentation({ line, here, lines, message }: Context): SyntaxProblem | undefined {
+function keyIndentation({ line, here, lines, message }: SyntaxContext): SyntaxProblem | undefined {
   if (!/^(?:bad indentation|end of the stream|deficient)/.test(message)) return undefined;
   const before = lines.slice(0, line - 1).findLast((each) => /^\s*[^\s#]/.test(each));
   if (before === undefined) return undefined;

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { until } from "../../kubernetes/testing/index.ts";
-import { type Cluster, filter, route, startCluster } from "./testing/cluster.ts";
+import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("the order of changes", () => {
-  let cluster: Cluster;
+  let cluster: TestCluster;
   beforeEach(async () => void (cluster = await startCluster()));
   afterEach(() => cluster.close());
 

@@ -3,35 +3,39 @@
 //
 // To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind,
 // which takes seconds. So only the changes that can expose a route wait, and only for the kinds that matter to them.
-import { isOlder } from "../../kubernetes/index.ts";
+import { isOlderVersion } from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, pause } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import {
   coversServices,
-  isCustom,
+  type ExposureRisk,
+  exposureRiskOf,
+  isCustomKind,
   isSameInEffect,
   orderedKinds,
   policyKinds,
-  type Risk,
-  riskOf,
   routeKinds,
   selectedLabelsOf,
   selectsServices,
-  type Stored,
+  type StoredResource,
 } from "./protection.ts";
-import { hasSameReach } from "./reach.ts";
+import { hasSameReach } from "./protection.ts";
 
 /** A change that waits, and the version that it replaces. */
-export type Held = { readonly change: Change; readonly before: Stored | undefined };
+export type HeldChange = { readonly change: Change; readonly before: StoredResource | undefined };
 
 export type ChangeOrderOptions = {
   /**
    * Makes sure that all changes on which these depend have been passed to `take`. Resolves with the reason if it
    * cannot. `needsServices` says whether Services are among those changes; it may change meanwhile.
    */
-  readonly confirm: (risk: Risk, held: readonly Held[], needsServices: () => boolean) => Promise<string | undefined>;
+  readonly confirm: (
+    risk: ExposureRisk,
+    held: readonly HeldChange[],
+    needsServices: () => boolean,
+  ) => Promise<string | undefined>;
   /** Replaces changes that remove a guard, before they are confirmed. Resolves with the reason if it cannot decide. */
-  readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
+  readonly revise: (held: readonly HeldChange[]) => Promise<ReadonlyMap<HeldChange, Change> | string>;
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets what `confirm` or `onChanges` has thrown. */
   readonly onError: (error: unknown) => void;
@@ -45,25 +49,25 @@ export type ChangeOrder = {
    */
   readonly take: (changes: readonly Change[], isSingle?: boolean) => void;
   /** The newest objects of an ordered kind, by key, including those that are held back. */
-  readonly latest: (kind: StoredKind) => ReadonlyMap<string, Stored>;
+  readonly latest: (kind: StoredKind) => ReadonlyMap<string, StoredResource>;
   /** Call it when all kinds are listed. Until then nothing is served, so routes need not wait. */
   readonly begin: () => void;
   /** Resolves when the routes and guards that wait now have been passed on. */
   readonly drained: () => Promise<void>;
   /** The rounds that have not succeeded yet. Each is a new object, with its last failure. */
-  readonly rounds: () => readonly Round[];
+  readonly rounds: () => readonly ConfirmationRound[];
   readonly hasServiceSelectors: () => boolean;
   readonly close: () => void;
 };
 
-export type Round = { failure?: string };
+export type ConfirmationRound = { failure?: string };
 
-type Entry = {
+type QueuedChange = {
   change: Change;
-  readonly before: Stored | undefined;
+  readonly before: StoredResource | undefined;
   readonly name: string;
   readonly serial: number;
-  readonly risk: Risk | undefined;
+  readonly risk: ExposureRisk | undefined;
   /** The resourceVersion, if it can be compared with those of other kinds. */
   readonly version: string | undefined;
   /** The `version` of the first write in this change. Undefined if unknown, as when the change may merge several writes. */
@@ -93,25 +97,25 @@ const endpointKinds: ReadonlySet<StoredKind> = new Set(["EndpointSlice", "Pod"])
  */
 export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   const { onChanges, clock, random } = options;
-  const latest = new Map<StoredKind, Map<string, Stored>>([...orderedKinds].map((kind) => [kind, new Map()]));
+  const latest = new Map<StoredKind, Map<string, StoredResource>>([...orderedKinds].map((kind) => [kind, new Map()]));
   const serviceSelectors = new Set<string>();
   /** The names of the labels that guards have selected. They stay, since a deleted guard may still be in force. */
   const selectedLabels = new Set<string>();
   const isSelected = (label: string) => selectedLabels.has(label);
   /** While a change is held back, we do not yet know all the guards that it will be served with. */
   const mayBeSelected = (label: string) => queue.length > 0 || isSelected(label);
-  const rounds = new Map<Risk, Round>();
+  const rounds = new Map<ExposureRisk, ConfirmationRound>();
   const closing = new AbortController();
   const drains = new Map<() => void, number>();
-  let queue: Entry[] = [];
+  let queue: QueuedChange[] = [];
   /** The last entry of each object that has one. */
-  const lastOf = new Map<string, Entry>();
+  const lastOf = new Map<string, QueuedChange>();
   let serial = 0;
   let hasBegun = false;
   let cancelDeadline: (() => void) | undefined;
 
   /** Returns the version that the change replaces. */
-  function noteLatest({ kind, key, object }: Change): Stored | undefined {
+  function noteLatest({ kind, key, object }: Change): StoredResource | undefined {
     const objects = latest.get(kind);
     const before = objects?.get(key);
     if (object === undefined) objects?.delete(key);
@@ -134,12 +138,12 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       return last !== undefined;
     }
     const found =
-      kind === "Service" && serviceSelectors.size === 0 ? undefined : riskOf(kind, before, object, isSelected);
+      kind === "Service" && serviceSelectors.size === 0 ? undefined : exposureRiskOf(kind, before, object, isSelected);
     const risk = found === "opens" && !hasBegun ? undefined : found;
     if (risk === undefined && last === undefined && (object !== undefined || queue.length === 0)) return false;
-    const version = isCustom(kind) ? object?.metadata.resourceVersion : undefined;
+    const version = isCustomKind(kind) ? object?.metadata.resourceVersion : undefined;
     const since = isSingle ? version : undefined;
-    const entry: Entry = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
+    const entry: QueuedChange = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
     queue.push(entry);
     lastOf.set(name, entry);
     if (isPlainDeletion(entry)) setDeadline();
@@ -161,7 +165,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     cancelDeadline = undefined;
   }
 
-  async function confirm(risk: Risk, entries: readonly Entry[]): Promise<string | undefined> {
+  async function confirm(risk: ExposureRisk, entries: readonly QueuedChange[]): Promise<string | undefined> {
     // Revise first: if that finds a namespace deleted, the confirmation then sees that its routes are deleted too.
     const revised = risk === "uncovers" ? await options.revise(entries) : undefined;
     if (typeof revised === "string") return revised;
@@ -175,10 +179,10 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     return await options.confirm(risk, entries, needsServices);
   }
 
-  async function run(risk: Risk): Promise<void> {
+  async function run(risk: ExposureRisk): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
     const unconfirmed = () => queue.filter((entry) => entry.risk === risk && entry.horizon === undefined);
-    let round: Round = {};
+    let round: ConfirmationRound = {};
     for (let entries = unconfirmed(); entries.length > 0 && !closing.signal.aborted; entries = unconfirmed()) {
       rounds.set(risk, round);
       const failure = await confirm(risk, entries).catch((error: unknown) => {
@@ -245,14 +249,15 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   };
 }
 
-const isOfServices = ({ before }: Entry): boolean => coversServices(before);
+const isOfServices = ({ before }: QueuedChange): boolean => coversServices(before);
 
-const isPlainDeletion = ({ change, risk }: Entry): boolean => change.object === undefined && risk === undefined;
+const isPlainDeletion = ({ change, risk }: QueuedChange): boolean => change.object === undefined && risk === undefined;
 
-const isLostPolicy = ({ change }: Entry): boolean => change.object === undefined && policyKinds.includes(change.kind);
+const isLostPolicy = ({ change }: QueuedChange): boolean =>
+  change.object === undefined && policyKinds.includes(change.kind);
 
 /** The entries that are not confirmed, and those that must not overtake them. */
-function findWaiting(queue: readonly Entry[]): ReadonlySet<Entry> {
+function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> {
   const waiting = new Set(queue.filter(({ risk, horizon }) => risk !== undefined && horizon === undefined));
   const impatient = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
   for (let size = 0; size < waiting.size; ) {
@@ -281,18 +286,18 @@ function findWaiting(queue: readonly Entry[]): ReadonlySet<Entry> {
   return waiting;
 }
 
-/** Returns a function that tells whether one of the causes may have been stored before a confirmed entry. */
-function precedenceOf(causes: readonly Entry[]): (entry: Entry) => boolean {
+/** Returns a test for whether one of the causes may have been stored before a confirmed entry. */
+function precedenceOf(causes: readonly QueuedChange[]): (entry: QueuedChange) => boolean {
   /** For each horizon, the oldest of the causes that had arrived by then. */
-  const oldest = new Map<number, Entry | undefined>();
-  const older = (one: Entry, other: Entry) =>
-    one.since === undefined || isOlder(one.since, other.since) ? one : other;
+  const oldest = new Map<number, QueuedChange | undefined>();
+  const older = (one: QueuedChange, other: QueuedChange) =>
+    one.since === undefined || isOlderVersion(one.since, other.since) ? one : other;
   return ({ horizon = 0, version }) => {
     if (!oldest.has(horizon)) {
       const arrived = causes.filter(({ serial }) => serial <= horizon);
       oldest.set(horizon, arrived.length === 0 ? undefined : arrived.reduce(older));
     }
     const cause = oldest.get(horizon);
-    return cause !== undefined && isOlder(version, cause.since) !== true;
+    return cause !== undefined && isOlderVersion(version, cause.since) !== true;
   };
 }

@@ -4,8 +4,8 @@ import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrder } from "./change-order.ts";
-import { definitionPath, gone, readLifetime } from "./lifetimes.ts";
-import { parentKinds, routeKinds, type Stored, withFields } from "./protection.ts";
+import { crdPath, goneState, readDeletionState } from "./lifetimes.ts";
+import { parentKinds, routeKinds, type StoredResource, withFields } from "./protection.ts";
 
 export type ClosedAtStartOptions = {
   readonly api: ApiServer;
@@ -26,12 +26,12 @@ export type ClosedAtStart = {
 
 const targetKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds];
 
-const ofNamespace = "the namespace was being deleted when the operator started, so its guards may be gone";
+const namespaceDeletedMessage = "the namespace was being deleted when the operator started, so its guards may be gone";
 /**
  * Release 0.5.0 recognizes an object that fails closed only by these words, so upgrades and rollbacks need them
  * unchanged.
  */
-const ofDefinition = "the HTTPFilters that targeted this object were deleted with their CRD";
+const crdDeletedMessage = "the HTTPFilters that targeted this object were deleted with their CRD";
 
 const guardsDeleted = "GuardsDeleted";
 
@@ -49,7 +49,8 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     const { kind, key, object } = change;
     if (object !== undefined && namespaces.has(namespaceOf(key))) {
       if (kind === "Service") return { kind, key, object: undefined };
-      if (targetKinds.includes(kind)) return withFields(change, object, closing("metadata.namespace", ofNamespace));
+      if (targetKinds.includes(kind))
+        return withFields(change, object, closing("metadata.namespace", namespaceDeletedMessage));
     }
     const name = `${kind} ${key}`;
     const before = orphans.get(name)?.object?.metadata;
@@ -60,11 +61,11 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     return withFields(
       change,
       object,
-      closing("spec", `${ofDefinition}; create one again, or edit this spec`, guardsDeleted),
+      closing("spec", `${crdDeletedMessage}; create one again, or edit this spec`, guardsDeleted),
     );
   }
 
-  const changesOf = (kind: StoredKind, isWanted: (object: Stored, key: string) => boolean): Change[] =>
+  const changesOf = (kind: StoredKind, isWanted: (object: StoredResource, key: string) => boolean): Change[] =>
     [...order.latest(kind)].flatMap(([key, object]) =>
       isWanted(object, key) ? withFields({ kind, key, object: undefined }, object, {}) : [],
     );
@@ -73,12 +74,12 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
   function findSuspects(): readonly Change[] {
     const targets = new Set([...order.latest("HTTPFilter").values()].flatMap(targetsOf));
     return targetKinds
-      .flatMap((kind) => changesOf(kind, (object) => conditionsOf(object).some(tellsOfFilters)))
+      .flatMap((kind) => changesOf(kind, (object) => conditionsOf(object).some(mentionsFilters)))
       .filter((change) => !namesOf(change).some((name) => targets.has(name)));
   }
 
   async function decide(): Promise<string | undefined> {
-    const read = () => (isServed("HTTPFilter") ? readLifetime(api, definitionPath("HTTPFilter")) : gone);
+    const read = () => (isServed("HTTPFilter") ? readDeletionState(api, crdPath("HTTPFilter")) : goneState);
     const lifetime = findSuspects().length > 0 ? await read() : undefined;
     if (typeof lifetime === "string") return lifetime;
     const isOrphan = ({ object }: Change) =>
@@ -90,7 +91,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
       );
     for (const change of lifetime === undefined ? [] : findSuspects().filter(isOrphan)) {
       orphans.set(`${change.kind} ${change.key}`, change);
-      logger.warn({}, `${change.kind} ${change.key} is closed: ${ofDefinition}`);
+      logger.warn({}, `${change.kind} ${change.key} is closed: ${crdDeletedMessage}`);
     }
     const ofEnding = [...targetKinds, "Service" as const].flatMap((kind) =>
       changesOf(kind, (_, key) => isEnding(namespaceOf(key))),
@@ -116,7 +117,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
 }
 
 /** What an HTTPFilter targets: objects by kind and key, and by kind and namespace those that it may select. */
-function targetsOf(filter: Stored): readonly string[] {
+function targetsOf(filter: StoredResource): readonly string[] {
   if (filter.kind !== "HTTPFilter") return [];
   const { namespace = "" } = filter.metadata;
   const { targetRefs = [], targetSelectors = [] } = filter.spec;
@@ -128,18 +129,18 @@ function targetsOf(filter: Stored): readonly string[] {
 
 const namesOf = ({ kind, key }: Change): readonly string[] => [`${kind} ${key}`, `${kind} ${namespaceOf(key)}`];
 
-type Condition = ReturnType<typeof fieldsOf>;
+type RawCondition = ReturnType<typeof fieldsOf>;
 
-function conditionsOf(object: Stored | undefined): readonly Condition[] {
+function conditionsOf(object: StoredResource | undefined): readonly RawCondition[] {
   const status = fieldOf(object, "status");
   const parts = [status, ...listOf(fieldOf(status, "parents")), ...listOf(fieldOf(status, "listeners"))];
   return parts.flatMap((part) => listOf(fieldOf(part, "conditions"))).map(fieldsOf);
 }
 
-const isAffected = ({ type, status }: Condition): boolean =>
+const isAffected = ({ type, status }: RawCondition): boolean =>
   status === "True" && textOf(type).endsWith("HTTPFilterAffected");
 
-const isClosing = ({ reason, message }: Condition): boolean =>
-  reason === guardsDeleted || textOf(message).includes(ofDefinition);
+const isClosing = ({ reason, message }: RawCondition): boolean =>
+  reason === guardsDeleted || textOf(message).includes(crdDeletedMessage);
 
-const tellsOfFilters = (condition: Condition): boolean => isAffected(condition) || isClosing(condition);
+const mentionsFilters = (condition: RawCondition): boolean => isAffected(condition) || isClosing(condition);

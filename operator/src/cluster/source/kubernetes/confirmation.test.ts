@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../kubernetes/testing/index.ts";
 import { filterMarkerIn } from "./confirmation.ts";
-import { type Cluster, filter, route, startCluster } from "./testing/cluster.ts";
+import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 type Variant = { readonly weight?: number; readonly rule?: object; readonly labels?: Record<string, string> };
 
@@ -13,7 +13,7 @@ const timeouts = (request: string): Variant => ({ rule: { timeouts: { request, b
 const headers = [{ type: "ResponseHeaderModifier", responseHeaderModifier: { remove: ["secret"] } }];
 
 describe("the confirmation of a change", () => {
-  let cluster: Cluster;
+  let cluster: TestCluster;
   beforeEach(async () => void (cluster = await startCluster()));
   afterEach(() => cluster.close());
 
@@ -26,11 +26,11 @@ describe("the confirmation of a change", () => {
       targetSelectors: [{ kind, matchExpressions: [{ key: "tier", operator: "Exists" }] }],
     },
   });
-  const start: Cluster["start"] = async (options) => {
+  const start: TestCluster["start"] = async (options) => {
     await cluster.start(options);
     await until(() => cluster.server.watches() === cluster.source().state().size);
   };
-  async function apply(kind: string, object: Parameters<Cluster["server"]["put"]>[1]): Promise<void> {
+  async function apply(kind: string, object: Parameters<TestCluster["server"]["put"]>[1]): Promise<void> {
     cluster.server.requests.length = 0;
     const { name, resourceVersion } = cluster.server.put(`${kind.toLowerCase()}s`, object).metadata;
     await until(() => cluster.store.get(`${kind} a/${name}`)?.metadata.resourceVersion === resourceVersion);

@@ -4,18 +4,18 @@ import {
   ApiUnreachableError,
   type CatchUpOptions,
   isSuccess,
+  type CatchUpScope,
   type ListWatch,
-  type Marker,
-  newestOf,
+  type MarkerObject,
+  newestVersionOf,
   resourcePath,
-  type Scope,
 } from "../../kubernetes/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
-import type { ChangeOrderOptions, Held } from "./change-order.ts";
+import type { ChangeOrderOptions, HeldChange } from "./change-order.ts";
 import {
   admittingKinds,
   guardKinds,
-  isCustom,
+  isCustomKind,
   orderedKinds,
   parentKinds,
   policyKinds,
@@ -35,7 +35,7 @@ export type ConfirmationOptions = {
 
 export type Confirmation = {
   readonly confirm: ChangeOrderOptions["confirm"];
-  /** Confirms the first lists, which the API server has answered at different times. */
+  /** Confirms the first lists, which the API server has served at different times. */
   readonly confirmStart: (needsServices: () => boolean) => Promise<string | undefined>;
 };
 
@@ -43,13 +43,13 @@ const guardingKinds = [...policyKinds, ...parentKinds];
 
 const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
 
-const customKinds = [...orderedKinds].filter(isCustom);
+const customKinds = [...orderedKinds].filter(isCustomKind);
 
 /**
  * The marker HTTPFilter. The operator writes to it to learn that its watch has caught up, instead of listing all
  * HTTPFilters. It has no targets.
  */
-export const filterMarkerIn = (namespace: string): Marker => ({
+export const filterMarkerIn = (namespace: string): MarkerObject => ({
   apiVersion: `${kinds.HTTPFilter.group}/${kinds.HTTPFilter.version}`,
   kind: "HTTPFilter",
   metadata: {
@@ -63,7 +63,7 @@ export const filterMarkerIn = (namespace: string): Marker => ({
   spec: { idleTimeout: "5m" },
 });
 
-type Wanted = (kind: StoredKind) => CatchUpOptions;
+type CatchUpOptionsByKind = (kind: StoredKind) => CatchUpOptions;
 
 /**
  * Makes the watches catch up that held-back changes depend on. Routes come last: if a route still exists after we have
@@ -96,13 +96,14 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     }
   }
 
-  const newestIn = (some: readonly StoredKind[]) => newestOf(some.map((kind) => watchOf(kind)?.state().newestVersion));
+  const newestIn = (some: readonly StoredKind[]) =>
+    newestVersionOf(some.map((kind) => watchOf(kind)?.state().newestVersion));
 
-  async function step(some: readonly StoredKind[], wanted: Wanted): Promise<string | undefined> {
+  async function step(some: readonly StoredKind[], wanted: CatchUpOptionsByKind): Promise<string | undefined> {
     // An outdated list must not count. It has to be as new as the changes, and as the lists of the earlier steps.
     const [ofCustom, ofAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
     const floorOf = (kind: StoredKind) => ({
-      notBefore: isCustom(kind) ? ofCustom : undefined,
+      notBefore: isCustomKind(kind) ? ofCustom : undefined,
       likelyNotBefore: ofAll,
     });
     const failures = await Promise.all(some.map((kind) => catchUp(kind, { ...wanted(kind), ...floorOf(kind) })));
@@ -117,7 +118,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
   ];
 
   async function steps(
-    wanted: Wanted,
+    wanted: CatchUpOptionsByKind,
     needsServices: () => boolean,
     last: readonly StoredKind[],
     wantedLast = wanted,
@@ -129,7 +130,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
   /** The newest resourceVersion at which one of these kinds was listed. Undefined if we do not know it. */
   function lastListed(some: readonly StoredKind[]): string | undefined {
     const versions = some.flatMap((kind) => watchOf(kind)?.state() ?? []).map(({ listedVersion }) => listedVersion);
-    return versions.includes(undefined) ? undefined : newestOf(versions);
+    return versions.includes(undefined) ? undefined : newestVersionOf(versions);
   }
 
   return {
@@ -140,14 +141,14 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     },
     confirmStart: (needsServices) => {
       const [guards, routes] = [lastListed(guardingKinds), lastListed(routeKinds)];
-      const wanted: Wanted = (kind) => ({ enough: kind === "Service" ? undefined : routes });
+      const wanted: CatchUpOptionsByKind = (kind) => ({ enough: kind === "Service" ? undefined : routes });
       return steps(wanted, needsServices, routeKinds, () => ({ enough: guards }));
     },
   };
 }
 
-function scopesOfAll(kind: StoredKind, held: readonly Held[]): readonly Scope[] | undefined {
-  const scopes = new Map<string, Scope>();
+function scopesOfAll(kind: StoredKind, held: readonly HeldChange[]): readonly CatchUpScope[] | undefined {
+  const scopes = new Map<string, CatchUpScope>();
   for (const { change } of held) {
     const own = scopesFor(kind, change);
     if (own === undefined) return undefined;

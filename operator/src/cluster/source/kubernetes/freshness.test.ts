@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { until } from "../../kubernetes/testing/index.ts";
-import { type Cluster, filter, route, startCluster } from "./testing/cluster.ts";
+import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("the freshness of a source", () => {
-  let cluster: Cluster;
+  let cluster: TestCluster;
   beforeEach(async () => void (cluster = await startCluster()));
   afterEach(() => cluster.close());
 
@@ -14,7 +14,7 @@ describe("the freshness of a source", () => {
       return view().kind === kind;
     });
 
-  it("turns stale at the third beat if the API server does not answer, and lists again when it does", async () => {
+  it("turns stale at the third beat if the API server does not respond, and lists again when it does", async () => {
     const { server, store } = cluster;
     await cluster.start();
     let changes = 0;
@@ -28,7 +28,7 @@ describe("the freshness of a source", () => {
       return `${view().kind} ${cluster.source().freshness.isUntroubled()}`;
     });
     assert.deepEqual(views, ["current true", "current false", "stale false"]);
-    assert.partialDeepStrictEqual(view(), { reason: "the API server does not answer" });
+    assert.partialDeepStrictEqual(view(), { reason: "the API server does not respond" });
     await until(() => hanging.length > 0);
     reconnect();
     cluster.pass(10_000);

@@ -1,17 +1,17 @@
 import { fewObjects, type ListWatch } from "../../kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
-import type { Round } from "./change-order.ts";
+import type { ConfirmationRound } from "./change-order.ts";
 import { parentKinds, policyKinds } from "./protection.ts";
 
 /** Whether a replica's view of the cluster is up to date. */
-export type View =
+export type ViewFreshness =
   | { readonly kind: "current" }
   /** `sinceMs` counts from 1970. `reason` is a clause, such as "HTTPFilter cannot be read: 403 Forbidden". */
   | { readonly kind: "stale"; readonly sinceMs: number; readonly reason: string };
 
 export type Freshness = {
-  readonly view: () => View;
+  readonly view: () => ViewFreshness;
   /**
    * Whether the view is current, and no problem is about to make it stale. In an outage that hits all replicas, they
    * turn stale one after another, and the last one must not take over the Envoys of the first.
@@ -25,7 +25,7 @@ export type FreshnessOptions = {
   readonly watches: () => ReadonlyMap<StoredKind, Pick<ListWatch, "state" | "catchUp" | "refresh">>;
   /** Whether the view is complete without this kind, if we may not read it. */
   readonly isDispensable: (kind: StoredKind) => boolean;
-  readonly rounds: () => readonly Round[];
+  readonly rounds: () => readonly ConfirmationRound[];
   readonly logger: Logger;
   readonly clock: Clock;
 };
@@ -50,7 +50,7 @@ export function createFreshness(
   const listeners = new Set<() => void>();
   /** The beat at which each lasting trouble was first seen. */
   let firstSeen = new Map<unknown, number>();
-  let view: View = { kind: "current" };
+  let view: ViewFreshness = { kind: "current" };
   let beat = 0;
   let turn = 0;
   /** The check that has not succeeded yet. It is repeated with the same kind. */
@@ -77,12 +77,12 @@ export function createFreshness(
     }
     check = undefined;
     turn++;
-    // After an outage, a watch may hang on a dead connection, or pause for long.
+    // After an outage, a watch may hang on a dead connection, or be in a long backoff.
     if (beat - own.beat >= graceBeats) for (const watch of watches().values()) watch.refresh(graceBeats * beatMs);
   }
 
   /** What is wrong now, each under a key that stays the same while it lasts. */
-  function troubles(): ReadonlyMap<unknown, string> {
+  function problems(): ReadonlyMap<unknown, string> {
     const found = new Map<unknown, string>();
     if (check !== undefined) found.set(check, check.failure ?? "the API server does not answer");
     for (const [kind, watch] of watches()) {
@@ -95,8 +95,8 @@ export function createFreshness(
     return found;
   }
 
-  function judge(): void {
-    const found = troubles();
+  function evaluate(): void {
+    const found = problems();
     firstSeen = new Map([...found.keys()].map((key) => [key, firstSeen.get(key) ?? (key === check ? beat - 1 : beat)]));
     // Once the view is stale, it is current only when all kinds are read again.
     const isLasting = (key: unknown) =>
@@ -115,7 +115,7 @@ export function createFreshness(
     if (isClosed) return;
     cancel = clock.after(beatMs, () => {
       beat++;
-      judge();
+      evaluate();
       checkOneKind().catch((error: unknown) =>
         logger.error({ err: error }, "failed to check whether the view of the cluster is up to date; this is a bug"),
       );
@@ -131,7 +131,7 @@ export function createFreshness(
         key === check
           ? check?.beat === beat && check.failure === undefined
           : typeof key !== "string" && !firstSeen.has(key);
-      return view.kind === "current" && troubles().keys().every(isFresh);
+      return view.kind === "current" && problems().keys().every(isFresh);
     },
     onChange: (listener) => void listeners.add(listener),
     start: schedule,

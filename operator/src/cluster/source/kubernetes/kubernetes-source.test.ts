@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { KindName } from "@gatewright/crd-types";
-import { type ApiServer, createSomeNamespaces, type ServedKind } from "../../kubernetes/index.ts";
+import { type ApiServer, createSelectedNamespaces, type ServedKind } from "../../kubernetes/index.ts";
 import {
   connectPlainly,
   createRecorder,
@@ -208,7 +208,7 @@ describe("createKubernetesSource()", () => {
     server.put("secrets", { metadata: { name: "s", namespace: "a" } });
     const allow = server.intercept(({ path }) => (path.endsWith("/a/secrets") ? { status: 403 } : undefined));
     const label = { name: "edge", value: "true" };
-    const namespaces = createSomeNamespaces({ api, logger: silentLogger, own: "own", names: [], label, clock });
+    const namespaces = createSelectedNamespaces({ api, logger: silentLogger, own: "own", names: [], label, clock });
     try {
       const { store, synced } = start({ namespaces });
       await until(() => synced() === 1 && server.watches("httproutes") === 2);

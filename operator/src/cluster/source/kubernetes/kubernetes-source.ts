@@ -1,17 +1,3 @@
-import {
-  allNamespaces,
-  type ApiServer,
-  createListWatch,
-  isSettled,
-  type ListWatch,
-  type ListWatchState,
-  type Namespaces,
-  type ObjectEvent,
-  parseSkippingManagedFields,
-  resourcePath,
-  type ServedKind,
-  type ServedKinds,
-} from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, createSharing, type Logger, pause, systemClock } from "../../../core/lib/index.ts";
 import {
   backendKinds,
@@ -23,6 +9,20 @@ import {
   storedKinds,
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
+import {
+  allNamespaces,
+  type ApiServer,
+  createListWatch,
+  isInitialListDone,
+  type ListWatch,
+  type ListWatchState,
+  type ObjectEvent,
+  parseSkippingManagedFields,
+  resourcePath,
+  type ServedKind,
+  type ServedKinds,
+  type WatchedNamespaces,
+} from "../../kubernetes/index.ts";
 import { createChangeOrder } from "./change-order.ts";
 import { createClosedAtStart } from "./closed-at-start.ts";
 import { createConfirmation, filterMarkerIn } from "./confirmation.ts";
@@ -32,7 +32,6 @@ import { routeKinds } from "./protection.ts";
 import { createPrunedFields, type PrunedFields } from "./pruned-fields.ts";
 import { readClusterObject } from "./read-object.ts";
 import { createReferencedData, type DataRef } from "./referenced-data.ts";
-import { selectorsOf } from "./selectors.ts";
 import { createVanishedGuards, type VanishedGuards } from "./vanished-guards.ts";
 
 export type KubernetesSourceOptions = {
@@ -43,7 +42,7 @@ export type KubernetesSourceOptions = {
    */
   readonly served: ServedKinds;
   /** The namespaces to watch. By default, all are watched. */
-  readonly namespaces?: Namespaces;
+  readonly namespaces?: WatchedNamespaces;
   /** The namespace in which the source may write to an HTTPFilter of its own. By default, it only reads. */
   readonly markerNamespace?: string;
   readonly logger: Logger;
@@ -89,7 +88,7 @@ export type KubernetesSource = {
   readonly close: () => void;
 };
 
-type Reading = { readonly watch: ListWatch; readonly skipped: Set<string>; version: string };
+type KindWatch = { readonly watch: ListWatch; readonly skipped: Set<string>; version: string };
 
 /** Lists and watches all kinds of the store that the API server serves. */
 export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
@@ -99,7 +98,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
    * Namespaces that have been listed, but are held back while some object waits for a Secret or ConfigMap to be reread.
    */
   const listed = new Set<string>();
-  const readings = new Map<StoredKind, Reading>();
+  const kindWatches = new Map<StoredKind, KindWatch>();
   const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
   /** The objects that need pods. While there is no such object, pods are not watched. */
   const selecting = new Set<string>();
@@ -108,7 +107,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const closing = new AbortController();
   const { confirm, confirmStart } = createConfirmation({
     api: options.api,
-    watchOf: (kind) => readings.get(kind)?.watch,
+    watchOf: (kind) => kindWatches.get(kind)?.watch,
     dataRead: (kinds) =>
       new Promise((resolve) => (referenced.holds(kinds) ? void dataWaiters.set(resolve, kinds) : resolve())),
     onDoubt: () => options.onMissing?.(),
@@ -116,12 +115,12 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const onError = (error: unknown) => logger.error({ err: error }, "failed to apply changes; this is a bug");
   const revise: VanishedGuards["revise"] = (held) => vanished.revise(held);
   const order = createChangeOrder({ confirm, revise, onChanges: apply, onError, clock, random });
-  const isServed = (kind: StoredKind) => readings.has(kind);
+  const isServed = (kind: StoredKind) => kindWatches.has(kind);
   const vanished = createVanishedGuards({
     api: options.api,
     deliver: (change) => deliver([change]),
     refer: referenced.pass,
-    exists: ({ kind, key }) => [...(readings.get(kind)?.watch.keys() ?? [])].includes(key),
+    exists: ({ kind, key }) => [...(kindWatches.get(kind)?.watch.keys() ?? [])].includes(key),
     isServed,
     logger,
     clock,
@@ -132,9 +131,9 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   });
   const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
   const freshness = createFreshness({
-    watches: () => new Map([...readings].map(([kind, { watch }]) => [kind, watch])),
+    watches: () => new Map([...kindWatches].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that revokes our permissions must not make the view of all others stale.
-    isDispensable: (kind) => dispensable.has(kind) || (gate !== undefined && storedKinds[kind].namespaced),
+    isDispensable: (kind) => dispensableKinds.has(kind) || (gate !== undefined && storedKinds[kind].namespaced),
     rounds: order.rounds,
     logger,
     clock,
@@ -148,30 +147,30 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function follow(): void {
     const now = served.served();
     for (const kind of allKinds) {
-      const reading = readings.get(kind);
+      const kindWatch = kindWatches.get(kind);
       const at = kind === "Pod" && selecting.size === 0 ? undefined : now.get(kind);
       if (at === undefined) {
-        if (reading !== undefined) drop(kind, reading);
-      } else if (reading === undefined) readings.set(kind, open(kind, at));
+        if (kindWatch !== undefined) drop(kind, kindWatch);
+      } else if (kindWatch === undefined) kindWatches.set(kind, open(kind, at));
       else {
-        reading.version = at.version;
-        reading.watch.moveTo(resourcePath(at));
-        if (reading.watch.state().trouble?.kind === "missing") reading.watch.retry();
+        kindWatch.version = at.version;
+        kindWatch.watch.moveTo(resourcePath(at));
+        if (kindWatch.watch.state().trouble?.kind === "missing") kindWatch.watch.retry();
       }
     }
-    tellState();
+    notifyState();
   }
 
-  function open(kind: StoredKind, at: ServedKind): Reading {
+  function open(kind: StoredKind, at: ServedKind): KindWatch {
     const skipped = new Set<string>();
     // `share` keeps the last object in memory, which must not be a Secret.
     const share = kind === "Secret" ? (change: Change) => change : createSharing();
     const watch: ListWatch = (storedKinds[kind].namespaced ? namespaces.watch : createListWatch)({
       ...options,
-      isDispensable: dispensable.has(kind),
+      isDispensable: dispensableKinds.has(kind),
       path: resourcePath(at),
       name: kind,
-      selectors: selectorsOf(kind),
+      selectors: listSelectorsOf(kind),
       ...(kind === "HTTPFilter" && options.markerNamespace && { marker: filterMarkerIn(options.markerNamespace) }),
       parse: parseSkippingManagedFields,
       onEvents: (events, origin) =>
@@ -183,19 +182,19 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
           origin,
         ),
       onRewind: () => {
-        for (const reading of readings.values()) if (reading.watch !== watch) reading.watch.refresh(0);
+        for (const kindWatch of kindWatches.values()) if (kindWatch.watch !== watch) kindWatch.watch.refresh(0);
       },
       onState: () => {
-        if (readings.get(kind)?.watch.state().trouble?.kind === "missing") options.onMissing?.();
-        tellState();
+        if (kindWatches.get(kind)?.watch.state().trouble?.kind === "missing") options.onMissing?.();
+        notifyState();
       },
     });
     return { watch, skipped, version: at.version };
   }
 
   /**
-   * Reads one Secret or ConfigMap again, to get the data that was dropped from it. Returns a function that stops the
-   * reading. If the object was deleted meanwhile, the watch of its kind reports that.
+   * Reads one Secret or ConfigMap again, to get the data that was dropped from it. Returns a function that stops that.
+   * If the object was deleted meanwhile, the watch of its kind reports that.
    */
   function reread({ kind, key }: DataRef): () => void {
     const [namespace, name] = key.split("/");
@@ -256,27 +255,28 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     const { key } = event;
     skipped.delete(key);
     if (event.kind === "gone") return { kind, key, object: undefined };
-    const reading = readClusterObject(kind, event.object, referenced.isReferenced({ kind, key }));
-    const change = reading.kind === "change" ? reading.change : undefined;
-    if (reading.kind === "change" && (kind === "Secret" || kind === "ConfigMap"))
-      referenced.note({ kind, key }, reading.isPartial === true);
-    const problems = reading.kind === "change" ? unreadIn(reading.change) : reading.problems;
+    const kindWatch = readClusterObject(kind, event.object, referenced.isReferenced({ kind, key }));
+    const change = kindWatch.kind === "change" ? kindWatch.change : undefined;
+    if (kindWatch.kind === "change" && (kind === "Secret" || kind === "ConfigMap"))
+      referenced.note({ kind, key }, kindWatch.isPartial === true);
+    const problems = kindWatch.kind === "change" ? unreadIn(kindWatch.change) : kindWatch.problems;
     if (problems.length === 0) return change;
     skipped.add(key);
     const message = `${kind} ${key} has fields that Gatewright cannot read`;
-    if (skipped.size <= maxTold) logger.warn({ problems }, message);
+    if (skipped.size <= maxLoggedInvalid) logger.warn({ problems }, message);
     else logger.debug({ problems }, message);
-    if (skipped.size === maxTold) logger.warn({}, `${kind}: further invalid objects are logged at level debug only`);
+    if (skipped.size === maxLoggedInvalid)
+      logger.warn({}, `${kind}: further invalid objects are logged at level debug only`);
     return change;
   }
 
-  function drop(kind: StoredKind, { watch }: Reading): void {
-    readings.delete(kind);
+  function drop(kind: StoredKind, { watch }: KindWatch): void {
+    kindWatches.delete(kind);
     watch.close();
     deliver([...watch.keys()].map((key) => pruned.pass({ kind, key, object: undefined })));
   }
 
-  function tellState(): void {
+  function notifyState(): void {
     options.onState?.();
     checkSynced();
   }
@@ -284,8 +284,10 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function checkSynced(): void {
     // Not before `start` has opened all watches.
     if (isListed || stopListening === undefined) return;
-    const unread = [...readings].filter(([kind, { watch }]) => !isSettled(watch.state(), dispensable.has(kind)));
-    if (referenced.isWaiting() || unread.some(([kind]) => !numerous.has(kind))) return;
+    const unread = [...kindWatches].filter(
+      ([kind, { watch }]) => !isInitialListDone(watch.state(), dispensableKinds.has(kind)),
+    );
+    if (referenced.isWaiting() || unread.some(([kind]) => !numerousKinds.has(kind))) return;
     if (!isNearlySynced) options.onNearlySynced?.();
     isNearlySynced = true;
     if (unread.length > 0) return;
@@ -315,7 +317,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     isSynced: () => isSynced,
     state: () =>
       new Map(
-        [...readings].map(([kind, { watch, skipped, version }]) => [
+        [...kindWatches].map(([kind, { watch, skipped, version }]) => [
           kind,
           { ...watch.state(), skipped: skipped.size, version },
         ]),
@@ -330,7 +332,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       stopListening?.();
       stopReviewing?.();
       referenced.close();
-      for (const { watch } of readings.values()) watch.close();
+      for (const { watch } of kindWatches.values()) watch.close();
     },
   };
 }
@@ -339,17 +341,17 @@ const unreadIn = ({ object }: Change): readonly string[] =>
   (object === undefined ? [] : unreadFieldsOf(object)).slice(0, 5).map(({ field, message }) => `${field}: ${message}`);
 
 /** How many invalid objects of a kind are logged as warnings. */
-const maxTold = 20;
+const maxLoggedInvalid = 20;
 
 /** Routes are listed last, so that their list is rarely older than those of their guards. */
 const allKinds = Object.keys(storedKinds)
   .filter(isStoredKind)
   .toSorted((one, other) => Number(routeKinds.includes(one)) - Number(routeKinds.includes(other)));
 
-const numerous: ReadonlySet<StoredKind> = new Set(["HTTPRoute", "GRPCRoute", "EndpointSlice"]);
+const numerousKinds: ReadonlySet<StoredKind> = new Set(["HTTPRoute", "GRPCRoute", "EndpointSlice"]);
 
 /** Kinds that the operator may lack permission to read: objects that refer to them say so in their status. */
-const dispensable: ReadonlySet<StoredKind> = new Set([
+const dispensableKinds: ReadonlySet<StoredKind> = new Set([
   "ClusterTrustBundle",
   "Pod",
   ...backendKinds.filter((kind) => kind !== "Service"),
@@ -357,3 +359,14 @@ const dispensable: ReadonlySet<StoredKind> = new Set([
   "XMesh",
   "XTelemetryPolicy",
 ]);
+
+/**
+ * Types of Secrets that nothing may refer to: Helm's releases, which are many and large, and tokens for the cluster
+ * itself, which a filter could otherwise send to a backend.
+ */
+const otherSecretTypes = ["helm.sh/release.v1", "kubernetes.io/service-account-token", "bootstrap.kubernetes.io/token"];
+
+/** Selectors for the list and watch requests of a kind. */
+function listSelectorsOf(kind: StoredKind): Readonly<Record<string, string>> {
+  return kind === "Secret" ? { fieldSelector: otherSecretTypes.map((type) => `type!=${type}`).join(",") } : {};
+}

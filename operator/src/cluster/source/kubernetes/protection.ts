@@ -1,9 +1,9 @@
 // Says which changes can expose a route if they are applied before an earlier change of another kind.
-import type { Scope } from "../../kubernetes/index.ts";
-import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../../core/lib/index.ts";
+import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
+import type { CatchUpScope } from "../../kubernetes/index.ts";
 
-export type Stored = NonNullable<Change["object"]>;
+export type StoredResource = NonNullable<Change["object"]>;
 
 export const guardKinds: readonly StoredKind[] = ["HTTPFilter", "TrafficExtension"];
 
@@ -31,43 +31,43 @@ export const orderedKinds: ReadonlySet<StoredKind> = new Set([
 ]);
 
 /** All custom resources share one etcd, so their resourceVersions can be compared. A built-in kind may have its own. */
-export const isCustom = (kind: StoredKind): boolean => kind !== "Service" && kind !== "Namespace";
+export const isCustomKind = (kind: StoredKind): boolean => kind !== "Service" && kind !== "Namespace";
 
 /**
  * `opens`: the change may let new requests through, so the guards that were stored before it must be known. `uncovers`:
  * the change may remove a guard from a route, so the routes that were deleted before it must be known as well.
  */
-export type Risk = "opens" | "uncovers";
+export type ExposureRisk = "opens" | "uncovers";
 
 /** Whether a guard may select objects by the label of this name. */
 export type LabelTest = (name: string) => boolean;
 
-export function riskOf(
+export function exposureRiskOf(
   kind: StoredKind,
-  before: Stored | undefined,
-  after: Stored | undefined,
+  before: StoredResource | undefined,
+  after: StoredResource | undefined,
   isSelected: LabelTest,
-): Risk | undefined {
+): ExposureRisk | undefined {
   if (before !== undefined && (after !== undefined || policyKinds.includes(kind))) {
-    const kept = new Set(after === undefined ? [] : coverOf(after, isSelected));
-    if (coverOf(before, isSelected).some((part) => !kept.has(part))) return "uncovers";
+    const kept = new Set(after === undefined ? [] : protectedParts(after, isSelected));
+    if (protectedParts(before, isSelected).some((part) => !kept.has(part))) return "uncovers";
   }
   // A new namespace has no routes yet.
   if (after === undefined || (kind === "Namespace" && before === undefined)) return undefined;
   return [routeKinds, parentKinds, admittingKinds].some((some) => some.includes(kind)) ? "opens" : undefined;
 }
 
-const specOf = (object: Stored | undefined) => fieldsOf(fieldOf(object, "spec"));
+const specOf = (object: StoredResource | undefined) => fieldsOf(fieldOf(object, "spec"));
 
 /** Whether two versions have the same effect on guards and routes, as after a status update. */
-export const isSameInEffect = (before: Stored | undefined, after: Stored | undefined): boolean =>
+export const isSameInEffect = (before: StoredResource | undefined, after: StoredResource | undefined): boolean =>
   before !== undefined &&
   after !== undefined &&
   deepEqual(before.metadata.labels, after.metadata.labels) &&
   deepEqual(specOf(before), specOf(after));
 
 /** What an object protects, in parts. An edit that keeps all parts protects at least the same requests. */
-function coverOf(object: Stored, isSelected: LabelTest): readonly string[] {
+function protectedParts(object: StoredResource, isSelected: LabelTest): readonly string[] {
   const spec = specOf(object);
   const labels = Object.entries(object.metadata.labels ?? {});
   const targets = [...listOf(spec["targetRefs"]), ...listOf(spec["targetSelectors"])];
@@ -102,25 +102,25 @@ function coverOf(object: Stored, isSelected: LabelTest): readonly string[] {
 }
 
 /** The names of the labels by which an HTTPFilter selects its targets. */
-export const selectedLabelsOf = (object: Stored | undefined): readonly string[] =>
+export const selectedLabelsOf = (object: StoredResource | undefined): readonly string[] =>
   ((object?.kind === "HTTPFilter" && object.spec.targetSelectors) || []).flatMap(
     ({ matchLabels = {}, matchExpressions = [] }) =>
       Object.keys(matchLabels).concat(matchExpressions.map(({ key }) => key)),
   );
 
 /** Whether a guard may choose Services by their labels, or by those of their pods. */
-export const selectsServices = (object: Stored | undefined): boolean =>
+export const selectsServices = (object: StoredResource | undefined): boolean =>
   object?.kind === "HTTPFilter"
     ? object.spec.targetSelectors?.some(({ kind }) => kind === "Service") === true
     : object?.kind === "TrafficExtension" && specOf(object)["selector"] !== undefined;
 
 /** Whether a policy may protect Services. */
-export const coversServices = (object: Stored | undefined): boolean =>
+export const coversServices = (object: StoredResource | undefined): boolean =>
   selectsServices(object) ||
   listOf(specOf(object)["targetRefs"]).some((target) => fieldOf(target, "kind") === "Service");
 
 /** The objects of a kind that may protect a route or Gateway, or that it replaces. Undefined stands for all. */
-export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change): readonly Scope[] | undefined {
+export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change): readonly CatchUpScope[] | undefined {
   if (admittingKinds.includes(own)) return undefined;
   const namespace = namespaceOf(key);
   const spec = specOf(object);
@@ -144,5 +144,53 @@ export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change):
 }
 
 /** A change that brings an object with further fields, which only the store knows. */
-export const withFields = (change: Change, object: Stored, fields: object): Change =>
+export const withFields = (change: Change, object: StoredResource, fields: object): Change =>
   Object.assign({ ...change }, { object: { ...object, ...fields } });
+
+// Recognizes the edits that let no request reach anything new, and so need not wait for guards.
+
+const comparedKinds: ReadonlySet<string> = new Set([...routeKinds, ...parentKinds, "Service"]);
+
+/** These labels can expose a route even if no selector uses them, as `gatewright.dev/public` does. */
+const meaningfulLabel = /^(gatewright\.dev|acme\.cert-manager\.io)\//;
+
+/** The API's limit for the weight of a backend. */
+const maxWeight = 1_000_000;
+
+/**
+ * Whether two versions differ only in positive weights, valid timeouts, and labels that no guard selects. Every other
+ * field counts: even an edit of headers can give a backend's secret to unauthenticated clients.
+ */
+export const hasSameReach = (
+  before: StoredResource | undefined,
+  after: StoredResource | undefined,
+  isSelected: LabelTest,
+): boolean =>
+  before !== undefined &&
+  after !== undefined &&
+  comparedKinds.has(before.kind) &&
+  deepEqual(exposureRelevantFields(before, isSelected), exposureRelevantFields(after, isSelected));
+
+function exposureRelevantFields(object: StoredResource, isSelected: LabelTest): unknown {
+  const { uid, labels = {} } = object.metadata;
+  const counted = Object.entries(labels).filter(([name]) => isSelected(name) || meaningfulLabel.test(name));
+  const spec = fieldsOf(fieldOf(object, "spec"));
+  const rules = listOf(spec["rules"]).map((rule) => {
+    const { timeouts, backendRefs, ...rest } = fieldsOf(rule);
+    // An invalid value makes its rule fail closed, so correcting it lets requests through again.
+    return [rest, areValid(timeouts) || timeouts, listOf(backendRefs).map(withoutShare)];
+  });
+  return { ...object, metadata: [uid, Object.fromEntries(counted)], status: undefined, spec: { ...spec, rules } };
+}
+
+function withoutShare(ref: unknown): unknown {
+  const { weight = 1, ...rest } = fieldsOf(ref);
+  return [rest, typeof weight === "number" && weight > 0 && weight <= maxWeight ? 1 : weight];
+}
+
+function areValid(timeouts: unknown): boolean {
+  const [whole, each] = ["request", "backendRequest"].map((name) =>
+    parseDurationMs(textOf(fieldOf(timeouts, name) ?? "0s")),
+  );
+  return whole !== undefined && each !== undefined && (whole === 0 || each <= whole);
+}

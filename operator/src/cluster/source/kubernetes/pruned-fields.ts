@@ -16,7 +16,7 @@ import {
   type StoredKind,
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
-import { type Stored, withFields } from "./protection.ts";
+import { type StoredResource, withFields } from "./protection.ts";
 import { readClusterObject } from "./read-object.ts";
 
 export type PrunedFieldsOptions = {
@@ -36,9 +36,11 @@ export type PrunedFields = {
 
 export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): PrunedFields {
   /** Each object, both as it is stored in the cluster and as it is in force. */
-  const known = new Map(guardingKinds.map((kind) => [kind, new Map<string, { read?: Change; whole: Stored }>()]));
+  const known = new Map(
+    guardingKinds.map((kind) => [kind, new Map<string, { read?: Change; whole: StoredResource }>()]),
+  );
 
-  function pass(read: Change, saved?: Stored): Change {
+  function pass(read: Change, saved?: StoredResource): Change {
     const objects = known.get(read.kind);
     if (objects === undefined) return read;
     const change = withFormerSpec(read, saved ?? objects.get(read.key)?.whole);
@@ -55,13 +57,13 @@ export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): Prune
   }
 
   function compare(kind: StoredKind, raw: RawObject): void {
-    const reading = readClusterObject(kind, raw);
-    if (reading.kind !== "change") return;
-    const read = known.get(kind)?.get(reading.change.key)?.read;
+    const result = readClusterObject(kind, raw);
+    if (result.kind !== "change") return;
+    const read = known.get(kind)?.get(result.change.key)?.read;
     // The watch reports any other version.
     if (read?.object?.metadata.resourceVersion !== raw.metadata.resourceVersion) return;
-    const specs = [read, reading.change].map((each) => fieldOf(each?.object, "spec"));
-    if (!deepEqual(specs[0], specs[1])) deliver(pass(reading.change));
+    const specs = [read, result.change].map((each) => fieldOf(each?.object, "spec"));
+    if (!deepEqual(specs[0], specs[1])) deliver(pass(result.change));
   }
 
   async function review(kind: StoredKind, at: ServedKind): Promise<void> {
@@ -80,7 +82,7 @@ export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): Prune
   return { pass: (change) => pass(change), keepSpec, review };
 }
 
-function withFormerSpec(change: Change, before: Stored | undefined): Change {
+function withFormerSpec(change: Change, before: StoredResource | undefined): Change {
   const { object } = change;
   // A field that we cannot read may be a default of the previous CRD, which no user has set.
   if (object === undefined || before === undefined || unreadFieldsOf(before).length > 0) return change;

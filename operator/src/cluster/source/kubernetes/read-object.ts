@@ -10,7 +10,7 @@ import { overlaySchemaOf } from "../checks/overlay.ts";
 import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
 
-export type ClusterReading =
+export type ClusterReadResult =
   /** An object was read. `isPartial` means that some data of a Secret or ConfigMap was dropped. */
   | { readonly kind: "change"; readonly change: Change; readonly isPartial?: true }
   | { readonly kind: "problems"; readonly problems: readonly string[] };
@@ -29,9 +29,9 @@ const largeValue = 16 * 1024;
  * Converts an object to the form of the store, and keeps its status as it is. The object is always read, with notes of
  * the fields that we cannot read: to skip it would leave its previous content in effect.
  */
-export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReading {
+export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReadResult {
   if (kind === "Pod") return { kind: "change", change: { kind, key: keyOf(raw), object: readPod(raw) } };
-  const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : slim(kind, raw)).object;
+  const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : dropUnneededData(kind, raw)).object;
   // List items have no kind. Objects are stored in the version that translation reads.
   const { apiVersion } = kinds[kind];
   const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
@@ -50,8 +50,8 @@ export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData
     : { kind: "problems", problems: ["the object has another kind"] };
 }
 
-type ChangeOfSome = { readonly kind: StoredKind; readonly key: string; readonly object: unknown };
-const isChange = (change: ChangeOfSome): change is Change =>
+type UncheckedChange = { readonly kind: StoredKind; readonly key: string; readonly object: unknown };
+const isChange = (change: UncheckedChange): change is Change =>
   isFields(change.object) && change.object["kind"] === change.kind;
 
 /** Drops metadata that is not needed and is often larger than the rest. */
@@ -84,7 +84,7 @@ const keptData: Readonly<Partial<Record<StoredKind, (name: string, isSmall: bool
     name === ".dockerconfigjson" || (/\.(crt|key)$/.test(name) && (isSmall || "tls.key" in fieldsOf(data))),
 };
 
-function slim(kind: StoredKind, object: Fields): Fields {
+function dropUnneededData(kind: StoredKind, object: Fields): Fields {
   const isKept = keptData[kind];
   if (isKept === undefined) return object;
   const slimmed = { ...object };

@@ -24,7 +24,7 @@ export type ReferencedData = {
   readonly close: () => void;
 };
 
-const nameOf = ({ kind, key }: Pick<Change, "kind" | "key">): string => `${kind} ${key}`;
+const kindAndKey = ({ kind, key }: Pick<Change, "kind" | "key">): string => `${kind} ${key}`;
 
 export function createReferencedData({ refsOf, reread }: ReferencedDataOptions): ReferencedData {
   const refs = new Map<string, readonly DataRef[]>();
@@ -34,10 +34,10 @@ export function createReferencedData({ refsOf, reread }: ReferencedDataOptions):
   const rereads = new Map<string, () => void>();
   const waiting = new Map<string, Change>();
 
-  const isReady = (name: string) => !refs.get(name)?.some((ref) => rereads.has(nameOf(ref)));
+  const isReady = (name: string) => !refs.get(name)?.some((ref) => rereads.has(kindAndKey(ref)));
 
   function count(counted: readonly DataRef[], step: number): void {
-    for (const name of counted.map(nameOf)) {
+    for (const name of counted.map(kindAndKey)) {
       const sum = (referrers.get(name) ?? 0) + step;
       if (sum === 0) referrers.delete(name);
       else referrers.set(name, sum);
@@ -45,23 +45,23 @@ export function createReferencedData({ refsOf, reread }: ReferencedDataOptions):
   }
 
   function passData(change: Change): readonly Change[] {
-    const name = nameOf(change);
+    const name = kindAndKey(change);
     if (change.object === undefined) partial.delete(name);
     rereads.get(name)?.();
     if (!rereads.delete(name)) return [change];
-    const ready = [...waiting.values()].filter((referrer) => isReady(nameOf(referrer)));
-    for (const referrer of ready) waiting.delete(nameOf(referrer));
+    const ready = [...waiting.values()].filter((referrer) => isReady(kindAndKey(referrer)));
+    for (const referrer of ready) waiting.delete(kindAndKey(referrer));
     return [change, ...ready];
   }
 
   function passReferrer(change: Change): readonly Change[] {
-    const name = nameOf(change);
+    const name = kindAndKey(change);
     const wanted = refsOf(change);
     count(wanted, 1);
     count(refs.get(name) ?? [], -1);
     if (wanted.length === 0) refs.delete(name);
     else refs.set(name, wanted);
-    for (const ref of wanted) if (partial.delete(nameOf(ref))) rereads.set(nameOf(ref), reread(ref));
+    for (const ref of wanted) if (partial.delete(kindAndKey(ref))) rereads.set(kindAndKey(ref), reread(ref));
     waiting.delete(name);
     if (isReady(name)) return [change];
     waiting.set(name, change);
@@ -69,10 +69,10 @@ export function createReferencedData({ refsOf, reread }: ReferencedDataOptions):
   }
 
   return {
-    isReferenced: (object) => referrers.has(nameOf(object)),
+    isReferenced: (object) => referrers.has(kindAndKey(object)),
     note: (object, isPartial) => {
-      if (isPartial) partial.add(nameOf(object));
-      else partial.delete(nameOf(object));
+      if (isPartial) partial.add(kindAndKey(object));
+      else partial.delete(kindAndKey(object));
     },
     pass: (change) =>
       change.kind === "Secret" || change.kind === "ConfigMap" ? passData(change) : passReferrer(change),

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { until } from "../../kubernetes/testing/index.ts";
 import { keptCauseOf, unreadFieldsOf } from "../../../core/store/index.ts";
-import { type Cluster, filter, filterDefinition, route, startCluster } from "./testing/cluster.ts";
+import { filter, filterDefinition, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("a guard that Kubernetes deletes", () => {
-  let cluster: Cluster;
+  let cluster: TestCluster;
   beforeEach(async () => {
     cluster = await startCluster();
     cluster.server.put("httpfilters", filter("admin"));

@@ -3,9 +3,9 @@
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
 import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
-import type { Held } from "./change-order.ts";
-import { definitionPath, gone, type Lifetime, namespacePath, readLifetime } from "./lifetimes.ts";
-import { guardKinds, type Stored, withFields } from "./protection.ts";
+import type { HeldChange } from "./change-order.ts";
+import { crdPath, type DeletionState, goneState, namespacePath, readDeletionState } from "./lifetimes.ts";
+import { guardKinds, type StoredResource, withFields } from "./protection.ts";
 
 export type VanishedGuardsOptions = {
   readonly api: ApiServer;
@@ -25,7 +25,7 @@ export type VanishedGuards = {
    * Finds the guards that must stay in force although they are deleted. A string result says why that cannot be decided
    * now.
    */
-  readonly revise: (held: readonly Held[]) => Promise<ReadonlyMap<Held, Change> | string>;
+  readonly revise: (held: readonly HeldChange[]) => Promise<ReadonlyMap<HeldChange, Change> | string>;
   /** Call it with the changes that were applied. */
   readonly observe: (changes: readonly Change[]) => void;
   /** Whether a namespace is being deleted, as far as its watch knows. */
@@ -40,7 +40,7 @@ export type VanishedGuards = {
 /** How long we wait for the watch to show that a namespace is being deleted, before we ask the API server again. */
 const recheckMs = 2_000;
 
-function causeOf(guard: Stored, namespace: Lifetime, definition: Lifetime): KeptCause | undefined {
+function causeOf(guard: StoredResource, namespace: DeletionState, definition: DeletionState): KeptCause | undefined {
   const { creationTimestamp } = guard.metadata;
   if (namespace.isGoneSince(creationTimestamp)) return undefined;
   if (namespace.isEnding) return "namespace";
@@ -57,18 +57,18 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
   const discards = new WeakSet<Change>();
   let cancelRecheck: (() => void) | undefined;
 
-  async function revise(held: readonly Held[]): Promise<ReadonlyMap<Held, Change> | string> {
+  async function revise(held: readonly HeldChange[]): Promise<ReadonlyMap<HeldChange, Change> | string> {
     const lost = held.filter(
       ({ change }) => !change.object && guardKinds.includes(change.kind) && !discards.has(change),
     );
     const unserved = guardKinds.filter((kind) => !isServed(kind));
-    const pathsOf = ({ change }: Held) => [namespacePath(namespaceOf(change.key)), definitionPath(change.kind)];
+    const pathsOf = ({ change }: HeldChange) => [namespacePath(namespaceOf(change.key)), crdPath(change.kind)];
     const reads = [...new Set(lost.flatMap(pathsOf))].map(
-      async (path) => [path, await readLifetime(api, path)] as const,
+      async (path) => [path, await readDeletionState(api, path)] as const,
     );
     const lifetimes = new Map(await Promise.all(reads));
-    for (const kind of unserved) lifetimes.set(definitionPath(kind), gone);
-    const revised = new Map<Held, Change>();
+    for (const kind of unserved) lifetimes.set(crdPath(kind), goneState);
+    const revised = new Map<HeldChange, Change>();
     for (const each of lost) {
       const [namespace = "", definition = ""] = pathsOf(each).map((path) => lifetimes.get(path));
       if (typeof namespace === "string") return namespace;

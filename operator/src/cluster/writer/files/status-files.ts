@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { parseAllDocuments, stringify } from "yaml";
 import type { DesiredStatus } from "../../../gatewayapi/index.ts";
 import { type Clock, fieldOf, type Logger, messageOf } from "../../../core/lib/index.ts";
-import { mergeStatus, sameStatus, type Status } from "../merge.ts";
+import { mergeStatus, sameStatus, type StoredStatus } from "../merge.ts";
 import { formatTime } from "../time.ts";
 
 export type StatusFilesOptions = {
@@ -41,11 +41,12 @@ const parallelWrites = 16;
 
 const asideSuffix = ".old";
 
-const usualPath = (path: string): string => (path.endsWith(asideSuffix) ? path.slice(0, -asideSuffix.length) : path);
+const withoutAsideSuffix = (path: string): string =>
+  path.endsWith(asideSuffix) ? path.slice(0, -asideSuffix.length) : path;
 
 export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   const { directory, controllerName, clock, logger } = options;
-  const stored = new Map<string, Stored>();
+  const stored = new Map<string, StoredStatusFile>();
   /** The statuses of all existing objects. */
   const desired = new Map<string, DesiredStatus>();
   let pending = new Map<string, DesiredStatus | undefined>();
@@ -53,9 +54,9 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   let retry: (() => void) | undefined;
   let nextCheck: (() => void) | undefined;
   /** The `identityOf` the folder at the last write, by which we notice that it has been replaced. */
-  let home: string | undefined;
+  let folderIdentity: string | undefined;
   /** The last logged failure: a full disk is logged once, not for every object. */
-  let told = "";
+  let loggedFailure = "";
   let isClosed = false;
   let settingAside: Promise<void> | undefined;
 
@@ -73,7 +74,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
       pending = new Map();
       const failed = await writeAll(batch);
       // Nothing is awaited after the loop, because a status that arrived meanwhile would not wake us.
-      home = await identityOf(directory);
+      folderIdentity = await identityOf(directory);
       if (failed.size === 0) continue;
       // Newer statuses replace the failed ones.
       pending = new Map([...failed, ...pending]);
@@ -81,16 +82,16 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
       retry = clock.after(options.retryMs ?? 5_000, wake);
       return;
     }
-    if (told !== "") logger.info({ directory }, "statuses can be written again");
-    told = "";
+    if (loggedFailure !== "") logger.info({ directory }, "statuses can be written again");
+    loggedFailure = "";
     nextCheck?.();
-    if (home !== undefined && !isClosed) nextCheck = clock.after(options.checkMs ?? 2_000, wake);
+    if (folderIdentity !== undefined && !isClosed) nextCheck = clock.after(options.checkMs ?? 2_000, wake);
   }
 
   /** If the folder was removed or replaced, all statuses are written again. */
   async function renew(): Promise<void> {
-    if (home === undefined || home === (await identityOf(directory))) return;
-    home = undefined;
+    if (folderIdentity === undefined || folderIdentity === (await identityOf(directory))) return;
+    folderIdentity = undefined;
     stored.clear();
     pending = new Map([...desired, ...pending]);
   }
@@ -123,8 +124,8 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
         failed.set(key, status);
         const message = messageOf(error);
         const code = error instanceof Error && "code" in error ? String(error.code) : message;
-        if (told !== code) logger.error({ directory, err: message }, "statuses cannot be written; retrying");
-        told = code;
+        if (loggedFailure !== code) logger.error({ directory, err: message }, "statuses cannot be written; retrying");
+        loggedFailure = code;
       }
     }
   }
@@ -135,10 +136,15 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     const aside = present || settingAside === undefined ? undefined : await readOwn(path + asideSuffix);
     const previous = present ?? aside;
     const now = formatTime(options.now());
-    const status = mergeStatus(previous && stillWanted(previous.status, wanted), wanted.status, controllerName, now);
-    const stands = previous?.generation === wanted.generation && sameStatus(previous.status, status);
-    if (!stands) await replace(path, fileOf(wanted, status));
-    if (aside) await (stands ? rename(path + asideSuffix, path) : rm(path + asideSuffix, { force: true }));
+    const status = mergeStatus(
+      previous && withoutDroppedFields(previous.status, wanted),
+      wanted.status,
+      controllerName,
+      now,
+    );
+    const isUnchanged = previous?.generation === wanted.generation && sameStatus(previous.status, status);
+    if (!isUnchanged) await replace(path, fileOf(wanted, status));
+    if (aside) await (isUnchanged ? rename(path + asideSuffix, path) : rm(path + asideSuffix, { force: true }));
     stored.set(key, { generation: wanted.generation, status });
   }
 
@@ -148,7 +154,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   }
 
   /** Reads a file if we have written it. The folder may also contain users' files, even their manifests. */
-  async function readOwn(path: string): Promise<Stored | undefined> {
+  async function readOwn(path: string): Promise<StoredStatusFile | undefined> {
     const found = await readStored(directory, path);
     return found === "foreign" ? undefined : found;
   }
@@ -161,15 +167,15 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   async function listFiles(): Promise<readonly string[]> {
     const files = await readdir(directory, { recursive: true, withFileTypes: true }).catch(() => []);
     const paths = files.filter((file) => file.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-    return paths.filter((path) => usualPath(path).endsWith(".yaml"));
+    return paths.filter((path) => withoutAsideSuffix(path).endsWith(".yaml"));
   }
 
   async function setAside(): Promise<void> {
     for (const path of await listFiles())
-      if (path === usualPath(path) && (await readOwn(path))) await rename(path, path + asideSuffix);
+      if (path === withoutAsideSuffix(path) && (await readOwn(path))) await rename(path, path + asideSuffix);
   }
 
-  const fileOf = ({ kind, key, generation }: DesiredStatus, status: Status): string => {
+  const fileOf = ({ kind, key, generation }: DesiredStatus, status: StoredStatus): string => {
     const slash = key.indexOf("/");
     const metadata = slash === -1 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     return stringify(
@@ -207,7 +213,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     prune: async (keys) => {
       await settingAside;
       const paths = new Set([...keys].map(pathOf));
-      for (const path of await listFiles()) if (!paths.has(usualPath(path))) await removeOwn(path);
+      for (const path of await listFiles()) if (!paths.has(withoutAsideSuffix(path))) await removeOwn(path);
     },
     flushed: async () => {
       await working;
@@ -226,7 +232,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
  * Leaves out the fields that an object no longer has, such as the ancestors of a filter that has lost its targets. In a
  * cluster, translation sees the stored status and asks for an empty list. It never sees a file.
  */
-const stillWanted = (stored: Status, { status }: DesiredStatus): Status =>
+const withoutDroppedFields = (stored: StoredStatus, { status }: DesiredStatus): StoredStatus =>
   Object.fromEntries(Object.entries(stored).filter(([field]) => field in status));
 
 async function identityOf(folder: string): Promise<string | undefined> {
@@ -238,13 +244,13 @@ async function identityOf(folder: string): Promise<string | undefined> {
   }
 }
 
-type Stored = { readonly generation: number | undefined; readonly status: Status };
+type StoredStatusFile = { readonly generation: number | undefined; readonly status: StoredStatus };
 
 /**
  * Reads a status file, so that its conditions keep their transition times. Returns undefined if it is missing or
  * broken, and "foreign" if it holds anything but the status of the object that its path names.
  */
-async function readStored(directory: string, path: string): Promise<Stored | "foreign" | undefined> {
+async function readStored(directory: string, path: string): Promise<StoredStatusFile | "foreign" | undefined> {
   try {
     const [document, ...more] = parseAllDocuments(await readFile(path, "utf8"));
     if (more.length > 0 || document?.has("spec")) return "foreign";
@@ -253,7 +259,7 @@ async function readStored(directory: string, path: string): Promise<Stored | "fo
     const [kind, metadata, status] = ["kind", "metadata", "status"].map((name) => fieldOf(file, name));
     const names = [kind, fieldOf(metadata, "namespace"), fieldOf(metadata, "name")];
     const ownPath = `${join(directory, ...names.filter((name) => typeof name === "string"))}.yaml`;
-    if (usualPath(path) !== ownPath || typeof status !== "object" || status === null) return "foreign";
+    if (withoutAsideSuffix(path) !== ownPath || typeof status !== "object" || status === null) return "foreign";
     const generation = fieldOf(metadata, "generation");
     return { generation: typeof generation === "number" ? generation : undefined, status: { ...status } };
   } catch {

@@ -7,14 +7,14 @@ export {
 } from "./status/status-writer.ts";
 export { type ClassFinalizers, createClassFinalizers } from "./apply/class-finalizers.ts";
 export { createApplyQueue } from "./apply/queue.ts";
-export type { ObservedEnvoys, Obstacle } from "./observed/obstacles.ts";
-export { outcomeOf } from "./status/outcome.ts";
+export type { ObservedEnvoys, RolloutObstacle } from "./observed/obstacles.ts";
+export { classifyResponse } from "./status/outcome.ts";
 export {
   type Applier,
   type ApplierOptions,
   type ApplierStats,
   createApplier,
-  type Wanted,
+  type DesiredProxyObjects,
 } from "./apply/applier.ts";
 export {
   createEventRecorder,

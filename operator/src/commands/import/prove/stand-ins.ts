@@ -1,7 +1,7 @@
 // Replaces everything outside of the imported objects: Services by echo servers on loopback, Secrets by new ones, ports by free ones.
 import { hash } from "node:crypto";
 import { createServer } from "node:net";
-import { createAuthority, issueCertificate, lifetimeFrom } from "../../../cluster/identity/index.ts";
+import { createAuthority, issueCertificate, validityFrom } from "../../../cluster/identity/index.ts";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
@@ -18,7 +18,7 @@ export type TestCertificates = {
 };
 
 export async function createTestCertificates(): Promise<TestCertificates> {
-  const lifetime = lifetimeFrom(Date.now(), 90 * 86_400_000);
+  const lifetime = validityFrom(Date.now(), 90 * 86_400_000);
   const authority = await createAuthority(lifetime);
   const issue = async (use: "server" | "client") => {
     const { certificate, privateKey } = await issueCertificate(

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { Obstacle } from "../../../cluster/writer/kubernetes/index.ts";
+import type { RolloutObstacle } from "../../../cluster/writer/kubernetes/index.ts";
 import { createRolloutWatch } from "./stuck-rollouts.ts";
 
 const since = new Date(0).toISOString();
-const pull: Obstacle = { reason: "ImagePullFailed", message: "pod b cannot pull", since, usualMs: 20_000 };
-const slow: Obstacle = { reason: "NotReady", message: "pod a does not start", since, usualMs: 180_000 };
+const pull: RolloutObstacle = { reason: "ImagePullFailed", message: "pod b cannot pull", since, usualMs: 20_000 };
+const slow: RolloutObstacle = { reason: "NotReady", message: "pod a does not start", since, usualMs: 180_000 };
 
 describe("createRolloutWatch()", () => {
   it("reports obstacles that last longer than is usual, a known cause first", () => {

@@ -1,4 +1,4 @@
-import type { Obstacle } from "../../../cluster/writer/kubernetes/index.ts";
+import type { RolloutObstacle } from "../../../cluster/writer/kubernetes/index.ts";
 import { compareText, more } from "../../../core/lib/index.ts";
 import type { EnvoyFault } from "../../../gatewayapi/index.ts";
 
@@ -9,13 +9,13 @@ export type RolloutState =
   | { readonly kind: "stuck"; readonly fault: EnvoyFault };
 
 /** Returns a function that tells whether the obstacles to one Gateway's rollout have lasted longer than usual. */
-export function createRolloutWatch(): (obstacles: readonly Obstacle[], nowMs: number) => RolloutState {
+export function createRolloutWatch(): (obstacles: readonly RolloutObstacle[], nowMs: number) => RolloutState {
   /** When we first saw each obstacle for which Kubernetes records no time, by its message. */
   let seenMs: ReadonlyMap<string, number> = new Map();
   return (obstacles, nowMs) => {
     const untimed = obstacles.filter(({ since }) => since === undefined);
     seenMs = new Map(untimed.map(({ message }) => [message, seenMs.get(message) ?? nowMs]));
-    const sinceMs = ({ since, message }: Obstacle) => seenMs.get(message) ?? Date.parse(since ?? "");
+    const sinceMs = ({ since, message }: RolloutObstacle) => seenMs.get(message) ?? Date.parse(since ?? "");
     const [first, ...others] = obstacles
       .filter((each) => nowMs - sinceMs(each) >= each.usualMs)
       // An obstacle with a known cause comes first.

@@ -2,7 +2,7 @@
 import { kinds } from "@gatewright/crd-types";
 import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
-import { createApplyQueue, type EventRecorder, outcomeOf } from "../../../cluster/writer/kubernetes/index.ts";
+import { classifyResponse, createApplyQueue, type EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
 import { recallReference } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
@@ -55,7 +55,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
     if (lost === undefined) return undefined;
     const { object, parametersRef, defaults } = lost;
     const { resourceVersion = "" } = object.metadata;
-    const outcome = await outcomeOf(
+    const outcome = await classifyResponse(
       api.request({
         method: "PATCH",
         path: resourcePath({ ...kinds.GatewayClass, name }),

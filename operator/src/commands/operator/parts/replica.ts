@@ -1,4 +1,4 @@
-import type { Namespaces } from "../../../cluster/kubernetes/index.ts";
+import type { WatchedNamespaces } from "../../../cluster/kubernetes/index.ts";
 import { type Candidacy, candidacyOf } from "../election.ts";
 import type { Prerequisites } from "../prerequisites.ts";
 import { namespacesOf } from "../namespaces.ts";
@@ -6,7 +6,7 @@ import type { OperatorOptions } from "../options.ts";
 import type { Pipeline } from "./pipeline.ts";
 
 /** What all further parts build on: the cluster, the pipeline, the watched namespaces and the election. */
-export type Replica = Prerequisites & Pipeline & Candidacy & { readonly namespaces: Namespaces };
+export type Replica = Prerequisites & Pipeline & Candidacy & { readonly namespaces: WatchedNamespaces };
 
 export function createReplica(options: OperatorOptions, prerequisites: Prerequisites, pipeline: Pipeline): Replica {
   const { api, namespace } = prerequisites;

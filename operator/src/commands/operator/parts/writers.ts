@@ -1,4 +1,4 @@
-import { infraKinds, labelValue, reservedPorts } from "../../../cluster/infra/index.ts";
+import { infraKinds, reservedPorts, toLabelValue } from "../../../cluster/infra/index.ts";
 import {
   type Applier,
   type ClassFinalizers,
@@ -43,7 +43,7 @@ export function createWriters(
   const applier = createApplier({
     ...common,
     controllerName,
-    isOwnClass: (label) => [...reconciler.translation.classes.keys()].some((name) => labelValue(name) === label),
+    isOwnClass: (label) => [...reconciler.translation.classes.keys()].some((name) => toLabelValue(name) === label),
     kinds: infraKinds,
     namespaces,
     reservedPorts,

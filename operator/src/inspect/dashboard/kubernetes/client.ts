@@ -4,7 +4,7 @@ import { connect } from "node:tls";
 import type { Explanation, Question } from "../../explain/index.ts";
 import {
   apiFailure,
-  type Cluster,
+  type ClusterConnection,
   ClusterError,
   type ConnectOptions,
   connectToCluster,
@@ -106,7 +106,7 @@ type OperatorEndpoint = { readonly pod: PodPort; readonly ca: string };
 const core = { group: "", version: "v1" } as const;
 const fieldAt = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
 
-async function findTarget({ api }: Cluster, namespace: string): Promise<OperatorEndpoint> {
+async function findTarget({ api }: ClusterConnection, namespace: string): Promise<OperatorEndpoint> {
   async function read(path: string, query = {}): Promise<unknown> {
     const response = await api.request({ method: "GET", path, query });
     if (isSuccess(response)) return response.body;
@@ -150,7 +150,7 @@ const tokenSeconds = 600;
  * Returns a function that gets the token for the dashboard: the kubeconfig's bearer token if there is one, or else a
  * short-lived token of the viewer ServiceAccount. The latter is also used with `asViewer` and with impersonation.
  */
-function createTokenSource({ api, credentials }: Cluster, { namespace, asViewer }: DashboardClientOptions) {
+function createTokenSource({ api, credentials }: ClusterConnection, { namespace, asViewer }: DashboardClientOptions) {
   let issued = { token: "", renewAtMs: 0 };
   return async (): Promise<string> => {
     const { headers } = await credentials.current();

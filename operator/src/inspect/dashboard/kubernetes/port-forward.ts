@@ -1,7 +1,7 @@
 import { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { WebSocket } from "ws";
-import { apiFailure, type Cluster, ClusterError, resourcePath } from "../../../cluster/kubernetes/index.ts";
+import { apiFailure, type ClusterConnection, ClusterError, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { parseJson } from "../../../core/lib/index.ts";
 
 export type PodPort = { readonly namespace: string; readonly name: string; readonly port: number };
@@ -13,7 +13,10 @@ const dataChannel = 0;
  * channel: data or error. The first message of each channel holds only the port number, and is skipped.
  * https://github.com/kubernetes/cri-streaming/blob/v0.37.2/pkg/streaming/portforward/websocket.go
  */
-export async function forwardPort({ api, credentials }: Cluster, { namespace, name, port }: PodPort): Promise<Duplex> {
+export async function forwardPort(
+  { api, credentials }: ClusterConnection,
+  { namespace, name, port }: PodPort,
+): Promise<Duplex> {
   const { headers, tls, agent } = await credentials.current();
   const path = resourcePath({ group: "", version: "v1", plural: "pods", namespace, name, subresource: "portforward" });
   const socket = new WebSocket(`${api.address}${path}?ports=${port}`, "v4.channel.k8s.io", {

@@ -1,6 +1,6 @@
 import { get } from "node:https";
 import { networkInterfaces } from "node:os";
-import type { Identity } from "../../../cluster/identity/index.ts";
+import type { OperatorIdentity } from "../../../cluster/identity/index.ts";
 import { fieldOf, type Logger, messageOf, parseJson, trustAnchorsOf } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { ReplicaReport } from "../model/report.ts";
@@ -13,7 +13,7 @@ export type ReplicaOptions = {
   readonly namespace: string;
   /** The dashboard's port, the same for all replicas. */
   readonly port: number;
-  readonly identity: Identity;
+  readonly identity: OperatorIdentity;
   readonly logger: Logger;
 };
 

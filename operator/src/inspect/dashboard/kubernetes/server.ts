@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { createServer } from "node:https";
 import { TLSSocket } from "node:tls";
-import { type Identity, isProxy, isReplica } from "../../../cluster/identity/index.ts";
+import { isProxyCertificate, isReplicaCertificate, type OperatorIdentity } from "../../../cluster/identity/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { parseRouteTableKey } from "../../../core/ir/index.ts";
 import { controllerAnnotation, type Logger, messageOf, trustAnchorsOf } from "../../../core/lib/index.ts";
@@ -96,7 +96,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
 }
 
 const isFromReplica = ({ socket }: IncomingMessage): boolean =>
-  socket instanceof TLSSocket && socket.authorized && isReplica(socket.getPeerCertificate().subjectaltname);
+  socket instanceof TLSSocket && socket.authorized && isReplicaCertificate(socket.getPeerCertificate().subjectaltname);
 
 /**
  * Sends a GET request to an Envoy's metrics port, at the IP address that its authenticated xDS connection comes from.
@@ -112,7 +112,7 @@ type AuthorityOptions = {
   readonly api: ApiServer;
   readonly namespace: string;
   readonly controllerName: string;
-  readonly identity: Identity;
+  readonly identity: OperatorIdentity;
   readonly logger: Logger;
 };
 
@@ -148,7 +148,8 @@ export function receiveRequests(
   const requests = createRecentRequests(translation);
   logs?.onRecords((records, { certificate }) => {
     for (const record of records)
-      if (isProxy(parseRouteTableKey(record["table"] ?? "").proxy, certificate?.subjectaltname)) requests.add(record);
+      if (isProxyCertificate(parseRouteTableKey(record["table"] ?? "").proxy, certificate?.subjectaltname))
+        requests.add(record);
   });
   return requests;
 }

@@ -1,7 +1,13 @@
 import { X509Certificate } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import type { Secret } from "@gatewright/crd-types/core/v1";
-import { parseTrust, proxyUri, type Subject, type Trust, tryAuthority } from "../../../cluster/identity/index.ts";
+import {
+  type CaTrust,
+  type CertificateSubject,
+  parseTrust,
+  proxyUri,
+  testCaHandshake,
+} from "../../../cluster/identity/index.ts";
 import { nodeId, nodesConfiguration } from "../../../core/ir/index.ts";
 import { certificatesIn, isIssuedBy, termOf } from "../../../core/lib/index.ts";
 import { defaultTrustDomain, titleOf, warningMs } from "../../../gatewayapi/index.ts";
@@ -11,7 +17,12 @@ import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
 /** A CA's Secret, a typical server and client that it signs for, and whom a forged certificate could impersonate. */
-type CaPurpose = { readonly name: string; readonly server: Subject; readonly client: Subject; readonly holder: string };
+type CaPurpose = {
+  readonly name: string;
+  readonly server: CertificateSubject;
+  readonly client: CertificateSubject;
+  readonly holder: string;
+};
 
 /** Checks the CAs with which the operator signs. No status has them. */
 export const checkAuthorities: DoctorCheck = async (cluster) => {
@@ -41,7 +52,7 @@ async function expectedAuthorities(cluster: ClusterFacts): Promise<readonly CaPu
   const { classes = [] } = (await cluster.served()) ?? {};
   const settings = await Promise.all(classes.map((each) => readClassSettings(each, cluster)));
   const domain = settings.find(({ mesh }) => mesh?.enabled)?.mesh?.identity?.trustDomain ?? defaultTrustDomain;
-  const peer: Subject = { commonName, uris: [nodeId(domain, "test")], use: "both" };
+  const peer: CertificateSubject = { commonName, uris: [nodeId(domain, "test")], use: "both" };
   return [ofOperator, { name: "gatewright-mesh-ca", server: peer, client: peer, holder: "any workload of the mesh" }];
 }
 
@@ -65,7 +76,7 @@ async function diagnoseAuthority(
   if (nowMs >= untilMs) return [error(`${what} expired at ${until}`, advice("renew"))];
 
   const problems: DoctorResult[] = [];
-  const failure = await tryAuthority(trust, purpose.server, purpose.client);
+  const failure = await testCaHandshake(trust, purpose.server, purpose.client);
   if (failure !== undefined) {
     const names = [...(purpose.server.dnsNames ?? []), ...(purpose.client.uris ?? [])].join(" and ");
     const needs = `use a CA that may sign for servers and clients, with names such as ${names}; check its issuers in ca.crt too`;
@@ -84,7 +95,7 @@ async function diagnoseAuthority(
 }
 
 /** The name of a trusted CA above the signing one. A copy of the signing CA, with the same key, does not count. */
-function trustedIssuerOf({ authority, bundle }: Trust, chain: string): string | undefined {
+function trustedIssuerOf({ authority, bundle }: CaTrust, chain: string): string | undefined {
   const { publicKey } = new X509Certificate(authority.certificate);
   const issuer = certificatesIn(bundle).find(
     (pem) =>

@@ -1,4 +1,4 @@
-import { certificateOf, meshPodOf } from "../../../cluster/discovery/index.ts";
+import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { error, orOk, warning } from "../result.ts";
@@ -9,8 +9,8 @@ const reinstall = "apply the manifests of this release, or upgrade the Helm rele
 export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, installation, installedMesh }) => {
   const [installed, mesh] = [await installation(), await installedMesh()];
   if (installed === undefined || mesh === undefined) return [];
-  const nodesWith = (certificate: ReturnType<typeof certificateOf>) => [
-    ...new Set(mesh.pods.filter((pod) => certificateOf(pod) === certificate).map((pod) => meshPodOf(pod).node)),
+  const nodesWith = (certificate: ReturnType<typeof meshCertificateKind>) => [
+    ...new Set(mesh.pods.filter((pod) => meshCertificateKind(pod) === certificate).map((pod) => meshPodOf(pod).node)),
   ];
   const [own, sharing] = [nodesWith("own"), nodesWith("shared")];
   if (own.length + sharing.length === 0) return [];

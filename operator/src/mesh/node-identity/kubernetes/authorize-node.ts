@@ -1,5 +1,5 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { certificateOf, meshPodOf } from "../../../cluster/discovery/index.ts";
+import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { authorizeProxy } from "../../../cluster/identity/index.ts";
 import type { ObjectEvent, RawObject } from "../../../cluster/kubernetes/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
@@ -54,7 +54,7 @@ export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthoriz
         withOwn.delete(event.key);
         nodeOfSharing.delete(event.key);
         if (event.kind === "gone" || !isPod(event.object)) continue;
-        const certificate = certificateOf(event.object);
+        const certificate = meshCertificateKind(event.object);
         if (certificate === "own") withOwn.add(event.key);
         if (certificate === "shared") nodeOfSharing.set(event.key, meshPodOf(event.object).node);
       }

@@ -1,6 +1,6 @@
 import { createPublicKey, type KeyObject } from "node:crypto";
 import { isMeshProxy } from "../../../cluster/discovery/index.ts";
-import { type Identity, isProxy } from "../../../cluster/identity/index.ts";
+import { isProxyCertificate, type OperatorIdentity } from "../../../cluster/identity/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, messageOf, type Sensitive, textOf } from "../../../core/lib/index.ts";
@@ -9,7 +9,7 @@ import { certificateMethod, nodeCommonName, parseCertificateRequest } from "../p
 
 export type CertificateServiceOptions = {
   readonly api: Pick<ApiServer, "request">;
-  readonly identity: Pick<Identity, "certifyProxy">;
+  readonly identity: Pick<OperatorIdentity, "certifyProxy">;
   /** The namespace of the mesh's DaemonSet. */
   readonly namespace: string;
   readonly logger: Logger;
@@ -35,7 +35,7 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
       logger.warn({ peer, reason }, "refused a node's request for a certificate");
       call.end(code, reason);
     };
-    if (!isProxy(nodesConfiguration, certificate?.subjectaltname))
+    if (!isProxyCertificate(nodesConfiguration, certificate?.subjectaltname))
       return refuse(status.permissionDenied, "its certificate was not issued for nodes");
     const request = parseCertificateRequest(message);
     const publicKey = request && parseKey(request.publicKey);

@@ -1,6 +1,6 @@
 // The certificate that all nodes share. A node presents it to ask for a certificate of its own. Nodes of earlier
 // releases have only the shared one.
-import { type Identity, proxyTermOf, type SecretData } from "../../../cluster/identity/index.ts";
+import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../../../cluster/identity/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../../cluster/lease/index.ts";
@@ -20,7 +20,7 @@ const nodeSecretName = "gatewright-node";
 
 export type SharedCertificateOptions = {
   readonly api: ApiServer;
-  readonly identity: Pick<Identity, "proxySecretData" | "onChange">;
+  readonly identity: Pick<OperatorIdentity, "proxySecretData" | "onChange">;
   readonly election: Pick<LeaderElection, "isLeader" | "onChange">;
   readonly logger: Logger;
   readonly controllerName: string;
@@ -55,7 +55,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
       const written = await applyNodeSecret(options, namespace, before);
       // If the watch has reported the Secret during the write, its report is newer and is kept.
       if (data === before) data = written;
-      validity = proxyTermOf(written);
+      validity = proxyRenewalPeriod(written);
     } catch (error) {
       logger.warn({ secret, err: messageOf(error) }, "the nodes' shared certificate cannot be written; trying again");
       if (!isClosed) cancel = systemClock.after(retryMs, update);

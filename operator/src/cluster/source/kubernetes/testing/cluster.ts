@@ -24,9 +24,9 @@ export const filterDefinition = {
 
 const someKinds = ["HTTPFilter", "HTTPRoute", "GRPCRoute", "Service", "Secret", "EndpointSlice", "Namespace"] as const;
 
-export type Cluster = Awaited<ReturnType<typeof startCluster>>;
+export type TestCluster = Awaited<ReturnType<typeof startCluster>>;
 
-/** An API server with a few kinds, and a source that reads them. Pauses are short, and beats wait for the test. */
+/** An API server with a few kinds, and a source that reads them. Delays are short, and beats wait for the test. */
 export async function startCluster() {
   const server = await startHttpServer();
   const api = connectPlainly(server.url);

@@ -28,7 +28,7 @@ export function isOrphanOf(desired: DesiredObject, { metadata }: OwnObject): boo
  * managers. The tool that restored an object manages all of its fields, so without the patch a port would stay when its
  * listener is removed. https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
  */
-export function claimOf(desired: DesiredObject, orphan: OwnObject): object | undefined {
+export function managedFieldsPatch(desired: DesiredObject, orphan: OwnObject): object | undefined {
   if (isAppliedByUs(orphan)) return undefined;
   const { managedFields = [], resourceVersion } = orphan.metadata;
   const [theirs, ofStatus] = [

@@ -7,8 +7,8 @@ import {
   createListWatch,
   type ListWatch,
   type ListWatchOptions,
-  type Namespaces,
   resourcePath,
+  type WatchedNamespaces,
 } from "../../../kubernetes/index.ts";
 import {
   type Clock,
@@ -18,34 +18,34 @@ import {
   type Logger,
   systemClock,
 } from "../../../../core/lib/index.ts";
-import { claimOf, isOrphanOf } from "./adoption.ts";
-import { differences } from "./drift.ts";
+import { isOrphanOf, managedFieldsPatch } from "./adoption.ts";
+import { driftedPaths } from "./drift.ts";
 import {
-  applied,
-  appliedContent,
+  appliedContentHash,
   classLabelOf,
-  contentOf,
-  controllerOf,
+  contentHash,
+  creatingController,
   fieldManager,
-  isOurs,
+  isCreatedFor,
   isOwnObject,
   managedBy,
   type OwnKind,
   type OwnObject,
-  pathOf,
-  refOf,
+  ownObjectPath,
+  ownObjectRef,
+  toApplyBody,
 } from "./object.ts";
-import { createObserved } from "../observed/proxy-parts.ts";
+import { createObservedProxies } from "../observed/proxy-parts.ts";
 import { awaitsReplacement } from "./handover.ts";
-import { ownerState } from "./owner.ts";
+import { fetchOwnerState } from "./owner.ts";
 import { createApplyQueue } from "./queue.ts";
-import { addressed, done, failed, type ApplyResult } from "./result.ts";
+import { type ApplyResult, asAddressFailure, done, failedApplyResult } from "./result.ts";
 import { createNodeAddresses } from "../observed/node-addresses.ts";
 import type { ObservedEnvoys } from "../observed/obstacles.ts";
 import { publicUdpOf } from "../observed/public-udp.ts";
-import { placementOf } from "../observed/proxy-placement.ts";
+import { observedPlacement } from "../observed/proxy-placement.ts";
 import { proxyStateOf } from "../observed/proxy-state.ts";
-import { type Outcome, outcomeOf } from "../status/outcome.ts";
+import { classifyResponse, type RequestResult } from "../status/outcome.ts";
 
 export type ApplierOptions = {
   readonly api: ApiServer;
@@ -81,7 +81,7 @@ export type ApplierOptions = {
   /** How many Gateways are processed at the same time. Default: 8. */
   readonly maxInFlight?: number;
   /** The namespaces to watch. By default, all are watched. */
-  readonly namespaces?: Pick<Namespaces, "watch">;
+  readonly namespaces?: Pick<WatchedNamespaces, "watch">;
   /** Replaces the list-watch in tests. */
   readonly watch?: (
     options: ListWatchOptions,
@@ -89,7 +89,7 @@ export type ApplierOptions = {
 };
 
 /** The objects that a Gateway needs in the cluster. */
-export type Wanted =
+export type DesiredProxyObjects =
   | {
       readonly kind: "objects";
       readonly objects: readonly DesiredObject[];
@@ -115,7 +115,7 @@ export type Applier = {
    * Sets the objects for a Gateway (`namespace/name`). Undefined: none are wanted, and existing ones are deleted unless
    * the Gateway is ours.
    */
-  readonly want: (gateway: string, wanted: Wanted | undefined) => void;
+  readonly want: (gateway: string, wanted: DesiredProxyObjects | undefined) => void;
   /**
    * Checks the objects of all Gateways, and allows unwanted ones to be deleted from now on. Call it once `want` has
    * been called for every Gateway, and when this replica becomes the leader.
@@ -148,39 +148,40 @@ export type ApplierStats = {
   readonly troubled: number;
 };
 
-type Sent = { readonly gateway: string; readonly content: string; readonly tolerated: ReadonlySet<string> };
+type AppliedState = { readonly gateway: string; readonly content: string; readonly tolerated: ReadonlySet<string> };
 
 export function createApplier(options: ApplierOptions): Applier {
   const { api, logger, kinds, isLeader, controllerName, clock = systemClock, now = () => performance.now() } = options;
   const byKind = new Map(kinds.map((kind) => [kind.kind, kind]));
-  const wants = new Map<string, Wanted>();
+  const wants = new Map<string, DesiredProxyObjects>();
   const problems = new Map<string, string>();
   /** Rejected addresses with the reason, by Gateway and `requestKey`. */
   const refused = new Map<string, ReadonlyMap<string, string>>();
-  const told = new Map<string, { readonly placement: Placement; readonly state: ProxyState }>();
+  const lastReported = new Map<string, { readonly placement: Placement; readonly state: ProxyState }>();
   /**
    * What this process has applied, by object reference, and which of its fields the API server changed when it stored
    * them.
    */
-  const sent = new Map<string, Sent>();
+  const sent = new Map<string, AppliedState>();
   /**
-   * For each foreign object that occupies a name which a Gateway needs: that Gateway. The key is the object's `refOf`.
+   * For each foreign object that occupies a name which a Gateway needs: that Gateway. The key is the object's
+   * `ownObjectRef`.
    */
-  const hindered = new Map<string, string>();
+  const troubled = new Map<string, string>();
   const withSecret = new Set<string>();
-  const rivals = createRivals(now);
+  const nameConflicts = createRivals(now);
   const writes: Record<string, number> = {};
   let corrections = 0;
   let isSynced = false;
   let isComplete = false;
 
-  const observed = createObserved(
+  const observed = createObservedProxies(
     controllerName,
     (gateway) => {
       if (observed.partsOf(gateway).secret !== undefined) withSecret.add(gateway);
       else if (withSecret.delete(gateway)) options.onSecretDeleted?.(gateway);
       wake(gateway);
-      tell(gateway);
+      reportState(gateway);
     },
     doubt,
   );
@@ -189,7 +190,7 @@ export function createApplier(options: ApplierOptions): Applier {
     maxInFlight: options.maxInFlight ?? 8,
     mayRun: () => isSynced && isLeader(),
     exists,
-    work: bringAbout,
+    work: reconcileGateway,
     onError: (gateway, error) => logger.error({ gateway, err: error }, "failed to apply the objects of a Gateway"),
   });
 
@@ -202,90 +203,90 @@ export function createApplier(options: ApplierOptions): Applier {
     queue.wake(gateway);
     if (exists(gateway)) return;
     for (const [ref, of] of sent) if (of.gateway === gateway) sent.delete(ref);
-    for (const [ref, of] of hindered) if (of === gateway) hindered.delete(ref);
+    for (const [ref, of] of troubled) if (of === gateway) troubled.delete(ref);
   }
 
   // State of proxies.
 
-  function tell(gateway: string): void {
+  function reportState(gateway: string): void {
     if (!wants.has(gateway)) return;
     const { services, strayServices, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
-    const before = told.get(gateway);
+    const before = lastReported.get(gateway);
     const unusableAddresses = refused.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
     const needsNodes = hasHostPorts || services.some(({ spec }) => spec?.type === "NodePort");
     const nodeAddresses = needsNodes ? nodes.current() : new Map();
     const placement = {
-      ...placementOf({ services, nodeAddresses, readyPods, hasHostPorts, reservedPorts: options.reservedPorts }),
+      ...observedPlacement({ services, nodeAddresses, readyPods, hasHostPorts, reservedPorts: options.reservedPorts }),
       ...(unusableAddresses && { unusableAddresses }),
       ...(mountPaths && { mountPaths }),
       publicUdp: publicUdpOf(services),
     };
     const state = proxyStateOf(workloads, troubles, problems.get(gateway) ?? strayServices[0]);
-    told.set(gateway, { placement, state });
+    lastReported.set(gateway, { placement, state });
     if (before === undefined || !samePlacement(before.placement, placement)) options.onPlacement(gateway, placement);
     if (before === undefined || !deepEqual(before.state, state)) options.onState(gateway, state);
     options.onEnvoys?.(gateway, envoys);
   }
 
-  function noteProblem(gateway: string, problem: string | undefined): void {
+  function recordProblem(gateway: string, problem: string | undefined): void {
     const before = problems.get(gateway);
     if (problem === before) return;
     if (problem === undefined) problems.delete(gateway);
     else problems.set(gateway, problem);
     if (problem === undefined) logger.info({ gateway }, "all objects of the Gateway are applied");
     else logger.warn({ gateway }, problem);
-    tell(gateway);
+    reportState(gateway);
   }
 
-  function noteRefused(gateway: string, next: ReadonlyMap<string, string>): void {
+  function recordRejectedAddresses(gateway: string, next: ReadonlyMap<string, string>): void {
     const before = refused.get(gateway) ?? new Map<string, string>();
     if (deepEqual([...before], [...next])) return;
     if (next.size === 0) refused.delete(gateway);
     else refused.set(gateway, next);
     for (const [request, message] of next) if (before.get(request) !== message) logger.warn({ gateway }, message);
-    tell(gateway);
+    reportState(gateway);
   }
 
   // Changes in the cluster.
 
-  async function bringAbout(gateway: string): Promise<number | undefined> {
+  async function reconcileGateway(gateway: string): Promise<number | undefined> {
     const want = wants.get(gateway);
     if (want?.kind === "keep") return undefined;
     if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
     const { objects = [], addressServices, heldKinds = new Map<string, string>() } = want ?? {};
     const results = [...new Set(heldKinds.values())].map((message): ApplyResult => ({ kind: "failed", message }));
     for (const object of objects.filter(({ kind }) => !heldKinds.has(kind))) {
-      const result = addressed(addressServices, object, await bringAboutObject(gateway, object));
+      const result = asAddressFailure(addressServices, object, await reconcileObject(gateway, object));
       // The Gateway or its namespace is being deleted. No retry is needed, because the watch will report that.
       if (result.kind === "going") return undefined;
       results.push(result);
       // The server is unavailable: stop here.
-      if (result.kind === "failed" && result.message === undefined) return conclude(gateway, results);
+      if (result.kind === "failed" && result.message === undefined) return finishAttempt(gateway, results);
     }
-    const wanted = new Set(objects.map(({ kind, metadata }) => refOf(kind, metadata.namespace, metadata.name)));
+    const wanted = new Set(objects.map(({ kind, metadata }) => ownObjectRef(kind, metadata.namespace, metadata.name)));
     // After a switch between Deployment and DaemonSet, the old workload stays until the new one has enough pods. That
     // needs no retry, because the watch reports when the pods are there.
     const kept = awaitsReplacement(objects, observed.partsOf(gateway).workloads);
     for (const ref of observed.ownedBy(gateway))
       if (!wanted.has(ref) && !kept(ref)) results.push(await remove(gateway, ref));
     for (const [ref, of] of sent) if (of.gateway === gateway && !wanted.has(ref)) sent.delete(ref);
-    return conclude(gateway, results);
+    return finishAttempt(gateway, results);
   }
 
   /** Returns how long to wait before the next attempt; undefined if nothing is left to do. */
-  function conclude(gateway: string, results: readonly ApplyResult[]): number | undefined {
+  function finishAttempt(gateway: string, results: readonly ApplyResult[]): number | undefined {
     // A replica that is no longer the leader has left work undone, which is not a failure.
     if (!isLeader()) return undefined;
-    noteRefused(
+    recordRejectedAddresses(
       gateway,
       new Map(results.flatMap((result) => (result.kind === "unaddressed" ? [[result.request, result.message]] : []))),
     );
     const failures = results.filter((result) => result.kind === "failed");
     const messages = failures.flatMap(({ message }) => message ?? []);
     // While the server is unavailable, the last problem stays.
-    if (messages.length > 0) noteProblem(gateway, messages.join("; "));
-    else if (failures.length === 0) noteProblem(gateway, undefined);
+    if (messages.length > 0) recordProblem(gateway, messages.join("; "));
+    else if (failures.length === 0) recordProblem(gateway, undefined);
     if (failures.length > 0) {
       const asked = Math.max(0, ...failures.map(({ retryAfterMs = 0 }) => retryAfterMs));
       return Math.max(asked, queue.nextRetryMs(gateway, messages.length > 0));
@@ -296,61 +297,61 @@ export function createApplier(options: ApplierOptions): Applier {
     return waits.length === 0 ? undefined : Math.min(...waits);
   }
 
-  async function bringAboutObject(gateway: string, desired: DesiredObject): Promise<ApplyResult> {
-    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+  async function reconcileObject(gateway: string, desired: DesiredObject): Promise<ApplyResult> {
+    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const current = observed.get(ref) ?? (await find(desired));
     if (current !== undefined && !isOwnObject(current)) return current;
-    if (current !== undefined && !isOurs(current, gateway)) return adopt(gateway, desired, current);
-    hindered.delete(ref);
+    if (current !== undefined && !isCreatedFor(current, gateway)) return adopt(gateway, desired, current);
+    troubled.delete(ref);
     // This object is being deleted, so skip it. When it is gone, the watch starts another attempt, which creates it.
     if (current?.metadata.deletionTimestamp !== undefined) return done;
-    const content = contentOf(desired);
+    const content = contentHash(desired);
     const before = sent.get(ref);
     if (current === undefined && before !== undefined) {
-      const owner = await ownerState(api, desired);
+      const owner = await fetchOwnerState(api, desired);
       if (owner.kind === "going") return owner;
-      if (owner.kind === "unavailable") return failed("the Gateway cannot be read", owner);
+      if (owner.kind === "unavailable") return failedApplyResult("the Gateway cannot be read", owner);
     }
-    if (current !== undefined && appliedContent(current) === content && observed.get(ref) !== undefined) {
+    if (current !== undefined && appliedContentHash(current) === content && observed.get(ref) !== undefined) {
       const changed = changesOf(desired, current).filter((path) => !before?.tolerated.has(path));
       if (changed.length === 0) return done;
-      return correct(gateway, desired, current, changed.join(", "));
+      return revertDrift(gateway, desired, current, changed.join(", "));
     }
     if (before?.content !== content) return apply(gateway, desired, current);
-    return correct(gateway, desired, current, current === undefined ? "deleted" : "metadata");
+    return revertDrift(gateway, desired, current, current === undefined ? "deleted" : "metadata");
   }
 
   /** Makes the Gateway the owner of an existing object, unless that object is somebody else's. */
   async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<ApplyResult> {
-    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     if (!isOrphanOf(desired, found) || !isOfController(found)) {
-      hindered.set(ref, gateway);
+      troubled.set(ref, gateway);
       return {
         kind: "failed",
         message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename that object or the Gateway`,
       };
     }
     // An object also loses its owner when a Gateway is deleted with `--cascade=orphan`. It must not be adopted then.
-    const owner = await ownerState(api, desired);
+    const owner = await fetchOwnerState(api, desired);
     if (owner.kind === "going") return owner;
-    if (owner.kind === "unavailable") return failed("the Gateway cannot be read", owner);
-    const body = claimOf(desired, found);
-    const path = pathOf(kindOf(desired), desired.metadata);
+    if (owner.kind === "unavailable") return failedApplyResult("the Gateway cannot be read", owner);
+    const body = managedFieldsPatch(desired, found);
+    const path = ownObjectPath(kindOf(desired), desired.metadata);
     const claim = body && (await write({ method: "PATCH", path, contentType: "application/merge-patch+json", body }));
-    if (claim !== undefined && claim.kind !== "done") return failed(`${ref} cannot be adopted`, claim);
+    if (claim !== undefined && claim.kind !== "done") return failedApplyResult(`${ref} cannot be adopted`, claim);
     logger.info({ object: ref }, "adopting an object without an owner");
     return apply(gateway, desired, found);
   }
 
   /** Reverts an external change to an object. */
-  async function correct(
+  async function revertDrift(
     gateway: string,
     desired: DesiredObject,
     current: OwnObject | undefined,
     what: string,
   ): Promise<ApplyResult> {
-    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
-    const delayMs = rivals.delayOf(ref);
+    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const delayMs = nameConflicts.delayOf(ref);
     if (delayMs > 0) return { kind: "wait", delayMs };
     const version = current?.metadata.resourceVersion;
     const result = await apply(gateway, desired, current);
@@ -358,7 +359,7 @@ export function createApplier(options: ApplierOptions): Applier {
     // external change to count.
     if (result.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return result;
     corrections++;
-    rivals.note(ref);
+    nameConflicts.note(ref);
     logger.warn({ object: ref, what, by: lastManager(current) }, "reverted an external change to a managed object");
     return result;
   }
@@ -366,34 +367,34 @@ export function createApplier(options: ApplierOptions): Applier {
   /** Looks for an object that the watch does not show: it does not exist or lacks our label. */
   async function find(desired: DesiredObject): Promise<OwnObject | ApplyResult | undefined> {
     const kind = kindOf(desired);
-    const outcome = await outcomeOf(api.request({ method: "GET", path: pathOf(kind, desired.metadata) }));
+    const outcome = await classifyResponse(api.request({ method: "GET", path: ownObjectPath(kind, desired.metadata) }));
     if (outcome.kind === "gone") return undefined;
-    if (outcome.kind !== "done") return failed(`${desired.kind} cannot be read`, outcome);
+    if (outcome.kind !== "done") return failedApplyResult(`${desired.kind} cannot be read`, outcome);
     return isOwnObject(outcome.object) ? outcome.object : undefined;
   }
 
   async function apply(gateway: string, desired: DesiredObject, current: OwnObject | undefined): Promise<ApplyResult> {
-    const ref = refOf(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const outcome = await write({
       method: "PATCH",
-      path: pathOf(kindOf(desired), desired.metadata),
+      path: ownObjectPath(kindOf(desired), desired.metadata),
       query: { fieldManager, force: true },
       contentType: "application/apply-patch+yaml",
-      body: applied(desired, current),
+      body: toApplyBody(desired, current),
     });
     if (outcome === undefined) return done;
     if (outcome.kind !== "done") {
       if (outcome.kind === "forbidden" && outcome.ofEndingNamespace) return { kind: "going" };
-      if (outcome.kind === "conflict") await lookAgain(ref, desired);
-      return failed(`${ref} cannot be applied`, outcome);
+      if (outcome.kind === "conflict") await refetch(ref, desired);
+      return failedApplyResult(`${ref} cannot be applied`, outcome);
     }
     const { object } = outcome;
-    sent.set(ref, { gateway, content: contentOf(desired), tolerated: new Set(changesOf(desired, object)) });
-    if (isOwnObject(object)) observed.takeAnswer(desired.kind, object);
-    const maker = current && controllerOf(current);
-    if (maker !== undefined && maker !== controllerName)
+    sent.set(ref, { gateway, content: contentHash(desired), tolerated: new Set(changesOf(desired, object)) });
+    if (isOwnObject(object)) observed.takeResponse(desired.kind, object);
+    const creator = current && creatingController(current);
+    if (creator !== undefined && creator !== controllerName)
       logger.info(
-        { object: ref, from: maker },
+        { object: ref, from: creator },
         "took over from another controller, because the Gateway's class has changed",
       );
     logger.debug({ object: ref }, current === undefined ? "made" : "applied");
@@ -401,26 +402,28 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   /** Reads an object again that has changed since the watch last reported it. */
-  async function lookAgain(ref: string, desired: DesiredObject): Promise<void> {
+  async function refetch(ref: string, desired: DesiredObject): Promise<void> {
     const found = await find(desired);
     if (found === undefined) observed.forget(ref);
-    else if (isOwnObject(found)) observed.takeAnswer(desired.kind, found);
+    else if (isOwnObject(found)) observed.takeResponse(desired.kind, found);
   }
 
   async function remove(gateway: string, ref: string): Promise<ApplyResult> {
     const object = observed.get(ref);
     const kind = byKind.get(ref.slice(0, ref.indexOf(" ")));
-    if (object === undefined || kind === undefined || !isOurs(object, gateway) || !isOfController(object)) return done;
+    if (object === undefined || kind === undefined || !isCreatedFor(object, gateway) || !isOfController(object))
+      return done;
     const { uid, resourceVersion, deletionTimestamp } = object.metadata;
     if (deletionTimestamp !== undefined) return done;
     const outcome = await write({
       method: "DELETE",
-      path: pathOf(kind, object.metadata),
+      path: ownObjectPath(kind, object.metadata),
       // The preconditions make the deletion fail if another controller has just taken over the Gateway and this object.
       body: { propagationPolicy: "Background", preconditions: { uid, resourceVersion } },
     });
     if (outcome === undefined) return done;
-    if (outcome.kind !== "done" && outcome.kind !== "gone") return failed(`${ref} cannot be deleted`, outcome);
+    if (outcome.kind !== "done" && outcome.kind !== "gone")
+      return failedApplyResult(`${ref} cannot be deleted`, outcome);
     // If a finalizer delays the deletion, the watch will show the object again.
     observed.forget(ref);
     logger.info({ object: ref }, "deleted an object that is no longer needed");
@@ -431,14 +434,14 @@ export function createApplier(options: ApplierOptions): Applier {
    * Whether an object belongs to this controller. One without the annotation belongs to the controller of its class.
    */
   function isOfController(object: OwnObject): boolean {
-    const controller = controllerOf(object);
+    const controller = creatingController(object);
     return controller === undefined ? options.isOwnClass(classLabelOf(object) ?? "") : controller === controllerName;
   }
 
   /** Returns undefined if this replica is no longer the leader. */
-  async function write(request: ApiRequest): Promise<Outcome | undefined> {
+  async function write(request: ApiRequest): Promise<RequestResult | undefined> {
     if (!isLeader()) return undefined;
-    const outcome = await outcomeOf(api.request(request));
+    const outcome = await classifyResponse(api.request(request));
     writes[outcome.kind] = (writes[outcome.kind] ?? 0) + 1;
     return outcome;
   }
@@ -458,7 +461,7 @@ export function createApplier(options: ApplierOptions): Applier {
     clock,
     watch,
     onChange: () => {
-      for (const gateway of wants.keys()) tell(gateway);
+      for (const gateway of wants.keys()) reportState(gateway);
     },
   });
   const selectors = { labelSelector: `${managedBy.name}=${managedBy.value}` };
@@ -501,7 +504,7 @@ export function createApplier(options: ApplierOptions): Applier {
     isSynced = true;
     for (const gateway of wants.keys()) {
       queue.wake(gateway);
-      tell(gateway);
+      reportState(gateway);
     }
     queue.resume();
     resolveSynced();
@@ -514,13 +517,13 @@ export function createApplier(options: ApplierOptions): Applier {
         wants.delete(gateway);
         problems.delete(gateway);
         refused.delete(gateway);
-        if (told.delete(gateway)) {
+        if (lastReported.delete(gateway)) {
           options.onPlacement(gateway, undefined);
           options.onState(gateway, undefined);
         }
       } else {
         wants.set(gateway, wanted);
-        if (isSynced) tell(gateway);
+        if (isSynced) reportState(gateway);
       }
       wake(gateway);
     },
@@ -529,8 +532,8 @@ export function createApplier(options: ApplierOptions): Applier {
       for (const gateway of new Set([...wants.keys(), ...observed.gateways()])) queue.wake(gateway);
     },
     noteGone: (kind, key) => {
-      const gateway = hindered.get(`${kind} ${key}`);
-      if (hindered.delete(`${kind} ${key}`) && gateway !== undefined) queue.wake(gateway);
+      const gateway = troubled.get(`${kind} ${key}`);
+      if (troubled.delete(`${kind} ${key}`) && gateway !== undefined) queue.wake(gateway);
     },
     secretData: (gateway) => observed.partsOf(gateway).secret?.data,
     service: observed.service,
@@ -549,7 +552,7 @@ export function createApplier(options: ApplierOptions): Applier {
  * lack them.
  */
 const changesOf = (desired: DesiredObject, object: unknown): readonly string[] =>
-  differences({ ...desired, apiVersion: undefined, kind: undefined }, object);
+  driftedPaths({ ...desired, apiVersion: undefined, kind: undefined }, object);
 
 const samePlacement = (left: Placement, right: Placement): boolean =>
   deepEqual(left.addresses, right.addresses) &&

@@ -3,7 +3,7 @@ import { type ApiServer, resourcePath } from "../../../kubernetes/index.ts";
 import type { Clock, Logger } from "../../../../core/lib/index.ts";
 import type { Change } from "../../../../core/store/index.ts";
 import { createApplyQueue } from "./queue.ts";
-import { outcomeOf } from "../status/outcome.ts";
+import { classifyResponse } from "../status/outcome.ts";
 
 export type ClassFinalizersOptions = {
   readonly api: ApiServer;
@@ -33,13 +33,13 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
   const uses = new Map<string, number>();
   /** Whether all Gateways are known. Until then, any class may be in use. */
   let isComplete = false;
-  let isTold = false;
+  let hasWarned = false;
   const queue = createApplyQueue({
     clock,
     maxInFlight: 1,
     mayRun: () => isComplete && isLeader(),
     exists: (name) => classes.has(name),
-    work: bringAbout,
+    work: reconcileClass,
     onError: (gatewayClass, error) =>
       logger.error({ gatewayClass, err: error }, "failed to write the finalizer; this is a bug"),
   });
@@ -61,7 +61,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
     count(name, 1);
   }
 
-  async function bringAbout(name: string): Promise<number | undefined> {
+  async function reconcileClass(name: string): Promise<number | undefined> {
     const found = classes.get(name);
     if (found?.spec.controllerName !== controllerName) return undefined;
     const { finalizers = [], resourceVersion, deletionTimestamp } = found.metadata;
@@ -69,7 +69,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
     // An object that is being deleted takes no new finalizers.
     if (finalizers.includes(finalizer) === isInUse || (isInUse && deletionTimestamp !== undefined)) return undefined;
     const others = finalizers.filter((each) => each !== finalizer);
-    const outcome = await outcomeOf(
+    const outcome = await classifyResponse(
       api.request({
         method: "PATCH",
         path: resourcePath({ group: "gateway.networking.k8s.io", version: "v1", plural: "gatewayclasses", name }),
@@ -80,8 +80,8 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
     );
     if (outcome.kind === "done" || outcome.kind === "gone") return undefined;
     if (outcome.kind === "conflict") return queue.nextRetryMs(name, false);
-    if (outcome.kind !== "unavailable" && !isTold) {
-      isTold = true;
+    if (outcome.kind !== "unavailable" && !hasWarned) {
+      hasWarned = true;
       logger.warn(
         { gatewayClass: name, err: outcome.message },
         "cannot add the finalizer to a GatewayClass in use: the class could be deleted before its Gateways",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { differences } from "./drift.ts";
+import { driftedPaths } from "./drift.ts";
 
 describe("differences()", () => {
   const desired = {
@@ -25,23 +25,23 @@ describe("differences()", () => {
         ],
       },
     };
-    assert.deepEqual(differences(desired, observed), []);
+    assert.deepEqual(driftedPaths(desired, observed), []);
   });
 
   it("ignores different forms of the same quantity", () => {
     const resources = (cpu: string, memory: string) => ({ resources: { requests: { cpu }, limits: { memory } } });
-    assert.deepEqual(differences(resources("0.5", "1024Mi"), resources("500m", "1Gi")), []);
-    assert.deepEqual(differences(resources("0.5", "1G"), resources("400m", "1Gi")), [
+    assert.deepEqual(driftedPaths(resources("0.5", "1024Mi"), resources("500m", "1Gi")), []);
+    assert.deepEqual(driftedPaths(resources("0.5", "1G"), resources("400m", "1Gi")), [
       "resources.requests.cpu",
       "resources.limits.memory",
     ]);
-    assert.deepEqual(differences({ labels: { a: "1024" } }, { labels: { a: "1Ki" } }), ["labels.a"]);
+    assert.deepEqual(driftedPaths({ labels: { a: "1024" } }, { labels: { a: "1Ki" } }), ["labels.a"]);
   });
 
   it("ignores tolerations that a platform adds, but not a removed one", () => {
     const pod = (...keys: readonly string[]) => ({ spec: { tolerations: keys.map((key) => ({ key })) } });
-    assert.deepEqual(differences(pod("ours"), pod("theirs", "ours")), []);
-    assert.deepEqual(differences(pod("ours"), pod("theirs")), ["spec.tolerations"]);
+    assert.deepEqual(driftedPaths(pod("ours"), pod("theirs", "ours")), []);
+    assert.deepEqual(driftedPaths(pod("ours"), pod("theirs")), ["spec.tolerations"]);
   });
 
   it("returns the paths of missing and different values", () => {
@@ -49,7 +49,7 @@ describe("differences()", () => {
       spec: { type: "B", containers: [{ name: "envoy", args: ["-c"] }], list: ["b", "a"], empty: "x" },
       metadata: { ownerReferences: [] },
     };
-    assert.deepEqual(differences(desired, observed), [
+    assert.deepEqual(driftedPaths(desired, observed), [
       "spec.type",
       "spec.containers[envoy].args",
       "spec.containers[envoy].env",
@@ -58,6 +58,6 @@ describe("differences()", () => {
       "spec.empty",
       "metadata.ownerReferences[1]",
     ]);
-    assert.deepEqual(differences(desired, undefined), [""]);
+    assert.deepEqual(driftedPaths(desired, undefined), [""]);
   });
 });

@@ -4,12 +4,12 @@ import { parseQuantity } from "../../../../core/lib/index.ts";
  * Returns the paths at which an object lacks a desired value or has another one. Additional fields are ignored. List
  * items are matched by name if they have one, otherwise by index.
  */
-export function differences(desired: unknown, observed: unknown, path = ""): readonly string[] {
+export function driftedPaths(desired: unknown, observed: unknown, path = ""): readonly string[] {
   if (Array.isArray(desired)) return differencesOfLists(desired, observed, path);
   if (typeof desired === "object" && desired !== null) {
     if (typeof observed !== "object" || observed === null) return [path];
     return Object.entries(desired).flatMap(([name, value]) =>
-      differences(value, Reflect.get(observed, name), path === "" ? name : `${path}.${name}`),
+      driftedPaths(value, Reflect.get(observed, name), path === "" ? name : `${path}.${name}`),
     );
   }
   return desired === undefined || Object.is(desired, observed) || isSameAmount(desired, observed, path) ? [] : [path];
@@ -29,23 +29,23 @@ function differencesOfLists(desired: readonly unknown[], observed: unknown, path
   // Platforms add tolerations and spread constraints of their own. We accept those, since removing them would restart
   // the pods each time.
   if (/\.(tolerations|topologySpreadConstraints)$/.test(path))
-    return desired.every((value) => list.some((item) => differences(value, item).length === 0)) ? [] : [path];
-  if (!desired.every((value) => nameOf(value) !== undefined))
+    return desired.every((value) => list.some((item) => driftedPaths(value, item).length === 0)) ? [] : [path];
+  if (!desired.every((value) => mergeKeyOf(value) !== undefined))
     return list.length === desired.length
-      ? desired.flatMap((value, index) => differences(value, list[index], `${path}[${index}]`))
+      ? desired.flatMap((value, index) => driftedPaths(value, list[index], `${path}[${index}]`))
       : [path];
   return desired.flatMap((value) => {
-    const name = nameOf(value);
-    return differences(
+    const name = mergeKeyOf(value);
+    return driftedPaths(
       value,
-      list.find((candidate) => nameOf(candidate) === name),
+      list.find((candidate) => mergeKeyOf(candidate) === name),
       `${path}[${name}]`,
     );
   });
 }
 
 /** The name of a container, port, volume or variable, or the uid of an owner. */
-function nameOf(value: unknown): string | undefined {
+function mergeKeyOf(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const name: unknown = Reflect.get(value, "uid") ?? Reflect.get(value, "name");
   return typeof name === "string" ? name : undefined;

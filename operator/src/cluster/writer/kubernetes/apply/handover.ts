@@ -2,9 +2,9 @@ import { type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
 import { isWorkloadKind, type Workload } from "../observed/workload.ts";
 
 /**
- * For a switch between Deployment and DaemonSet: returns a function that tells whether a reference names the old
- * workload, and that workload must still stay. It stays until the new one has all its pods available, or as many as the
- * old one has ready.
+ * For a switch between Deployment and DaemonSet: returns a test for whether a reference names the old workload, and
+ * that workload must still stay. It stays until the new one has all its pods available, or as many as the old one has
+ * ready.
  */
 export function awaitsReplacement(
   objects: readonly DesiredObject[],

@@ -35,10 +35,12 @@ const classLabel = "gateway.networking.k8s.io/gateway-class-name";
 /** The annotation with the hash of the applied content, so that a new process knows whether anything has changed. */
 const contentAnnotation = "gatewright.dev/content";
 
-export const refOf = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
+export const ownObjectRef = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
 
-export const pathOf = ({ group, version, plural }: OwnKind, { namespace, name }: DesiredObject["metadata"]): string =>
-  resourcePath({ group, version, plural, namespace, name });
+export const ownObjectPath = (
+  { group, version, plural }: OwnKind,
+  { namespace, name }: DesiredObject["metadata"],
+): string => resourcePath({ group, version, plural, namespace, name });
 
 export function isOwnObject(value: unknown): value is OwnObject {
   if (typeof value !== "object" || value === null || !("metadata" in value)) return false;
@@ -55,7 +57,7 @@ const ownerGroup = "gateway.networking.k8s.io";
  * The Gateway that owns an object, as `namespace/name`. The owner's uid is ignored, so a new Gateway takes over the
  * objects of an earlier one with the same name.
  */
-export function gatewayOf({ metadata }: OwnObject): string | undefined {
+export function owningGateway({ metadata }: OwnObject): string | undefined {
   const owner = metadata.ownerReferences?.find(
     ({ apiVersion, kind }) => kind === "Gateway" && apiVersion.startsWith(`${ownerGroup}/`),
   );
@@ -66,23 +68,23 @@ export function gatewayOf({ metadata }: OwnObject): string | undefined {
  * Whether we created the object for this Gateway. Other controllers may create objects that a Gateway owns, even with
  * the same name.
  */
-export function isOurs(object: OwnObject, gateway: string): boolean {
+export function isCreatedFor(object: OwnObject, gateway: string): boolean {
   const isMarked = object.metadata.labels?.[managedBy.name] === managedBy.value || isAppliedByUs(object);
-  return isMarked && gatewayOf(object) === gateway;
+  return isMarked && owningGateway(object) === gateway;
 }
 
 export const isAppliedByUs = ({ metadata: { managedFields = [] } }: OwnObject): boolean =>
   managedFields.some(({ manager, operation }) => manager === fieldManager && operation === "Apply");
 
 /** The controller that created an object; undefined if it has no annotation. */
-export const controllerOf = ({ metadata }: OwnObject): string | undefined =>
+export const creatingController = ({ metadata }: OwnObject): string | undefined =>
   metadata.annotations?.[controllerAnnotation];
 
 /** The class of the object's Gateway, as a label value. */
 export const classLabelOf = ({ metadata }: OwnObject): string | undefined => metadata.labels?.[classLabel];
 
 /** A hash of the desired content. */
-export const contentOf = (desired: DesiredObject): string =>
+export const contentHash = (desired: DesiredObject): string =>
   createHash("sha256").update(JSON.stringify(desired, sorted)).digest("hex").slice(0, 16);
 
 const sorted = (_: string, value: unknown): unknown =>
@@ -94,19 +96,19 @@ const sorted = (_: string, value: unknown): unknown =>
  * The body of an apply request: the desired object, annotated with the hash of its content. If the object exists, the
  * body has its uid, so that the request fails if another object has taken its name.
  */
-export function applied(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
+export function toApplyBody(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
   const { annotations = {} }: ObjectMeta = desired.metadata;
   return {
     ...withCarriedReplicas(desired, current),
     metadata: {
       ...desired.metadata,
       ...(current && { uid: current.metadata.uid }),
-      annotations: { ...annotations, [contentAnnotation]: contentOf(desired) },
+      annotations: { ...annotations, [contentAnnotation]: contentHash(desired) },
     },
   } as DesiredObject;
 }
 
-export const appliedContent = ({ metadata }: OwnObject): string | undefined =>
+export const appliedContentHash = ({ metadata }: OwnObject): string | undefined =>
   metadata.annotations?.[contentAnnotation];
 
 /**

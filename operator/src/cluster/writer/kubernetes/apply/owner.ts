@@ -1,26 +1,26 @@
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { type ApiServer, resourcePath } from "../../../kubernetes/index.ts";
 import { type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
-import { type Outcome, outcomeOf } from "../status/outcome.ts";
+import { classifyResponse, type RequestResult } from "../status/outcome.ts";
 
 /** Whether the Gateway that owns an object still exists. */
 export type OwnerState =
   | { readonly kind: "there" }
   /** The Gateway was deleted or replaced, which the watch will report. */
   | { readonly kind: "going" }
-  | Extract<Outcome, { readonly kind: "unavailable" }>;
+  | Extract<RequestResult, { readonly kind: "unavailable" }>;
 
 /**
  * Finds out whether an object's Gateway still exists. It asks the API server, because the garbage collector may delete
  * the Gateway's objects before the watch reports that the Gateway was deleted. Such objects must not be created again.
  */
-export async function ownerState(api: ApiServer, { metadata }: DesiredObject): Promise<OwnerState> {
+export async function fetchOwnerState(api: ApiServer, { metadata }: DesiredObject): Promise<OwnerState> {
   const { namespace, ownerReferences }: ObjectMeta = metadata;
   const owner = ownerReferences?.find(({ kind }) => kind === "Gateway");
   if (owner === undefined || namespace === undefined) return { kind: "there" };
   const [group = "", version = ""] = owner.apiVersion.split("/");
   const path = resourcePath({ group, version, plural: "gateways", namespace, name: owner.name });
-  const outcome = await outcomeOf(api.request({ method: "GET", path }));
+  const outcome = await classifyResponse(api.request({ method: "GET", path }));
   switch (outcome.kind) {
     case "done": {
       const found = fieldOf(outcome.object, "metadata");

@@ -29,8 +29,8 @@ export type ApplyQueue = {
   readonly close: () => Promise<void>;
 };
 
-const retry = { firstMs: 500, maxMs: 30_000 };
-const help = { firstMs: 5_000, maxMs: 300_000 };
+const retryBackoff = { firstMs: 500, maxMs: 30_000 };
+const userErrorBackoff = { firstMs: 5_000, maxMs: 300_000 };
 
 export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
   const { clock, maxInFlight, mayRun, exists = () => true, work, onError } = options;
@@ -101,7 +101,7 @@ export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
   function nextRetryMs(key: string, needsHelp: boolean): number {
     const count = failures.get(key) ?? 0;
     failures.set(key, count + 1);
-    return growingPause(count, needsHelp ? help : retry);
+    return growingPause(count, needsHelp ? userErrorBackoff : retryBackoff);
   }
 
   return {

@@ -1,5 +1,5 @@
 import type { DesiredObject } from "../../../../core/lib/index.ts";
-import type { Outcome } from "../status/outcome.ts";
+import type { RequestResult } from "../status/outcome.ts";
 
 /** The result of processing one object. */
 export type ApplyResult =
@@ -18,7 +18,7 @@ export const done: ApplyResult = { kind: "done" };
  * Reports a failed Service as a missing address instead, if the Service exists only for that address. `services` maps
  * the names of such Services to their `requestKey`.
  */
-export function addressed(
+export function asAddressFailure(
   services: ReadonlyMap<string, string> | undefined,
   { kind, metadata }: DesiredObject,
   result: ApplyResult,
@@ -29,7 +29,10 @@ export function addressed(
 }
 
 /** The result of a write that has failed. A failure without a message is the server's fault, not the user's. */
-export function failed(what: string, outcome: Exclude<Outcome, { readonly kind: "done" }>): ApplyResult {
+export function failedApplyResult(
+  what: string,
+  outcome: Exclude<RequestResult, { readonly kind: "done" }>,
+): ApplyResult {
   switch (outcome.kind) {
     case "unavailable":
       return {

@@ -165,7 +165,7 @@ describe("createEventRecorder()", () => {
     await recorder.close();
   });
 
-  it("pauses if events are forbidden, and logs that once", async () => {
+  it("backs off if events are forbidden, and logs that once", async () => {
     const { time, write, api, log, recorder } = begin();
     const stop = api.intercept(() => failure(403, "Forbidden", "cannot create resource events"));
     for (let i = 0; i < 100; i++) {

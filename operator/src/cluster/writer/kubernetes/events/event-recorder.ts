@@ -1,20 +1,19 @@
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
+import type { Clock, Logger } from "../../../../core/lib/index.ts";
 import {
   apiFailure,
   type ApiRequest,
   type ApiResponse,
   type ApiServer,
   ApiUnreachableError,
-  isOfEndingNamespace,
+  isNamespaceTerminating,
   isSuccess,
   resourcePath,
 } from "../../../kubernetes/index.ts";
-import type { Clock, Logger } from "../../../../core/lib/index.ts";
 import { formatMicroTime } from "../../time.ts";
-import { FairQueue } from "./fair-queue.ts";
-import { type Happening, happeningsIn } from "./transitions.ts";
-import { qualifiedName } from "./qualified-name.ts";
 import type { StatusWrite } from "../status/status-writer.ts";
+import { FairQueue } from "./fair-queue.ts";
+import { type EventContent, eventsForStatusChange } from "./transitions.ts";
 
 export type EventRecorderOptions = {
   readonly api: ApiServer;
@@ -38,7 +37,7 @@ export type EventRecorderOptions = {
 export type EventRecorder = {
   readonly record: (write: StatusWrite) => void;
   /** Records an event that does not come from a change of status. */
-  readonly tell: (object: Regarding, happening: Happening) => void;
+  readonly tell: (object: Regarding, content: EventContent) => void;
   readonly stats: () => EventRecorderStats;
   readonly close: () => Promise<void>;
 };
@@ -62,7 +61,7 @@ const maxWaiting = 200;
  * How long we write no events in a namespace after a 403. Other namespaces go on, since the cause may be a policy of
  * that namespace alone.
  */
-const pauseMs = 300_000;
+const forbiddenBackoffMs = 300_000;
 const requestTimeoutMs = 10_000;
 const maxNameLength = 253;
 
@@ -71,54 +70,55 @@ type Series = {
   readonly namespace: string;
   readonly path: string;
   count: number;
-  told: number;
+  writtenCount: number;
   last: Date;
   cancel: () => void;
 };
 
 /** A request, and what to do if it fails. */
-type Job = { readonly namespace: string; readonly request: ApiRequest; readonly giveUp: () => void };
+type EventRequest = { readonly namespace: string; readonly request: ApiRequest; readonly giveUp: () => void };
 
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
   const { api, controllerName, isLeader, logger, clock } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
   const reportingController = qualifiedName(controllerName);
   const series = new Map<string, Series>();
-  const waiting = new FairQueue<Job>(maxWaiting);
-  /** When the pause of each namespace ends. */
-  const pauses = new Map<string, number>();
+  const waiting = new FairQueue<EventRequest>(maxWaiting);
+  /** When the backoff of each namespace ends. */
+  const blockedUntilMs = new Map<string, number>();
   let work: Promise<void> | undefined;
   let cancelRefill: (() => void) | undefined;
   let tokens = burst;
   let filledMs = monotonicMs();
-  let toldProblem = "";
-  let toldDroppedMs = -Infinity;
+  let loggedProblem = "";
+  let loggedDropAtMs = -Infinity;
   const stats = { written: 0, dropped: 0, failed: 0 };
 
   function record(write: StatusWrite): void {
-    for (const each of happeningsIn(write.before, write.after, controllerName, write.problems)) tell(write, each);
+    for (const each of eventsForStatusChange(write.before, write.after, controllerName, write.problems))
+      recordEvent(write, each);
   }
 
-  function tell(object: Regarding, happening: Happening): void {
+  function recordEvent(object: Regarding, content: EventContent): void {
     if (!isLeader()) return;
-    const key = JSON.stringify([object.uid, happening.type, happening.action, happening.reason, happening.note]);
+    const key = JSON.stringify([object.uid, content.type, content.action, content.reason, content.note]);
     const known = series.get(key);
-    if (known === undefined) return begin(key, object, happening);
+    if (known === undefined) return begin(key, object, content);
     known.count++;
     known.last = options.now();
   }
 
-  function begin(key: string, object: Regarding, happening: Happening): void {
-    const event = eventOf(object, happening);
+  function begin(key: string, object: Regarding, content: EventContent): void {
+    const event = eventOf(object, content);
     const { namespace, name } = event.metadata;
     const collection = { group: "events.k8s.io", version: "v1", plural: "events", namespace };
     series.set(key, {
       namespace,
       path: resourcePath({ ...collection, name }),
       count: 1,
-      told: 1,
+      writtenCount: 1,
       last: options.now(),
-      cancel: clock.after(seriesMs, () => tellCount(key)),
+      cancel: clock.after(seriesMs, () => writeSeriesCount(key)),
     });
     send({
       namespace,
@@ -132,13 +132,13 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     series.delete(key);
   }
 
-  function tellCount(key: string): void {
+  function writeSeriesCount(key: string): void {
     const known = series.get(key);
     if (known === undefined) return;
-    if (known.count === known.told) return end(key);
+    if (known.count === known.writtenCount) return end(key);
     const { namespace, path, count, last } = known;
-    known.told = count;
-    known.cancel = clock.after(seriesMs, () => tellCount(key));
+    known.writtenCount = count;
+    known.cancel = clock.after(seriesMs, () => writeSeriesCount(key));
     const body = { series: { count, lastObservedTime: formatMicroTime(last) } };
     send({
       namespace,
@@ -147,7 +147,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     });
   }
 
-  function eventOf({ apiVersion, kind, key, uid, resourceVersion }: Regarding, happening: Happening) {
+  function eventOf({ apiVersion, kind, key, uid, resourceVersion }: Regarding, content: EventContent) {
     const slash = key.indexOf("/");
     const name = key.slice(slash + 1);
     const namespace = slash === -1 ? undefined : key.slice(0, slash);
@@ -161,25 +161,25 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
         name: `${name.slice(0, maxNameLength - suffix.length).replace(/[^a-z0-9]+$/, "")}${suffix}`,
       },
       eventTime: formatMicroTime(options.now()),
-      type: happening.type,
-      action: happening.action,
-      reason: happening.reason,
-      note: happening.note,
+      type: content.type,
+      action: content.action,
+      reason: content.reason,
+      note: content.note,
       regarding: { apiVersion, kind, name, uid, resourceVersion, ...(namespace !== undefined && { namespace }) },
       reportingController,
       reportingInstance: options.instance.slice(0, 128),
     };
   }
 
-  function send(job: Job): void {
-    if (monotonicMs() < (pauses.get(job.namespace) ?? -Infinity)) return job.giveUp();
-    pauses.delete(job.namespace);
+  function send(job: EventRequest): void {
+    if (monotonicMs() < (blockedUntilMs.get(job.namespace) ?? -Infinity)) return job.giveUp();
+    blockedUntilMs.delete(job.namespace);
     const dropped = waiting.add(job);
     if (dropped === undefined) return wake();
     dropped.giveUp();
     stats.dropped++;
-    if (monotonicMs() - toldDroppedMs < pauseMs) return;
-    toldDroppedMs = monotonicMs();
+    if (monotonicMs() - loggedDropAtMs < forbiddenBackoffMs) return;
+    loggedDropAtMs = monotonicMs();
     logger.warn({}, "too many events: dropping some");
   }
 
@@ -204,12 +204,12 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     }
   }
 
-  async function isDone({ namespace, request }: Job): Promise<boolean> {
+  async function isDone({ namespace, request }: EventRequest): Promise<boolean> {
     try {
       const response = await api.request({ ...request, timeoutMs: requestTimeoutMs });
       if (isSuccess(response)) {
         stats.written++;
-        toldProblem = "";
+        loggedProblem = "";
         return true;
       }
       refused(namespace, response);
@@ -223,17 +223,17 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   function refused(namespace: string, response: ApiResponse): void {
     const message = apiFailure(response);
     // The namespace is being deleted, or the event has expired.
-    if (response.status === 404 || isOfEndingNamespace(response)) return;
+    if (response.status === 404 || isNamespaceTerminating(response)) return;
     if (response.status !== 403) return failed(`${response.status}`, message);
-    pauses.set(namespace, monotonicMs() + pauseMs);
+    blockedUntilMs.set(namespace, monotonicMs() + forbiddenBackoffMs);
     for (const { giveUp } of waiting.clear(namespace)) giveUp();
     failed("403", `${message}; a ClusterRole must allow create and patch on events in events.k8s.io`);
   }
 
   function failed(problem: string, message: string): void {
     stats.failed++;
-    if (toldProblem !== problem) logger.warn({ err: message }, "events cannot be written");
-    toldProblem = problem;
+    if (loggedProblem !== problem) logger.warn({ err: message }, "events cannot be written");
+    loggedProblem = problem;
   }
 
   function takeToken(): boolean {
@@ -247,7 +247,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
 
   return {
     record,
-    tell,
+    tell: recordEvent,
     stats: () => ({ ...stats }),
     close: async () => {
       waiting.clear();
@@ -257,4 +257,23 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       series.clear();
     },
   };
+}
+
+const maxQualifiedLength = 63;
+
+/**
+ * Converts a controller name to a qualified name, which events need. The path of a controller name may be longer and
+ * have more slashes and other characters.
+ * https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#syntax-and-character-set
+ */
+export function qualifiedName(controllerName: string): string {
+  const slash = controllerName.indexOf("/");
+  const path = controllerName.slice(slash + 1);
+  const name = path.replaceAll(/[^-\w.]+/g, "-").replaceAll(/^[^a-z\d]+|[^a-z\d]+$/gi, "");
+  return `${controllerName.slice(0, slash + 1)}${name !== "" && name.length <= maxQualifiedLength ? name : shortened(name, path)}`;
+}
+
+function shortened(name: string, path: string): string {
+  const hash = createHash("sha256").update(path).digest("hex").slice(0, 8);
+  return `${name.slice(0, maxQualifiedLength - hash.length - 1)}-${hash}`.replace(/^-/, "");
 }

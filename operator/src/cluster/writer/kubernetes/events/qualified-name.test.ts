@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { qualifiedName } from "./qualified-name.ts";
+import { qualifiedName } from "./event-recorder.ts";
 
 describe("qualifiedName()", () => {
   it("keeps a name with one slash, and joins the parts of a longer path", () => {

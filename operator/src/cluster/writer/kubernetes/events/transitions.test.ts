@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { happeningsIn } from "./transitions.ts";
+import { eventsForStatusChange } from "./transitions.ts";
 
 const ours = "gatewright.dev/gateway-controller";
 const condition = (type: string, status: string, reason: string, message = "") => ({ type, status, reason, message });
@@ -8,14 +8,14 @@ const route = (controllerName: string, name: string, ...conditions: object[]) =>
   parents: [{ parentRef: { name, sectionName: "web" }, controllerName, conditions }],
 });
 const told = (before: object | undefined, after: object) =>
-  happeningsIn(before as never, after as never, ours).map(({ type, action, reason, note }) => [
+  eventsForStatusChange(before as never, after as never, ours).map(({ type, action, reason, note }) => [
     type,
     action,
     reason,
     note,
   ]);
 
-describe("happeningsIn()", () => {
+describe("eventsForStatusChange()", () => {
   it("reports conditions that are or become False, and their recovery", () => {
     const good = of(condition("Programmed", "True", "Programmed"));
     const bad = of(condition("Programmed", "False", "Invalid", "port 80: in use"));
@@ -61,11 +61,11 @@ describe("happeningsIn()", () => {
     const [good, warned] = ["", `tls: ${message}`].map((text) =>
       of(condition("ResolvedRefs", "True", "Resolved", text)),
     );
-    assert.deepEqual(happeningsIn(good, warned, ours, problems), [
+    assert.deepEqual(eventsForStatusChange(good, warned, ours, problems), [
       { type: "Warning", action: "Translate", reason: "Certificate", note: `spec.listeners[0]: ${message}` },
     ]);
-    assert.deepEqual(happeningsIn(warned, warned, ours, problems), []);
-    assert.equal(happeningsIn(good, of(condition("HTTP3", "False", "No", message)), ours, problems).length, 1);
+    assert.deepEqual(eventsForStatusChange(warned, warned, ours, problems), []);
+    assert.equal(eventsForStatusChange(good, of(condition("HTTP3", "False", "No", message)), ours, problems).length, 1);
   });
 
   it("ignores conditions that only need time", () => {
@@ -102,7 +102,7 @@ describe("happeningsIn()", () => {
   it("names as many similar changes as fit into one event, and counts the rest", () => {
     const notesFor = (...messages: string[]) => {
       const problems = messages.map((message) => ({ reason: "certificate", field: "tls", message, isWarning: true }));
-      return happeningsIn(undefined, of(), ours, problems as never).map(({ note }) => note);
+      return eventsForStatusChange(undefined, of(), ours, problems as never).map(({ note }) => note);
     };
     assert.deepEqual(notesFor("a expires soon", "b has expired"), ["tls: a expires soon; tls: b has expired"]);
     const long = "x".repeat(400);
@@ -116,7 +116,7 @@ describe("happeningsIn()", () => {
       ...route(ours, "b", bad).parents,
       ...route(ours, "c", bad).parents,
     ];
-    const [first, ...others] = happeningsIn(undefined, { parents }, ours);
+    const [first, ...others] = eventsForStatusChange(undefined, { parents }, ours);
     assert.deepEqual(others, []);
     assert.match(first?.note ?? "", /^a\/web: Accepted is False: é+… \(and 2 similar\)$/);
     assert.ok(Buffer.byteLength(first?.note ?? "") <= 1_024);

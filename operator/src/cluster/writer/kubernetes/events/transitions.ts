@@ -1,10 +1,10 @@
 import { deepEqual } from "../../../../core/lib/index.ts";
 import { describeProblem, type Problem } from "../../../../gatewayapi/index.ts";
-import { type Condition, ownConditionsIn, type PlacedCondition, type Status } from "../../merge.ts";
+import { ownConditionsIn, type StoredCondition, type StoredStatus, type SubjectCondition } from "../../merge.ts";
 import { faultConditions } from "../../own-conditions.ts";
 
 /** A change of a status that deserves an event. */
-export type Happening = {
+export type EventContent = {
   readonly type: "Warning" | "Normal";
   /** What was attempted, in one machine-readable word. */
   readonly action: string;
@@ -37,7 +37,7 @@ const actions: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The event reasons for the end of a fault, in the cases where the fault's own reason would mislead. */
-const ends: ReadonlyMap<string, string> = new Map([
+const recoveryReasons: ReadonlyMap<string, string> = new Map([
   ["EnvoysBehind", "EnvoysCurrent"],
   ["RolloutStuck", "RolloutResumed"],
 ]);
@@ -47,41 +47,41 @@ const ends: ReadonlyMap<string, string> = new Map([
  * problem, and for each new warning in `problems`. There is a Normal event for each recovery, and for each step of a
  * module's rollout. Similar events are combined.
  */
-export function happeningsIn(
-  before: Status | undefined,
-  after: Status | undefined,
+export function eventsForStatusChange(
+  before: StoredStatus | undefined,
+  after: StoredStatus | undefined,
   controllerName: string,
   problems: readonly Problem[] = [],
-): readonly Happening[] {
+): readonly EventContent[] {
   const were = ownConditionsIn(before, controllerName);
   const are = ownConditionsIn(after, controllerName);
-  const wasAt = (now: PlacedCondition) => were.find((then) => isSame(now, then))?.condition;
+  const wasAt = (now: SubjectCondition) => were.find((then) => isSame(now, then))?.condition;
   const begun = are.flatMap((now) => {
     const then = wasAt(now);
     const isNew = !isFailure(then) || then.reason !== now.condition.reason || then.message !== now.condition.message;
-    return isFailure(now.condition) && isNew ? [trouble(now)] : [];
+    return isFailure(now.condition) && isNew ? [warningEvent(now)] : [];
   });
   const ended = were.flatMap((then) => {
     if (!isFailure(then.condition)) return [];
     const now = are.find((candidate) => isSame(candidate, then));
-    if (now !== undefined) return isFault(now.condition) ? [] : [recovery(then, now.condition.reason)];
+    if (now !== undefined) return isFault(now.condition) ? [] : [recoveryEvent(then, now.condition.reason)];
     // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if the listener
     // or parent that had the condition is still in the status.
-    const isThere = are.some(({ place }) => deepEqual(place, then.place));
+    const isThere = are.some(({ subject }) => deepEqual(subject, then.subject));
     return faultConditions.has(then.condition.type) && isThere
-      ? [recovery(then, ends.get(then.condition.type) ?? then.condition.reason)]
+      ? [recoveryEvent(then, recoveryReasons.get(then.condition.type) ?? then.condition.reason)]
       : [];
   });
-  const told = [...were, ...are.filter(({ condition }) => isFault(condition))];
+  const reported = [...were, ...are.filter(({ condition }) => isFault(condition))];
   const warnings = problems.filter(
-    ({ isWarning, message }) => isWarning && !told.some(({ condition }) => condition.message?.includes(message)),
+    ({ isWarning, message }) => isWarning && !reported.some(({ condition }) => condition.message?.includes(message)),
   );
-  const steps = are.flatMap((now) => progress(wasAt(now), now.condition));
-  return gathered([...begun, ...warnings.map(warning), ...ended, ...steps]);
+  const steps = are.flatMap((now) => rolloutEvents(wasAt(now), now.condition));
+  return combineSimilar([...begun, ...warnings.map(warning), ...ended, ...steps]);
 }
 
 /** The events for a module that has reached its first Envoys, or has gone on from them to all others. */
-function progress(then: Condition | undefined, now: Condition): readonly Happening[] {
+function rolloutEvents(then: StoredCondition | undefined, now: StoredCondition): readonly EventContent[] {
   const step = { type: "Normal", action: actionOf(now), note: now.message ?? "" } as const;
   const wasFirst = then?.reason === onFirstEnvoy;
   if (now.reason !== onFirstEnvoy) return wasFirst && !isFault(now) ? [{ ...step, reason: "OnAllEnvoys" }] : [];
@@ -89,54 +89,55 @@ function progress(then: Condition | undefined, now: Condition): readonly Happeni
 }
 
 /** The Warning event for a problem. Its reason is converted to UpperCamelCase, as is usual for events. */
-const warning = (problem: Problem): Happening => ({
+const warning = (problem: Problem): EventContent => ({
   type: "Warning",
   action: "Translate",
   reason: problem.reason.replaceAll(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase()),
   note: describeProblem(problem),
 });
 
-const isSame = (left: PlacedCondition, right: PlacedCondition): boolean =>
-  left.condition.type === right.condition.type && deepEqual(left.place, right.place);
+const isSame = (left: SubjectCondition, right: SubjectCondition): boolean =>
+  left.condition.type === right.condition.type && deepEqual(left.subject, right.subject);
 
-const isFault = ({ type, status }: Condition): boolean => status === (faultConditions.has(type) ? "True" : "False");
+const isFault = ({ type, status }: StoredCondition): boolean =>
+  status === (faultConditions.has(type) ? "True" : "False");
 
-const isFailure = (condition: Condition | undefined): condition is Condition =>
+const isFailure = (condition: StoredCondition | undefined): condition is StoredCondition =>
   condition !== undefined && isFault(condition) && !waitingReasons.has(condition.reason ?? "");
 
-function trouble({ place, condition }: PlacedCondition): Happening {
+function warningEvent({ subject, condition }: SubjectCondition): EventContent {
   const { type, status, reason = type, message = "" } = condition;
-  const note = `${where(place)}${type} is ${status}${message === "" ? "" : `: ${message}`}`;
+  const note = `${describeSubject(subject)}${type} is ${status}${message === "" ? "" : `: ${message}`}`;
   return { type: "Warning", action: actionOf(condition), reason, note };
 }
 
-function recovery({ place, condition }: PlacedCondition, reason = condition.type): Happening {
+function recoveryEvent({ subject, condition }: SubjectCondition, reason = condition.type): EventContent {
   const { type } = condition;
-  const note = `${where(place)}${type} is ${faultConditions.has(type) ? "no longer True" : "no longer False"}`;
+  const note = `${describeSubject(subject)}${type} is ${faultConditions.has(type) ? "no longer True" : "no longer False"}`;
   return { type: "Normal", action: actionOf(condition), reason, note };
 }
 
-const actionOf = ({ type }: Condition): string => actions.get(type) ?? "Translate";
+const actionOf = ({ type }: StoredCondition): string => actions.get(type) ?? "Translate";
 
-function where(place: unknown): string {
-  if (typeof place === "string") return `listener ${place}: `;
-  if (typeof place !== "object" || place === null) return "";
-  const { namespace, name, sectionName, port } = { ...place } as Readonly<Record<string, unknown>>;
+function describeSubject(subject: unknown): string {
+  if (typeof subject === "string") return `listener ${subject}: `;
+  if (typeof subject !== "object" || subject === null) return "";
+  const { namespace, name, sectionName, port } = { ...subject } as Readonly<Record<string, unknown>>;
   const parts = [namespace, name, sectionName, port].filter(
     (part) => typeof part === "string" || typeof part === "number",
   );
   return `${parts.join("/")}: `;
 }
 
-function gathered(happenings: readonly Happening[]): readonly Happening[] {
-  const groups = Map.groupBy(happenings, ({ type, action, reason }) => `${type} ${action} ${reason}`);
+function combineSimilar(events: readonly EventContent[]): readonly EventContent[] {
+  const groups = Map.groupBy(events, ({ type, action, reason }) => `${type} ${action} ${reason}`);
   return [...groups.values()].flatMap(([first, ...others]) =>
     first === undefined ? [] : [{ ...first, note: combinedNote(first, others) }],
   );
 }
 
 /** As many of the notes as fit, since a later one may be the gravest, and a count of the rest. */
-function combinedNote(first: Happening, others: readonly Happening[]): string {
+function combinedNote(first: EventContent, others: readonly EventContent[]): string {
   const andSimilar = (count: number) => (count === 0 ? "" : ` (and ${count} similar)`);
   let text = first.note;
   let left = others.length;

@@ -39,7 +39,7 @@ export function createNodeAddresses({
 }: NodeAddressesOptions): NodeAddresses {
   const nodes = new Map<string, NodeFacts>();
   let addresses: ReadonlyMap<string, readonly string[]> = new Map();
-  let reading: Pick<ListWatch, "close"> | undefined;
+  let watching: Pick<ListWatch, "close"> | undefined;
 
   function take(events: readonly ObjectEvent[]): void {
     for (const event of events)
@@ -53,7 +53,7 @@ export function createNodeAddresses({
 
   return {
     current: () => {
-      reading ??= watch({
+      watching ??= watch({
         ...options,
         path: resourcePath({ group: "", version: "v1", plural: "nodes" }),
         name: "Node",
@@ -61,7 +61,7 @@ export function createNodeAddresses({
       });
       return addresses;
     },
-    close: () => reading?.close(),
+    close: () => watching?.close(),
   };
 }
 

@@ -3,7 +3,7 @@ import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { StuckReason } from "../../../../gatewayapi/index.ts";
 
 /** Something that keeps an Envoy from serving. Its message stays the same while Kubernetes retries. */
-export type Obstacle = {
+export type RolloutObstacle = {
   readonly reason: StuckReason;
   readonly message: string;
   /** Since when it exists, as Kubernetes has recorded it. Undefined if Kubernetes records no time. */
@@ -17,13 +17,13 @@ export type EnvoyPodState = {
   /** `namespace/name`, which is also the Envoy's node ID. */
   readonly key: string;
   /** Undefined if the pod is ready. */
-  readonly obstacle: Obstacle | undefined;
+  readonly obstacle: RolloutObstacle | undefined;
 };
 
 export type ObservedEnvoys = {
   readonly pods: readonly EnvoyPodState[];
   /** What keeps the Deployment or DaemonSet from creating pods. */
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly RolloutObstacle[];
 };
 
 /** Covers one failed pull or one restart, which the kubelet repeats after ten seconds. */
@@ -42,9 +42,9 @@ export function envoyPodStateOf(key: string, pod: Pod): EnvoyPodState | undefine
   return { key, obstacle: { reason, message: `pod ${metadata.name} ${message}`, since, usualMs } };
 }
 
-type Cause = Pick<Obstacle, "reason" | "message"> & { readonly usualMs?: number };
+type ObstacleCause = Pick<RolloutObstacle, "reason" | "message"> & { readonly usualMs?: number };
 
-function causeIn({ spec, status }: Pod): Cause {
+function causeIn({ spec, status }: Pod): ObstacleCause {
   const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
   if (scheduled?.status === "False") {
     // A pod that needs ports of a node waits while the pod that it replaces drains.
@@ -75,9 +75,9 @@ const pullFailures: ReadonlySet<string> = new Set([
 ]);
 
 /** Every container has one of these reasons before it starts. */
-export const usualWaits: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
+export const normalWaitingReasons: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
-function causeInContainer({ name, image, ready, state, lastState }: ContainerStatus): Cause | undefined {
+function causeInContainer({ name, image, ready, state, lastState }: ContainerStatus): ObstacleCause | undefined {
   const { reason: waitsFor, message: words } = state?.waiting ?? {};
   // The kubelet's own words are left out, because they alternate between the error and "Back-off".
   if (pullFailures.has(waitsFor ?? "")) return { reason: "ImagePullFailed", message: `cannot pull the image ${image}` };
@@ -86,12 +86,12 @@ function causeInContainer({ name, image, ready, state, lastState }: ContainerSta
     const how = `exit code ${ended.exitCode}${ended.reason === undefined ? "" : ` (${ended.reason})`}`;
     return { reason: "ContainerFailed", message: `does not stay up: its container ${name} has ended with ${how}` };
   }
-  if (waitsFor === undefined || usualWaits.has(waitsFor)) return undefined;
+  if (waitsFor === undefined || normalWaitingReasons.has(waitsFor)) return undefined;
   return { reason: "ContainerFailed", message: `cannot start its container ${name}: ${words ?? waitsFor}` };
 }
 
 /** Why a Deployment cannot create pods, such as a quota or a policy. */
-export const obstaclesOfDeployment = ({ status }: Deployment): readonly Obstacle[] =>
+export const obstaclesOfDeployment = ({ status }: Deployment): readonly RolloutObstacle[] =>
   (status?.conditions ?? [])
     .filter(({ type, status: isSo }) => type === "ReplicaFailure" && isSo === "True")
     .map(({ message, lastTransitionTime: since }) => ({
@@ -102,7 +102,7 @@ export const obstaclesOfDeployment = ({ status }: Deployment): readonly Obstacle
     }));
 
 /** A DaemonSet has no condition for pods that the API server rejects, so we can only see that they are missing. */
-export function obstaclesOfDaemonSet({ metadata, spec, status }: DaemonSet): readonly Obstacle[] {
+export function obstaclesOfDaemonSet({ metadata, spec, status }: DaemonSet): readonly RolloutObstacle[] {
   if (status === undefined || status.currentNumberScheduled >= status.desiredNumberScheduled) return [];
   const message = `the DaemonSet ${metadata.name} cannot create a pod for each node; its events say why`;
   const drainMs = (spec?.template.spec?.terminationGracePeriodSeconds ?? 0) * 1000;

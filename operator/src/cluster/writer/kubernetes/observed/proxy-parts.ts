@@ -1,15 +1,15 @@
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
-import { isOlder, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
+import { isOlderVersion, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
 import { compareText, deepEqual, whyUnselected } from "../../../../core/lib/index.ts";
 import {
-  controllerOf,
+  creatingController,
   gatewayLabel,
-  gatewayOf,
   isOwnObject,
+  owningGateway,
   type OwnKind,
   type OwnObject,
-  refOf,
+  ownObjectRef,
 } from "../apply/object.ts";
 import {
   type EnvoyPodState,
@@ -19,10 +19,10 @@ import {
   obstaclesOfDeployment,
 } from "./obstacles.ts";
 import { podFailure } from "./proxy-state.ts";
-import { hostPortsOf, isWorkloadKind, ofDaemonSet, ofDeployment, type Workload } from "./workload.ts";
+import { daemonSetState, deploymentState, hostPortsOf, isWorkloadKind, type Workload } from "./workload.ts";
 
 /** The objects of Gateways and their pods, as they are in the cluster. */
-export type Observed = {
+export type ObservedProxies = {
   readonly get: (ref: string) => OwnObject | undefined;
   /** A Service, by `namespace/name`. */
   readonly service: (key: string) => Service | undefined;
@@ -34,7 +34,7 @@ export type Observed = {
   readonly podSpecOf: (gateway: string) => PodSpec | undefined;
   /** Processes events of a list or a watch. Calls `onChange` for each affected Gateway. */
   readonly take: (kind: OwnKind, events: readonly ObjectEvent[], origin?: "watch") => void;
-  readonly takeAnswer: (kind: string, object: OwnObject) => void;
+  readonly takeResponse: (kind: string, object: OwnObject) => void;
   readonly forget: (ref: string) => void;
   readonly takePods: (events: readonly ObjectEvent[]) => void;
 };
@@ -95,11 +95,11 @@ const isReady = ({ status }: Pod): boolean =>
  * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
  * of other controllers are ignored. `onAhead` gets each object for which a response was newer than the watch.
  */
-export function createObserved(
+export function createObservedProxies(
   controllerName: string,
   onChange: (gateway: string) => void,
   onAhead: (ref: string) => void,
-): Observed {
+): ObservedProxies {
   const objects = new Map<string, OwnObject>();
   /** Keyed by Gateway. */
   const owned = new Map<string, Set<string>>();
@@ -111,14 +111,14 @@ export function createObserved(
   const gatewayOfGroup = new Map<string, string>();
 
   const isAnothers = (object: OwnObject | undefined): boolean =>
-    object !== undefined && (controllerOf(object) ?? controllerName) !== controllerName;
+    object !== undefined && (creatingController(object) ?? controllerName) !== controllerName;
 
   function put(ref: string, found: OwnObject | undefined): void {
     const before = objects.get(ref);
     const object = isAnothers(found) ? undefined : found;
     if (object === undefined) objects.delete(ref);
     else objects.set(ref, object);
-    const [previous, next] = [before && gatewayOf(before), object && gatewayOf(object)];
+    const [previous, next] = [before && owningGateway(before), object && owningGateway(object)];
     if (previous !== undefined && previous !== next) removeFrom(owned, previous, ref);
     if (next !== undefined) owned.set(next, (owned.get(next) ?? new Set()).add(ref));
     const group = groupOf(object);
@@ -131,7 +131,7 @@ export function createObserved(
   /** Whether we know a later version, as when the watch lags behind a response, or a response behind the watch. */
   function isOutdated(ref: string, { metadata }: OwnObject): boolean {
     const known = objects.get(ref)?.metadata;
-    return metadata.uid === known?.uid && isOlder(metadata.resourceVersion, known?.resourceVersion) === true;
+    return metadata.uid === known?.uid && isOlderVersion(metadata.resourceVersion, known?.resourceVersion) === true;
   }
 
   function dropIfUnused(group = ""): void {
@@ -143,7 +143,7 @@ export function createObserved(
     for (const [other, members] of pods)
       if (other !== group && members.has(key)) {
         removeFrom(pods, other, key);
-        tellGroup(other);
+        notifyGroup(other);
       }
     if (pod === undefined || group === undefined) return;
     const members = pods.get(group) ?? new Map<string, PodFacts>();
@@ -155,12 +155,12 @@ export function createObserved(
       envoy: envoyPodStateOf(key, pod),
       mountPaths: mountPathsOf(pod),
     };
-    const isNews = !deepEqual(members.get(key), facts);
+    const hasChanged = !deepEqual(members.get(key), facts);
     members.set(key, facts);
-    if (isNews) tellGroup(group);
+    if (hasChanged) notifyGroup(group);
   }
 
-  function tellGroup(group: string): void {
+  function notifyGroup(group: string): void {
     const gateway = gatewayOfGroup.get(group);
     if (gateway !== undefined) onChange(gateway);
   }
@@ -185,7 +185,7 @@ export function createObserved(
         const why = whyUnselected(spec?.selector, readyLabels);
         return why === undefined ? [] : `Service ${metadata.name} selects no Envoy, so no client can connect: ${why}`;
       }),
-      workloads: [...deployments.map(ofDeployment), ...daemonSets.map(ofDaemonSet)].toSorted((left, right) =>
+      workloads: [...deployments.map(deploymentState), ...daemonSets.map(daemonSetState)].toSorted((left, right) =>
         compareText(left.createdAt, right.createdAt),
       ),
       ...(isSecret(secret) && { secret }),
@@ -223,8 +223,8 @@ export function createObserved(
         else onAhead(ref);
       }
     },
-    takeAnswer: (kind, object) => {
-      const ref = refOf(kind, object.metadata.namespace, object.metadata.name);
+    takeResponse: (kind, object) => {
+      const ref = ownObjectRef(kind, object.metadata.namespace, object.metadata.name);
       if (isOutdated(ref, object)) return;
       onAhead(ref);
       put(ref, object);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { placementOf, type ProxyPlace } from "./proxy-placement.ts";
+import { observedPlacement, type ProxyNetworkState } from "./proxy-placement.ts";
 
 const service = (spec: Service["spec"], status: Service["status"] = {}): Service => ({
   apiVersion: "v1",
@@ -9,8 +9,8 @@ const service = (spec: Service["spec"], status: Service["status"] = {}): Service
   ...(spec && { spec }),
   status,
 });
-const place = (services: readonly Service[], around: Partial<ProxyPlace> = {}) =>
-  placementOf({ services, nodeAddresses: new Map(), readyPods: [], reservedPorts: new Map(), ...around });
+const place = (services: readonly Service[], around: Partial<ProxyNetworkState> = {}) =>
+  observedPlacement({ services, nodeAddresses: new Map(), readyPods: [], reservedPorts: new Map(), ...around });
 const cluster = (value: string) => ({ type: "IPAddress", value, routability: "Cluster" }) as const;
 
 describe("placementOf()", () => {

@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
 import type { Service } from "@gatewright/crd-types/core/v1";
+import { awsProblemsOf } from "../../../../core/lib/index.ts";
 import type { PlacedAddress, Placement } from "../../../../gatewayapi/index.ts";
-import { balancerProblemOf } from "./balancer-problem.ts";
 import type { ReadyPod } from "./proxy-parts.ts";
 
-export type ProxyPlace = {
+export type ProxyNetworkState = {
   readonly services: readonly Service[];
   /** The addresses of nodes by name, for host ports and Services of type NodePort. */
   readonly nodeAddresses: ReadonlyMap<string, readonly string[]>;
@@ -19,15 +19,21 @@ export type ProxyPlace = {
  * The addresses of a Gateway's proxies, according to their Services. The proxies bind the ports of its listeners even
  * before there is an address, so that the first client is served.
  */
-export function placementOf({ services, reservedPorts, hasHostPorts = false, ...nodes }: ProxyPlace): Placement {
+export function observedPlacement({
+  services,
+  reservedPorts,
+  hasHostPorts = false,
+  ...nodes
+}: ProxyNetworkState): Placement {
   const hasIPv6 = services.some(({ spec }) => spec?.ipFamilies?.includes("IPv6") === true);
-  const isOuter = hasHostPorts || !services.every(isInner);
+  const isOuter = hasHostPorts || !services.every(isClusterInternal);
   // The cluster IPs: first those of ClusterIP Services, then those of LoadBalancer and NodePort Services. Within each
   // group, the Gateway's main Service comes first.
-  const inner = [...services.filter(isInner), ...services.filter((service) => !isInner(service))].flatMap(
-    clusterAddresses,
-  );
-  const ofServices = services.flatMap((service) => outerAddresses(service, nodes));
+  const inner = [
+    ...services.filter(isClusterInternal),
+    ...services.filter((service) => !isClusterInternal(service)),
+  ].flatMap(clusterAddresses);
+  const ofServices = services.flatMap((service) => externalAddresses(service, nodes));
   const hosts = nodes.readyPods.filter(({ hostPorts }) => hostPorts.length > 0);
   const outer = ofServices.length > 0 ? ofServices : addressesOfNodes(services[0]?.spec, nodes.nodeAddresses, hosts);
   const boundPorts = boundPortsOf(nodes.readyPods);
@@ -54,16 +60,16 @@ function boundPortsOf(pods: readonly ReadyPod[]): readonly number[] | undefined 
   return lists[0]?.filter((port) => lists.every((list) => list.includes(port)));
 }
 
-const isInner = ({ spec }: Service): boolean => spec?.type !== "LoadBalancer" && spec?.type !== "NodePort";
+const isClusterInternal = ({ spec }: Service): boolean => spec?.type !== "LoadBalancer" && spec?.type !== "NodePort";
 
 function clusterAddresses({ spec }: Service): readonly PlacedAddress[] {
   const own = spec?.clusterIPs ?? [spec?.clusterIP ?? ""];
   return own.filter((ip) => isIP(ip) !== 0).map((value) => ({ type: "IPAddress", value, routability: "Cluster" }));
 }
 
-type Nodes = Pick<ProxyPlace, "nodeAddresses" | "readyPods">;
+type NodeState = Pick<ProxyNetworkState, "nodeAddresses" | "readyPods">;
 
-function outerAddresses({ spec, status }: Service, nodes: Nodes): readonly PlacedAddress[] {
+function externalAddresses({ spec, status }: Service, nodes: NodeState): readonly PlacedAddress[] {
   if (spec?.type === "LoadBalancer")
     return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = "", hostname = "" }): readonly PlacedAddress[] => [
       ...(ip === "" ? [] : [{ type: "IPAddress", value: ip } as const]),
@@ -80,7 +86,7 @@ function outerAddresses({ spec, status }: Service, nodes: Nodes): readonly Place
 /** The addresses of all nodes, or of those with one of the pods, in the IP families of the Service. */
 function addressesOfNodes(
   spec: Service["spec"],
-  nodeAddresses: Nodes["nodeAddresses"],
+  nodeAddresses: NodeState["nodeAddresses"],
   pods: readonly ReadyPod[] | undefined,
 ): readonly PlacedAddress[] {
   const ipFamilies = spec?.ipFamilies ?? ["IPv4"];
@@ -96,3 +102,47 @@ function addressesOfNodes(
 const distinct = (addresses: readonly PlacedAddress[]): readonly PlacedAddress[] => [
   ...new Map(addresses.map((address) => [`${address.type} ${address.value}`, address])).values(),
 ];
+
+/** Why the load balancers of a Gateway do not serve all of its ports; undefined if nothing says so. */
+export function balancerProblemOf(services: readonly Service[]): string | undefined {
+  const balancers = services.filter(({ spec }) => spec?.type === "LoadBalancer");
+  const served = new Set(balancers.filter(hasAddress).flatMap(protocolsOf));
+  const problems = balancers.flatMap((service) => {
+    const protocols = protocolsOf(service);
+    const errors = errorsOf(service);
+    const isMixed = protocols.length > 1;
+    // Most cloud providers report a refused protocol only in an event, so we infer the refusal when no load balancer
+    // with an address has that protocol. If none has an address yet, one with a single protocol is probably just
+    // pending.
+    const isMissed = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
+    if (errors.length === 0 && !isMissed) return awsProblemsOf(service);
+    const what = errors.length > 0 ? `reports ${errors.join(", ")}` : "has no address yet (see its events)";
+    return [`the load balancer of Service ${service.metadata.name} ${what}${isMixed ? mixedHint : ""}`];
+  });
+  return problems.length === 0 ? undefined : problems.join("; ");
+}
+
+const mixedHint = "; if it cannot combine TCP and UDP, set spec.proxy.service.udp in a MeshConfig";
+
+const hasAddress = ({ status }: Service): boolean =>
+  (status?.loadBalancer?.ingress ?? []).some(({ ip = "", hostname = "" }) => ip !== "" || hostname !== "");
+
+const protocolsOf = ({ spec }: Service): readonly string[] => [
+  ...new Set((spec?.ports ?? []).map(({ protocol = "TCP" }) => protocol)),
+];
+
+/**
+ * The errors that a load balancer reports in its Service's status:
+ * https://github.com/kubernetes/enhancements/tree/master/keps/sig-network/1435-mixed-protocol-lb
+ */
+function errorsOf({ status }: Service): readonly string[] {
+  const ofConditions = (status?.conditions ?? [])
+    .filter(({ type, status: isSo }) => type === "LoadBalancerPortsError" && isSo === "True")
+    .map(({ reason, message }) => (message === "" ? reason : `${reason} (${message})`));
+  const ofPorts = (status?.loadBalancer?.ingress ?? [])
+    .flatMap(({ ports = [] }) => ports)
+    // The API's schema calls `error` required, but a healthy port lacks it.
+    .filter(({ error }) => Boolean(error))
+    .map(({ port, protocol, error }) => `${error} for ${protocol} port ${port}`);
+  return [...new Set([...ofConditions, ...ofPorts])];
+}

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import type { DeploymentStatus } from "@gatewright/crd-types/apps/v1";
 import type { ContainerStatus, PodStatus } from "@gatewright/crd-types/core/v1";
 import { podFailure, proxyStateOf } from "./proxy-state.ts";
-import { ofDeployment } from "./workload.ts";
+import { deploymentState } from "./workload.ts";
 
 const stateOf = (replicas: number, status: DeploymentStatus, troubles: readonly string[] = [], problem?: string) => {
   const spec = { replicas, selector: {}, template: { metadata: {} } };
   const state = proxyStateOf(
-    [ofDeployment({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status })],
+    [deploymentState({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status })],
     troubles,
     problem,
   );
@@ -31,7 +31,7 @@ describe("proxyStateOf()", () => {
   it("knows that Envoys run although an object cannot be applied", () => {
     const spec = { selector: {}, template: { metadata: {} } };
     const status = { readyReplicas: 1 };
-    const running = ofDeployment({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status });
+    const running = deploymentState({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status });
     assert.deepEqual(proxyStateOf([running], [], "no"), { kind: "pending", message: "no", hasReadyEnvoy: true });
   });
 

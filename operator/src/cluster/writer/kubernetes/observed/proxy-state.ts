@@ -1,6 +1,6 @@
 import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { ProxyState } from "../../../../gatewayapi/index.ts";
-import { usualWaits } from "./obstacles.ts";
+import { normalWaitingReasons } from "./obstacles.ts";
 import type { Workload } from "./workload.ts";
 
 const maxLength = 400;
@@ -41,7 +41,7 @@ export function podFailure({ metadata, status }: Pod): string | undefined {
 
 function containerFailure({ state, lastState }: ContainerStatus): string | undefined {
   const { waiting } = state ?? {};
-  if (waiting?.reason === undefined || usualWaits.has(waiting.reason)) return undefined;
+  if (waiting?.reason === undefined || normalWaitingReasons.has(waiting.reason)) return undefined;
   const ended = lastState?.terminated;
   const message =
     ended === undefined ? waiting.message : `it exited with ${ended.reason ?? "exit code"} ${ended.exitCode}`;

@@ -17,7 +17,7 @@ export type Workload = {
 
 export const isWorkloadKind = (kind: string): boolean => kind === "Deployment" || kind === "DaemonSet";
 
-export const ofDeployment = ({ metadata, spec, status }: Deployment): Workload => ({
+export const deploymentState = ({ metadata, spec, status }: Deployment): Workload => ({
   kind: "Deployment",
   createdAt: metadata.creationTimestamp ?? "",
   wanted: spec?.replicas ?? 1,
@@ -29,7 +29,7 @@ export const ofDeployment = ({ metadata, spec, status }: Deployment): Workload =
   hasHostPorts: hostPortsOf(spec?.template?.spec).length > 0,
 });
 
-export function ofDaemonSet({ metadata, spec, status }: DaemonSet): Workload {
+export function daemonSetState({ metadata, spec, status }: DaemonSet): Workload {
   const wanted = status?.observedGeneration === undefined ? undefined : status.desiredNumberScheduled;
   // A DaemonSet has no condition for pods that the API server rejects, so we can only see that they are missing.
   const lacksPods = wanted !== undefined && status?.currentNumberScheduled === 0;

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { applyJsonPatch } from "../../../kubernetes/testing/index.ts";
 import { itemPatch } from "./items.ts";
-import type { Observed } from "./plan.ts";
+import type { ObservedStatus } from "./plan.ts";
 
-const observed = (status: object | undefined): Observed => ({
+const observed = (status: object | undefined): ObservedStatus => ({
   resourceVersion: "1",
   uid: "u",
   generation: 1,
-  status: status as Observed["status"],
+  status: status as ObservedStatus["status"],
 });
 const applied = (object: object, before: object | undefined, after: object) =>
   applyJsonPatch({ metadata: { uid: "u" }, ...object }, itemPatch(observed(before), after as never))?.["status"];

@@ -1,6 +1,6 @@
 import { compareText, deepEqual } from "../../../../core/lib/index.ts";
-import type { Status } from "../../merge.ts";
-import type { Observed } from "./plan.ts";
+import type { StoredStatus } from "../../merge.ts";
+import type { ObservedStatus } from "./plan.ts";
 
 /** A step of a JSON patch: https://www.rfc-editor.org/rfc/rfc6902 */
 export type PatchStep =
@@ -13,7 +13,7 @@ export type PatchStep =
  * changes constantly. Items of `after` must be in the order of `before` with new ones last, as `mergeStatus` returns
  * them.
  */
-export function itemPatch({ uid, status: before }: Observed, after: Status): readonly PatchStep[] {
+export function itemPatch({ uid, status: before }: ObservedStatus, after: StoredStatus): readonly PatchStep[] {
   // The patch tests the uid, because the object may have been replaced by one with the same name.
   const isSame = { op: "test", path: "/metadata/uid", value: uid } as const;
   if (before === undefined) return [isSame, ...put("/status", undefined, after)];
@@ -37,38 +37,38 @@ function put(path: string, from: unknown, to: unknown): readonly PatchStep[] {
   ];
 }
 
-type Item = Readonly<Record<string, unknown>>;
+type StatusItem = Readonly<Record<string, unknown>>;
 
-function patchItems(path: string, from: readonly Item[], to: readonly Item[]): readonly PatchStep[] {
-  const wanted = new Map(to.map((item) => [identityOf(item), item]));
-  const had = new Set(from.map(identityOf));
+function patchItems(path: string, from: readonly StatusItem[], to: readonly StatusItem[]): readonly PatchStep[] {
+  const wanted = new Map(to.map((item) => [itemKey(item), item]));
+  const had = new Set(from.map(itemKey));
   const replaced: PatchStep[] = [];
   const removed: PatchStep[] = [];
   for (const [i, item] of from.entries()) {
     const at = `${path}/${i}`;
-    const next = wanted.get(identityOf(item));
+    const next = wanted.get(itemKey(item));
     const test = { op: "test", path: at, value: item } as const;
     // Removed from the end, so that other indexes stay valid.
     if (next === undefined) removed.unshift(test, { op: "remove", path: at });
     else if (!deepEqual(item, next)) replaced.push(test, { op: "replace", path: at, value: next });
   }
-  const added = to.filter((item) => !had.has(identityOf(item)));
+  const added = to.filter((item) => !had.has(itemKey(item)));
   return [...replaced, ...removed, ...added.map((value) => ({ op: "add", path: `${path}/-`, value }) as const)];
 }
 
 /** The fields that identify an item in any of the lists. */
-const identityOf = ({ controllerName, parentRef, ancestorRef, name, type }: Item): string =>
+const itemKey = ({ controllerName, parentRef, ancestorRef, name, type }: StatusItem): string =>
   JSON.stringify([controllerName, canonical(parentRef), canonical(ancestorRef), name, type]);
 
 const canonical = (value: unknown): unknown =>
   typeof value === "object" && value !== null ? Object.entries(value).toSorted(([a], [b]) => compareText(a, b)) : value;
 
-const isItems = (value: unknown): value is readonly Item[] =>
+const isItems = (value: unknown): value is readonly StatusItem[] =>
   Array.isArray(value) && value.every((item) => typeof item === "object" && item !== null);
 
 /** Whether items are unique and keep their order; otherwise the whole list is replaced. */
-function hasOrder(from: readonly Item[], to: readonly Item[]): boolean {
-  const [before, after] = [from.map(identityOf), to.map(identityOf)];
+function hasOrder(from: readonly StatusItem[], to: readonly StatusItem[]): boolean {
+  const [before, after] = [from.map(itemKey), to.map(itemKey)];
   if (new Set(before).size < before.length || new Set(after).size < after.length) return false;
   const [had, wanted] = [new Set(before), new Set(after)];
   const made = [...before.filter((each) => wanted.has(each)), ...after.filter((each) => !had.has(each))];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ApiResponse, ApiUnreachableError } from "../../../kubernetes/index.ts";
 import { failure, failureOfEndingNamespace } from "../../../kubernetes/testing/index.ts";
-import { isFailedTest, outcomeOf } from "./outcome.ts";
+import { classifyResponse, isFailedTest } from "./outcome.ts";
 
 describe("outcomeOf()", () => {
   it("classifies responses", async () => {
@@ -20,16 +20,16 @@ describe("outcomeOf()", () => {
       504: "unavailable",
     };
     for (const [status, kind] of Object.entries(kinds)) {
-      const outcome = await outcomeOf(Promise.resolve(failure(Number(status), "Reason", "words")));
+      const outcome = await classifyResponse(Promise.resolve(failure(Number(status), "Reason", "words")));
       assert.equal(outcome.kind, kind, status);
       if ("message" in outcome) assert.equal(outcome.message, `${status} Reason: words`);
     }
-    assert.deepEqual(await outcomeOf(Promise.resolve({ status: 200, body: { a: 1 } })), {
+    assert.deepEqual(await classifyResponse(Promise.resolve({ status: 200, body: { a: 1 } })), {
       kind: "done",
       object: { a: 1 },
     });
     assert.deepEqual(
-      await outcomeOf(Promise.resolve({ ...failure(429, "TooManyRequests", "slow"), retryAfterMs: 5 })),
+      await classifyResponse(Promise.resolve({ ...failure(429, "TooManyRequests", "slow"), retryAfterMs: 5 })),
       {
         kind: "unavailable",
         message: "429 TooManyRequests: slow",
@@ -40,7 +40,7 @@ describe("outcomeOf()", () => {
 
   it("distinguishes missing permissions from a namespace that is being deleted", async () => {
     const of = async (response: ApiResponse) => {
-      const outcome = await outcomeOf(Promise.resolve(response));
+      const outcome = await classifyResponse(Promise.resolve(response));
       return outcome.kind === "forbidden" && outcome.ofEndingNamespace;
     };
     assert.equal(await of(failureOfEndingNamespace("shop")), true);
@@ -50,14 +50,14 @@ describe("outcomeOf()", () => {
   });
 
   it("distinguishes a failed test of a patch from a rejected status", async () => {
-    const of = (message: string) => outcomeOf(Promise.resolve(failure(422, "Invalid", message)));
+    const of = (message: string) => classifyResponse(Promise.resolve(failure(422, "Invalid", message)));
     assert.ok(isFailedTest(await of("the server rejected our request due to an error in our request")));
     assert.ok(!isFailedTest(await of('HTTPRoute "r" is invalid: status.parents: Too many: 33')));
   });
 
   it("is unavailable without a response, and rethrows bugs", async () => {
-    const outcome = await outcomeOf(Promise.reject(new ApiUnreachableError("down")));
+    const outcome = await classifyResponse(Promise.reject(new ApiUnreachableError("down")));
     assert.deepEqual(outcome, { kind: "unavailable", message: "down" });
-    await assert.rejects(outcomeOf(Promise.reject(new TypeError("bug"))), TypeError);
+    await assert.rejects(classifyResponse(Promise.reject(new TypeError("bug"))), TypeError);
   });
 });

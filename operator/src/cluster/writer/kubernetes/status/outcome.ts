@@ -2,12 +2,12 @@ import {
   apiFailure,
   type ApiResponse,
   ApiUnreachableError,
-  isOfEndingNamespace,
+  isNamespaceTerminating,
   isSuccess,
 } from "../../../kubernetes/index.ts";
 
 /** The result of a request for one object. */
-export type Outcome =
+export type RequestResult =
   | { readonly kind: "done"; readonly object: unknown }
   /** The object has changed meanwhile. */
   | { readonly kind: "conflict" }
@@ -21,7 +21,7 @@ export type Outcome =
   /** The server is unreachable, overloaded or starting. */
   | { readonly kind: "unavailable"; readonly message: string; readonly retryAfterMs?: number };
 
-export async function outcomeOf(request: Promise<ApiResponse>): Promise<Outcome> {
+export async function classifyResponse(request: Promise<ApiResponse>): Promise<RequestResult> {
   let response: ApiResponse;
   try {
     response = await request;
@@ -38,7 +38,7 @@ export async function outcomeOf(request: Promise<ApiResponse>): Promise<Outcome>
     case 409:
       return { kind: "conflict" };
     case 403:
-      return { kind: "forbidden", message, ofEndingNamespace: isOfEndingNamespace(response) };
+      return { kind: "forbidden", message, ofEndingNamespace: isNamespaceTerminating(response) };
     // A 401 counts as unavailable too: it affects all objects, and the API client renews the credentials itself.
     case 401:
     case 429:
@@ -58,6 +58,6 @@ export async function outcomeOf(request: Promise<ApiResponse>): Promise<Outcome>
 }
 
 /** Whether a JSON patch failed because of one of its tests, which the server reports only with this message. */
-export const isFailedTest = (outcome: Outcome): boolean =>
+export const isFailedTest = (outcome: RequestResult): boolean =>
   outcome.kind === "refused" &&
   /^422 .*the server rejected our request due to an error in our request/.test(outcome.message);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { DesiredStatus } from "../../../../gatewayapi/index.ts";
-import { effectOf, isNewer, type Observed, planStatus } from "./plan.ts";
+import { isNewerVersion, type ObservedStatus, patchHash, planStatus } from "./plan.ts";
 
 const controllerName = "gatewright.dev/gateway-controller";
 const now = "2026-01-01T00:00:00Z";
@@ -11,7 +11,7 @@ const condition = (observedGeneration: number, reason = "R") => ({
   message: "",
   observedGeneration,
 });
-const observed = (generation: number, conditionsOf?: number): Observed => ({
+const observed = (generation: number, conditionsOf?: number): ObservedStatus => ({
   resourceVersion: "1",
   uid: "u",
   generation,
@@ -24,7 +24,7 @@ const desired = (generation: number, reason = "Other"): DesiredStatus => ({
   generation,
   status: { conditions: [condition(generation, reason)] },
 });
-const plan = (wanted: DesiredStatus | undefined, seen: Observed, base = seen) =>
+const plan = (wanted: DesiredStatus | undefined, seen: ObservedStatus, base = seen) =>
   planStatus(wanted, { seen, base, controllerName, now }).kind;
 
 describe("planStatus()", () => {
@@ -45,7 +45,7 @@ describe("planStatus()", () => {
 
   it("stores no empty list of addresses, on which kubectl wait would fail", () => {
     const wanted = { ...desired(2, "R"), status: { ...desired(2, "R").status, addresses: [] } };
-    assert.equal(plan(wanted, observed(2, 2)), "stands");
+    assert.equal(plan(wanted, observed(2, 2)), "unchanged");
     for (const addresses of [[], [{ value: "192.0.2.1" }]]) {
       const base = { ...observed(2), status: { ...observed(2, 2).status, addresses } };
       const planned = planStatus(wanted, { seen: base, base, controllerName, now });
@@ -54,25 +54,25 @@ describe("planStatus()", () => {
   });
 
   it("writes nothing if the status is already stored, or if there is none", () => {
-    assert.equal(plan(desired(2, "R"), observed(2, 2)), "stands");
-    assert.equal(plan(undefined, observed(2, 2)), "stands");
-    assert.equal(plan(undefined, observed(2)), "stands");
+    assert.equal(plan(desired(2, "R"), observed(2, 2)), "unchanged");
+    assert.equal(plan(undefined, observed(2, 2)), "unchanged");
+    assert.equal(plan(undefined, observed(2)), "unchanged");
   });
 });
 
-describe("isNewer()", () => {
+describe("isNewerVersion()", () => {
   it("compares numbers of any length, and treats any other difference as newer", () => {
     assert.deepEqual(
       [
-        isNewer("10", "9"),
-        isNewer("9", "10"),
-        isNewer("10", "10"),
-        isNewer("99999999999999999999", "99999999999999999998"),
+        isNewerVersion("10", "9"),
+        isNewerVersion("9", "10"),
+        isNewerVersion("10", "10"),
+        isNewerVersion("99999999999999999999", "99999999999999999998"),
       ],
       [true, false, false, true],
     );
     assert.deepEqual(
-      [isNewer("a", "b"), isNewer("b", "a"), isNewer("a", "a"), isNewer("", "5")],
+      [isNewerVersion("a", "b"), isNewerVersion("b", "a"), isNewerVersion("a", "a"), isNewerVersion("", "5")],
       [true, true, false, true],
     );
   });
@@ -80,7 +80,8 @@ describe("isNewer()", () => {
 
 describe("effectOf()", () => {
   it("is equal for patches that differ only in times", () => {
-    const of = (lastTransitionTime: string, reason = "R") => effectOf({ conditions: [{ reason, lastTransitionTime }] });
+    const of = (lastTransitionTime: string, reason = "R") =>
+      patchHash({ conditions: [{ reason, lastTransitionTime }] });
     assert.equal(of("2026-01-01T00:00:00Z"), of("2027-01-01T00:00:00Z"));
     assert.notEqual(of("2026-01-01T00:00:00Z"), of("2026-01-01T00:00:00Z", "S"));
   });

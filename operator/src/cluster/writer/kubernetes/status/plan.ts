@@ -1,32 +1,37 @@
 import { createHash } from "node:crypto";
 import { deepEqual, listOf } from "../../../../core/lib/index.ts";
 import type { DesiredStatus } from "../../../../gatewayapi/index.ts";
-import { mergeStatus, observedGenerationOf, type Status, withoutEntriesOf } from "../../merge.ts";
+import { mergeStatus, observedGenerationOf, type StoredStatus, withoutEntriesOf } from "../../merge.ts";
 import { type StatusPatch, statusPatch } from "../../status-patch.ts";
 
 /** The state of an object, as far as its status depends on it. */
-export type Observed = {
+export type ObservedStatus = {
   readonly resourceVersion: string;
   readonly uid: string;
   readonly generation: number;
-  readonly status: Status | undefined;
+  readonly status: StoredStatus | undefined;
 };
 
-export type Plan =
+export type StatusPlan =
   /**
    * The cluster has the desired status, except for entries that do not fit into lists that other controllers have
    * filled.
    */
-  | { readonly kind: "stands"; readonly status: Status }
+  | { readonly kind: "unchanged"; readonly status: StoredStatus }
   /** The desired status was computed from an older version of the object; the next round brings a newer one. */
   | { readonly kind: "outdated" }
-  | { readonly kind: "write"; readonly base: Observed; readonly status: Status; readonly patch: StatusPatch };
+  | {
+      readonly kind: "write";
+      readonly base: ObservedStatus;
+      readonly status: StoredStatus;
+      readonly patch: StatusPatch;
+    };
 
-export type PlanOptions = {
+export type StatusPlanOptions = {
   /** The object in the store, which translation has processed or is about to. */
-  readonly seen: Observed;
+  readonly seen: ObservedStatus;
   /** The newest known state, which the write is based on. */
-  readonly base: Observed;
+  readonly base: ObservedStatus;
   readonly controllerName: string;
   /** The current time, in RFC 3339. */
   readonly now: string;
@@ -34,16 +39,16 @@ export type PlanOptions = {
   readonly former?: DesiredStatus | undefined;
 };
 
-export function planStatus(desired: DesiredStatus | undefined, options: PlanOptions): Plan {
+export function planStatus(desired: DesiredStatus | undefined, options: StatusPlanOptions): StatusPlan {
   const { seen, base, controllerName } = options;
   if (desired !== undefined && isOutdated(desired, seen, base, controllerName)) return { kind: "outdated" };
-  const status = desired === undefined ? released(options) : toStore(desired, options);
+  const status = desired === undefined ? releasedStatus(options) : toStore(desired, options);
   const patch = statusPatch(base.status, status);
-  return patch === undefined ? { kind: "stands", status } : { kind: "write", base, status, patch };
+  return patch === undefined ? { kind: "unchanged", status } : { kind: "write", base, status, patch };
 }
 
 /** Leaves out an empty list of addresses, as Go's types do: `kubectl wait` for `.status.addresses[0]` fails on one. */
-function toStore(desired: DesiredStatus, { base, controllerName, now }: PlanOptions): Status {
+function toStore(desired: DesiredStatus, { base, controllerName, now }: StatusPlanOptions): StoredStatus {
   const status = mergeStatus(base.status, desired.status, controllerName, now);
   const { addresses, ...rest } = status;
   return listOf(addresses).length === 0 ? rest : status;
@@ -53,14 +58,15 @@ function toStore(desired: DesiredStatus, { base, controllerName, now }: PlanOpti
  * The status of an object that is no longer ours. A route or policy loses our entries. The conditions of a Gateway or
  * ListenerSet do not name their controller, so we reset them only if no other controller can have written them.
  */
-function released(options: PlanOptions): Status {
+function releasedStatus(options: StatusPlanOptions): StoredStatus {
   const { base, former, controllerName, now } = options;
   const { status = {}, generation } = base;
   if (former === undefined) return withoutEntriesOf(controllerName, status);
   const wanted = toStore(former, options);
   const unwritten = statusPatch(status, wanted);
   // Counts of routes are written late, so our own status may still lack the last ones.
-  const isAsWanted = unwritten === undefined || onlyCounts({ kind: "write", base, status: wanted, patch: unwritten });
+  const isAsWanted =
+    unwritten === undefined || changesOnlyRouteCounts({ kind: "write", base, status: wanted, patch: unwritten });
   const isOurs =
     observedGenerationOf(status, controllerName) <= former.generation && (former.generation < generation || isAsWanted);
   if (!isOurs) return status;
@@ -74,7 +80,12 @@ function released(options: PlanOptions): Status {
   };
 }
 
-function isOutdated({ generation }: DesiredStatus, seen: Observed, base: Observed, controllerName: string): boolean {
+function isOutdated(
+  { generation }: DesiredStatus,
+  seen: ObservedStatus,
+  base: ObservedStatus,
+  controllerName: string,
+): boolean {
   if (seen.generation > generation) return true;
   const observedGeneration = observedGenerationOf(base.status, controllerName);
   // A generation above the object's own is invalid, perhaps from a backup, and must not block writing forever.
@@ -82,14 +93,14 @@ function isOutdated({ generation }: DesiredStatus, seen: Observed, base: Observe
 }
 
 /** Whether a write changes only the route counts of listeners, as each new route does. */
-export const onlyCounts = ({ base, status, patch }: Extract<Plan, { kind: "write" }>): boolean =>
-  Object.keys(patch).join() === "listeners" && deepEqual(uncounted(base.status), uncounted(status));
+export const changesOnlyRouteCounts = ({ base, status, patch }: Extract<StatusPlan, { kind: "write" }>): boolean =>
+  Object.keys(patch).join() === "listeners" && deepEqual(withoutRouteCounts(base.status), withoutRouteCounts(status));
 
-const uncounted = (status: Status | undefined) =>
+const withoutRouteCounts = (status: StoredStatus | undefined) =>
   listOf(status?.["listeners"]).map((listener) => Object.assign(recordOf(listener), { attachedRoutes: undefined }));
 
 /** A hash of a patch without its times: equal for patches that do the same. */
-export const effectOf = (patch: StatusPatch): string =>
+export const patchHash = (patch: StatusPatch): string =>
   createHash("sha256")
     .update(JSON.stringify(patch, (key, value: unknown) => (key === "lastTransitionTime" ? undefined : value)))
     .digest("base64url")
@@ -99,7 +110,7 @@ export const effectOf = (patch: StatusPatch): string =>
  * Whether a resourceVersion is newer than another. They are increasing numbers; if one is not a number, any difference
  * counts as newer. https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions
  */
-export function isNewer(left: string, right: string): boolean {
+export function isNewerVersion(left: string, right: string): boolean {
   if (!isNumber(left) || !isNumber(right)) return left !== right;
   return left.length === right.length ? left > right : left.length > right.length;
 }
@@ -107,7 +118,7 @@ export function isNewer(left: string, right: string): boolean {
 const isNumber = (text: string): boolean => /^(0|[1-9]\d*)$/.test(text);
 
 /** Reads the state of an object from the store or the API server. */
-export function observedOf(object: unknown): Observed {
+export function readObservedStatus(object: unknown): ObservedStatus {
   const { metadata, status } = recordOf(object);
   const { resourceVersion, uid, generation } = recordOf(metadata);
   return {

@@ -10,24 +10,24 @@ export type StatusQueue = {
 export function createStatusQueue(): StatusQueue {
   /** The urgent keys in order of arrival. The last one is taken next. */
   let urgent: string[] = [];
-  const patient = new Set<string>();
+  const normal = new Set<string>();
   /**
    * This iterator sees later additions, and is never run to its end. A new iterator for each key would have to skip all
    * deleted entries each time.
    */
-  let oldest = patient.values();
+  let oldest = normal.values();
   const urgentKeys = new Set<string>();
 
   return {
     add: (key, isUrgent) => {
       if (!isUrgent) {
-        if (!urgentKeys.has(key)) patient.add(key);
+        if (!urgentKeys.has(key)) normal.add(key);
         return;
       }
-      patient.delete(key);
+      normal.delete(key);
       urgentKeys.add(key);
       urgent.push(key);
-      // Remove the earlier places of keys that were added repeatedly.
+      // Remove the earlier entries of keys that were added repeatedly.
       if (urgent.length > 2 * urgentKeys.size + 64) urgent = [...new Set(urgent.toReversed())].toReversed();
     },
     take: () => {
@@ -36,17 +36,17 @@ export function createStatusQueue(): StatusQueue {
         if (key === undefined) break;
         if (urgentKeys.delete(key)) return key;
       }
-      const first = patient.size === 0 ? undefined : oldest.next().value;
-      if (first !== undefined) patient.delete(first);
+      const first = normal.size === 0 ? undefined : oldest.next().value;
+      if (first !== undefined) normal.delete(first);
       // The iterator is renewed, because an unused one keeps the set's earlier hash tables alive.
-      if (patient.size === 0) oldest = patient.values();
+      if (normal.size === 0) oldest = normal.values();
       return first;
     },
     clear: () => {
       urgent = [];
       urgentKeys.clear();
-      patient.clear();
+      normal.clear();
     },
-    size: () => urgentKeys.size + patient.size,
+    size: () => urgentKeys.size + normal.size,
   };
 }

@@ -9,17 +9,25 @@ import {
 } from "../../../kubernetes/index.ts";
 import { type Clock, growingPause, type Logger, type Table } from "../../../../core/lib/index.ts";
 import { isStoredKind, type Store, type StoredKind, storedKinds } from "../../../../core/store/index.ts";
-import { entriesWithoutRoom, type Status } from "../../merge.ts";
+import { entriesWithoutRoom, type StoredStatus } from "../../merge.ts";
 import { formatTime } from "../../time.ts";
-import { createComplaints } from "./complaints.ts";
-import { createGate } from "./gate.ts";
-import { createHistory } from "./history.ts";
+import { createStatusFailureLog } from "./failure-log.ts";
+import { createBackoffGate } from "./backoff-gate.ts";
+import { createWriteThrottle } from "./write-throttle.ts";
 import { itemPatch } from "./items.ts";
-import { isFailedTest, type Outcome, outcomeOf } from "./outcome.ts";
-import { effectOf, isNewer, type Observed, observedOf, onlyCounts, type Plan, planStatus } from "./plan.ts";
+import { classifyResponse, isFailedTest, type RequestResult } from "./outcome.ts";
+import {
+  changesOnlyRouteCounts,
+  isNewerVersion,
+  type ObservedStatus,
+  patchHash,
+  planStatus,
+  readObservedStatus,
+  type StatusPlan,
+} from "./plan.ts";
 import { createStatusQueue } from "./queue.ts";
-import { rivalsIn } from "./rivals.ts";
-import { createTracks, newestOf, type Track } from "./tracks.ts";
+import { otherStatusManagers } from "./status-managers.ts";
+import { createWriteStates, newestObserved, type WriteState } from "./write-states.ts";
 
 export type StatusWriterOptions = {
   readonly api: ApiServer;
@@ -60,8 +68,8 @@ export type StatusWrite = {
   readonly key: string;
   readonly uid: string;
   readonly resourceVersion: string;
-  readonly before: Status | undefined;
-  readonly after: Status | undefined;
+  readonly before: StoredStatus | undefined;
+  readonly after: StoredStatus | undefined;
   /** The problems from which the conditions in `after` were built. */
   readonly problems?: DesiredStatus["problems"];
 };
@@ -88,7 +96,7 @@ export type StatusWriterStats = {
   /** Attempted writes by kind and result. */
   readonly writes: readonly {
     readonly kind: StoredKind;
-    readonly outcome: Outcome["kind"];
+    readonly outcome: RequestResult["kind"];
     readonly count: number;
   }[];
   /** How often an object was read from the API server, mostly because the watch was too slow. */
@@ -109,18 +117,23 @@ const statusKinds = Object.keys(storedKinds)
  * How long to wait for the watch after a conflict before reading the object. After further conflicts in a row, the
  * object is read at once.
  */
-const watchPatienceMs = 2_000;
-const patientConflicts = 1;
-const conflictPauses = { firstMs: 20, maxMs: 500 };
-const failurePauses = { firstMs: 1_000, maxMs: 60_000 };
+const watchWaitMs = 2_000;
+const conflictsBeforeRead = 1;
+const conflictBackoff = { firstMs: 20, maxMs: 500 };
+const failureBackoff = { firstMs: 1_000, maxMs: 60_000 };
 const requestTimeoutMs = 15_000;
 /** How long comparing may block the event loop. */
 const sliceMs = 8;
 /** After this many consecutive reverts, another client is probably doing it on purpose. */
-const rivalry = 3;
+const revertsBeforeWarning = 3;
 
-type Target = { readonly key: string; readonly kind: StoredKind; readonly objectKey: string; readonly version: string };
-type Write = Extract<Plan, { kind: "write" }> & {
+type StatusTarget = {
+  readonly key: string;
+  readonly kind: StoredKind;
+  readonly objectKey: string;
+  readonly version: string;
+};
+type PlannedWrite = Extract<StatusPlan, { kind: "write" }> & {
   readonly effect: string;
   readonly desired: DesiredStatus | undefined;
 };
@@ -130,9 +143,9 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const { isReporter = () => true, fieldManager = "gatewright", maxInFlight = 16, random = Math.random } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
   const queue = createStatusQueue();
-  const tracks = createTracks(clock, () => createHistory(monotonicMs, random));
-  const complaints = createComplaints(logger);
-  const gate = createGate({ clock, monotonicMs, random }, pump);
+  const states = createWriteStates(clock, () => createWriteThrottle(monotonicMs, random));
+  const failureLog = createStatusFailureLog(logger);
+  const gate = createBackoffGate({ clock, monotonicMs, random }, pump);
   const watches = statusKinds.map((kind) => [kind, store.objects[kind].watch()] as const);
   const counts = new Map<string, StatusWriterStats["writes"][number]>();
   let reads = 0;
@@ -141,10 +154,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   /** Objects without a desired status after a complete round. During a round, a missing status means nothing. */
   const left = new Set<string>();
   /**
-   * The last desired status of each Gateway and ListenerSet. When one stops being ours, this tells what to remove from
+   * The last desired status of each Gateway and ListenerSet. When one stops being ours, this shows what to remove from
    * its status.
    */
-  const formers = new Map<string, DesiredStatus>();
+  const lastDesired = new Map<string, DesiredStatus>();
   /**
    * The last versions of the objects in namespaces that are no longer watched, kept so that we can withdraw our
    * statuses.
@@ -160,15 +173,15 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     for (const keys of [changed, edited])
       for (const key of keys) {
         const desired = statuses.get(key);
-        if (desired === undefined) noteLeft(key);
-        else if (desired.kind === "Gateway" || desired.kind === "ListenerSet") formers.set(key, desired);
+        if (desired === undefined) recordDeparture(key);
+        else if (desired.kind === "Gateway" || desired.kind === "ListenerSet") lastDesired.set(key, desired);
         if (isLeader()) queue.add(key, keys === edited);
       }
     pump();
   }
 
   /** A deleted object has no status to withdraw. Forget it now, since a replica that does not lead compares nothing. */
-  function noteLeft(key: string): void {
+  function recordDeparture(key: string): void {
     if (objectOf(key) !== undefined || busy.has(key)) left.add(key);
     else forget(key);
   }
@@ -234,27 +247,27 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     }
     const target = targetOf(key);
     if (target === undefined) return forget(key);
-    const track = tracks.get(key);
-    if (track?.reread === true) return start(target, () => readAndWrite(target));
+    const state = states.get(key);
+    if (state?.reread === true) return start(target, () => readAndWrite(target));
     // After repeated conflicts, the watch's version is probably outdated too, so wait for the scheduled read.
-    if (track?.wait !== undefined && track.conflicts > patientConflicts) return;
+    if (state?.wait !== undefined && state.conflicts > conflictsBeforeRead) return;
     const write = planFor(target);
     if (write !== undefined) start(target, () => perform(target, write));
   }
 
   function forget(key: string): void {
-    tracks.forget(key);
+    states.forget(key);
     left.delete(key);
-    formers.delete(key);
+    lastDesired.delete(key);
     const { kind, objectKey } = parseKey(key);
-    complaints.forget({ kind, key: objectKey });
+    failureLog.forget({ kind, key: objectKey });
   }
 
   /**
    * Where to write a status. Undefined if the object does not exist, another operator writes its status, or the cluster
    * does not serve its kind.
    */
-  function targetOf(key: string): Target | undefined {
+  function targetOf(key: string): StatusTarget | undefined {
     const { kind, objectKey } = parseKey(key);
     if (!isStoredKind(kind) || objectOf(key) === undefined || !isReporter(kind, objectKey)) return undefined;
     const version = options.versionOf(kind);
@@ -262,10 +275,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   /** The write that an object needs now, if any. Writes that have to wait are scheduled. */
-  function planFor({ key }: Target): Write | undefined {
-    const seen = observedOf(objectOf(key));
-    const track = tracks.get(key);
-    const base = newestOf(track, seen);
+  function planFor({ key }: StatusTarget): PlannedWrite | undefined {
+    const seen = readObservedStatus(objectOf(key));
+    const state = states.get(key);
+    const base = newestObserved(state, seen);
     const desired = statuses.get(key);
     if (desired !== undefined) left.delete(key);
     const plan = planStatus(desired, {
@@ -273,54 +286,54 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       base,
       controllerName,
       now: formatTime(options.now()),
-      former: formers.get(key),
+      former: lastDesired.get(key),
     });
     if (plan.kind === "outdated") return undefined;
-    tellOfRoom(key, desired, plan.status);
-    if (plan.kind === "stands") {
-      if (desired === undefined && track?.ahead === undefined) left.delete(key);
-      if (desired === undefined) formers.delete(key);
-      if (track !== undefined) calm(track);
+    warnIfListFull(key, desired, plan.status);
+    if (plan.kind === "unchanged") {
+      if (desired === undefined && state?.ahead === undefined) left.delete(key);
+      if (desired === undefined) lastDesired.delete(key);
+      if (state !== undefined) resetRetries(state);
       return undefined;
     }
-    const write = { ...plan, effect: effectOf(plan.patch), desired };
-    return track !== undefined && hasToWait(key, track, write) ? undefined : write;
+    const write = { ...plan, effect: patchHash(plan.patch), desired };
+    return state !== undefined && hasToWait(key, state, write) ? undefined : write;
   }
 
-  function hasToWait(key: string, track: Track, write: Write): boolean {
+  function hasToWait(key: string, state: WriteState, write: PlannedWrite): boolean {
     const { base, effect, desired } = write;
-    if (track.stale !== undefined && !isNewer(base.resourceVersion, track.stale)) return true;
-    if (track.wait !== undefined && track.failures > 0 && track.failed === desired) return true;
-    if (track.ineffective === effect) return true;
-    const delayMs = track.history.delayMs(effect, onlyCounts(write));
-    if (delayMs > 0) tracks.wait(track, delayMs, () => again(key));
+    if (state.stale !== undefined && !isNewerVersion(base.resourceVersion, state.stale)) return true;
+    if (state.wait !== undefined && state.failures > 0 && state.failed === desired) return true;
+    if (state.ineffective === effect) return true;
+    const delayMs = state.throttle.delayMs(effect, changesOnlyRouteCounts(write));
+    if (delayMs > 0) states.wait(state, delayMs, () => requeue(key));
     return delayMs > 0;
   }
 
-  function calm(track: Track): void {
-    track.wait?.();
-    Object.assign(track, { wait: undefined, stale: undefined, conflicts: 0, failures: 0, failed: undefined });
+  function resetRetries(state: WriteState): void {
+    state.wait?.();
+    Object.assign(state, { wait: undefined, stale: undefined, conflicts: 0, failures: 0, failed: undefined });
   }
 
-  function again(key: string): void {
+  function requeue(key: string): void {
     queue.add(key, true);
     pump();
   }
 
-  function readAgain(key: string): void {
-    tracks.ensure(key).reread = true;
-    again(key);
+  function requeueWithRead(key: string): void {
+    states.ensure(key).reread = true;
+    requeue(key);
   }
 
-  function advance(key: string, object: Observed): void {
-    tracks.advance(tracks.ensure(key), object, () => readAgain(key));
+  function advance(key: string, object: ObservedStatus): void {
+    states.advance(states.ensure(key), object, () => requeueWithRead(key));
   }
 
-  function start({ key }: Target, work: () => Promise<void>): void {
+  function start({ key }: StatusTarget, work: () => Promise<void>): void {
     busy.set(key, false);
-    const track = tracks.ensure(key);
-    track.wait?.();
-    track.wait = undefined;
+    const state = states.ensure(key);
+    state.wait?.();
+    state.wait = undefined;
     void work()
       .catch((error: unknown) => logger.error({ key, err: error }, "failed to write a status; this is a bug"))
       .finally(() => {
@@ -332,30 +345,30 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   /** Reads the object because the watch is late, and writes based on the response. */
-  async function readAndWrite(target: Target): Promise<void> {
-    const track = tracks.ensure(target.key);
-    track.reread = false;
+  async function readAndWrite(target: StatusTarget): Promise<void> {
+    const state = states.ensure(target.key);
+    state.reread = false;
     // Restart the timer that distrusts the version ahead of the watch, in case this read fails.
-    if (track.ahead !== undefined) advance(target.key, track.ahead.object);
+    if (state.ahead !== undefined) advance(target.key, state.ahead.object);
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
     if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);
-    const read = observedOf(outcome.object);
-    if (read.resourceVersion === track.stale) {
+    const read = readObservedStatus(outcome.object);
+    if (read.resourceVersion === state.stale) {
       // The server rejects its own newest version as outdated: treat it as a failure and wait.
-      Object.assign(track, { stale: undefined, conflicts: 0 });
+      Object.assign(state, { stale: undefined, conflicts: 0 });
       return fail(target, statuses.get(target.key), { kind: "failed", message: "409 for the newest version" });
     }
     // After a restore of etcd, the version may be lower than the one that caused the conflict.
-    track.stale = undefined;
+    state.stale = undefined;
     advance(target.key, read);
     const write = planFor(target);
     if (write !== undefined && isLeader() && !isClosed) await perform(target, write);
   }
 
-  async function perform(target: Target, write: Write): Promise<void> {
+  async function perform(target: StatusTarget, write: PlannedWrite): Promise<void> {
     const { base, status, patch } = write;
     // After repeated conflicts, send a JSON patch that tests only the items that it changes, not the resourceVersion.
-    const isByItem = (tracks.get(target.key)?.conflicts ?? 0) > patientConflicts;
+    const isByItem = (states.get(target.key)?.conflicts ?? 0) > conflictsBeforeRead;
     const outcome = await send(target, {
       method: "PATCH",
       path: pathOf(target, "status"),
@@ -373,10 +386,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     else fail(target, write.desired, outcome);
   }
 
-  async function send({ kind }: Target, request: ApiRequest): Promise<Outcome> {
+  async function send({ kind }: StatusTarget, request: ApiRequest): Promise<RequestResult> {
     const beganMs = monotonicMs();
-    const answer = await outcomeOf(api.request({ ...request, timeoutMs: requestTimeoutMs }));
-    const outcome: Outcome = isFailedTest(answer) ? { kind: "conflict" } : answer;
+    const response = await classifyResponse(api.request({ ...request, timeoutMs: requestTimeoutMs }));
+    const outcome: RequestResult = isFailedTest(response) ? { kind: "conflict" } : response;
     if (request.method === "GET") reads++;
     else count(kind, outcome.kind);
     if (outcome.kind === "unavailable") gate.failed(beganMs, outcome.retryAfterMs);
@@ -384,21 +397,25 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     return outcome;
   }
 
-  function count(kind: StoredKind, outcome: Outcome["kind"]): void {
+  function count(kind: StoredKind, outcome: RequestResult["kind"]): void {
     const name = `${kind} ${outcome}`;
     counts.set(name, { kind, outcome, count: (counts.get(name)?.count ?? 0) + 1 });
   }
 
-  async function succeed(target: Target, { base, patch, desired, effect }: Write, object: unknown): Promise<void> {
+  async function succeed(
+    target: StatusTarget,
+    { base, patch, desired, effect }: PlannedWrite,
+    object: unknown,
+  ): Promise<void> {
     const { key, kind, objectKey, version } = target;
-    const stored = observedOf(object);
-    const track = tracks.ensure(key);
-    calm(track);
+    const stored = readObservedStatus(object);
+    const state = states.ensure(key);
+    resetRetries(state);
     advance(key, stored);
-    complaints.written(resourceOf(target));
+    failureLog.written(resourceOf(target));
     logger.debug({ kind, key: objectKey, fields: Object.keys(patch) }, "status written");
-    const undone = track.history.written(effect);
-    track.ineffective = ineffectiveIn(target, desired, object);
+    const reverts = state.throttle.written(effect);
+    state.ineffective = ineffectiveIn(target, desired, object);
     const problems = [...(desired?.problems ?? []), ...(desired?.notices ?? [])];
     options.onWritten?.({
       apiVersion: `${kinds[kind].group}/${version}`,
@@ -410,64 +427,68 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       after: stored.status,
       ...(problems.length > 0 && { problems }),
     });
-    if (undone === rivalry) await tellOfRivals(target, Object.keys(patch));
+    if (reverts === revertsBeforeWarning) await warnOfCompetingWriters(target, Object.keys(patch));
   }
 
   /**
    * Checks whether the server has dropped part of the status that we just wrote, as it does if an older CRD lacks a
-   * field. If so, logs that and returns the `effectOf` the remaining patch, which is useless to send.
+   * field. If so, logs that and returns the `patchHash` of the remaining patch, which is useless to send.
    */
-  function ineffectiveIn({ kind }: Target, desired: DesiredStatus | undefined, object: unknown): string | undefined {
-    const stored = observedOf(object);
+  function ineffectiveIn(
+    { kind }: StatusTarget,
+    desired: DesiredStatus | undefined,
+    object: unknown,
+  ): string | undefined {
+    const stored = readObservedStatus(object);
     const plan = planStatus(desired, { seen: stored, base: stored, controllerName, now: formatTime(options.now()) });
     if (plan.kind !== "write") return undefined;
-    complaints.notKept(kind, Object.keys(plan.patch));
-    return effectOf(plan.patch);
+    failureLog.notKept(kind, Object.keys(plan.patch));
+    return patchHash(plan.patch);
   }
 
-  function conflict({ key }: Target, resourceVersion: string): void {
-    const track = tracks.ensure(key);
-    track.conflicts++;
-    track.stale = resourceVersion;
-    const growing = growingPause(track.conflicts - patientConflicts, conflictPauses) * random();
-    tracks.wait(track, track.conflicts <= patientConflicts ? watchPatienceMs : growing, () => readAgain(key));
+  function conflict({ key }: StatusTarget, resourceVersion: string): void {
+    const state = states.ensure(key);
+    state.conflicts++;
+    state.stale = resourceVersion;
+    const growing = growingPause(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
+    states.wait(state, state.conflicts <= conflictsBeforeRead ? watchWaitMs : growing, () => requeueWithRead(key));
     // Compare the object again right after this request, since the watch may already have the new version.
-    if (track.conflicts <= patientConflicts) busy.set(key, true);
+    if (state.conflicts <= conflictsBeforeRead) busy.set(key, true);
   }
 
-  function fail(target: Target, desired: DesiredStatus | undefined, outcome: Outcome): void {
+  function fail(target: StatusTarget, desired: DesiredStatus | undefined, outcome: RequestResult): void {
     const { key } = target;
     if (outcome.kind === "gone") return forget(key);
-    complaints.failed(resourceOf(target), outcome);
+    failureLog.failed(resourceOf(target), outcome);
     // The gate pauses all requests; this one continues afterwards.
     if (outcome.kind === "unavailable") return queue.add(key, true);
-    const track = tracks.ensure(key);
-    track.failed = desired;
-    const pauseMs = growingPause(track.failures, failurePauses) * (0.75 + random() / 2);
-    track.failures++;
-    tracks.wait(track, pauseMs, () => again(key));
+    const state = states.ensure(key);
+    state.failed = desired;
+    const delayMs = growingPause(state.failures, failureBackoff) * (0.75 + random() / 2);
+    state.failures++;
+    states.wait(state, delayMs, () => requeue(key));
   }
 
-  function tellOfRoom(key: string, desired: DesiredStatus | undefined, status: Status): void {
+  function warnIfListFull(key: string, desired: DesiredStatus | undefined, status: StoredStatus): void {
     if (desired === undefined) return;
     const missing = entriesWithoutRoom(desired.status, status, controllerName);
-    const track = missing > 0 ? tracks.ensure(key) : tracks.get(key);
-    if (track === undefined) return;
-    if (missing > 0 && track.crowded !== true)
+    const state = missing > 0 ? states.ensure(key) : states.get(key);
+    if (state === undefined) return;
+    if (missing > 0 && state.crowded !== true)
       logger.warn({ object: key, missing }, "cannot add entries to a status: other controllers have filled the list");
-    track.crowded = missing > 0;
+    state.crowded = missing > 0;
   }
 
-  async function tellOfRivals(target: Target, fields: readonly string[]): Promise<void> {
+  async function warnOfCompetingWriters(target: StatusTarget, fields: readonly string[]): Promise<void> {
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
-    const rivals = outcome.kind === "done" ? rivalsIn(outcome.object, fieldManager) : [];
+    const managers = outcome.kind === "done" ? otherStatusManagers(outcome.object, fieldManager) : [];
     logger.warn(
-      { object: target.key, fields, rivals },
-      `${rivals[0] ?? "another client"} keeps reverting a status; retrying with increasing delays`,
+      { object: target.key, fields, rivals: managers },
+      `${managers[0] ?? "another client"} keeps reverting a status; retrying with increasing delays`,
     );
   }
 
-  const pathOf = ({ kind, objectKey, version }: Target, subresource?: string): string => {
+  const pathOf = ({ kind, objectKey, version }: StatusTarget, subresource?: string): string => {
     const slash = objectKey.indexOf("/");
     const { group, plural } = kinds[kind];
     return resourcePath({
@@ -480,7 +501,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     });
   };
 
-  const resourceOf = ({ kind, objectKey }: Target) => ({ ...kinds[kind], kind, key: objectKey });
+  const resourceOf = ({ kind, objectKey }: StatusTarget) => ({ ...kinds[kind], kind, key: objectKey });
 
   const settled = () =>
     new Promise<void>((resolve) => {
@@ -498,7 +519,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       reads,
       inFlight: busy.size,
       queued: queue.size(),
-      waiting: tracks.waiting(),
+      waiting: states.waiting(),
     }),
     close: async () => {
       isClosed = true;
@@ -506,7 +527,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       gate.close();
       for (const cancel of departures) cancel();
       await settled();
-      tracks.close();
+      states.close();
     },
   };
 }

@@ -10,7 +10,7 @@ import {
 } from "../../../kubernetes/testing/index.ts";
 import { createGraph, deepEqual, type Logger, type Source } from "../../../../core/lib/index.ts";
 import { type Change, createStore, type Store } from "../../../../core/store/index.ts";
-import type { Status } from "../../merge.ts";
+import type { StoredStatus } from "../../merge.ts";
 import {
   createStatusWriter,
   type StatusWrite,
@@ -23,7 +23,7 @@ export const theirs = "example.com/other";
 
 type StatusKind = DesiredStatus["kind"];
 /** Computes the status of an object, or undefined for none. */
-export type Translate = (object: FakeObject) => Status | undefined;
+export type Translate = (object: FakeObject) => StoredStatus | undefined;
 
 export type LogLine = { readonly level: string; readonly fields: object; readonly message: string };
 
@@ -69,8 +69,8 @@ export function createStatusWorld(
   const log: LogLine[] = [];
   const writes: StatusWrite[] = [];
   /** Changes that the watch has not reported yet, and those that it has. */
-  const pending = new Map<string, Shown>();
-  const shown = new Map<string, Shown>();
+  const pending = new Map<string, WatchedObject>();
+  const shown = new Map<string, WatchedObject>();
   let leads = options.leads ?? true;
   let shows = true;
   let isDue = false;
@@ -184,10 +184,10 @@ export function createStatusWorld(
   };
 }
 
-type Shown = { readonly kind: StatusKind; readonly key: string; readonly object: FakeObject | undefined };
+type WatchedObject = { readonly kind: StatusKind; readonly key: string; readonly object: FakeObject | undefined };
 
 /** A watch reports objects as JSON. */
-const changeOf = (shown: Shown): Change => JSON.parse(JSON.stringify(shown));
+const changeOf = (shown: WatchedObject): Change => JSON.parse(JSON.stringify(shown));
 
 export function createRecordingLogger(log: LogLine[]): Logger {
   const level = (name: string) => (fields: object, message: string) => {

@@ -43,11 +43,11 @@ export const labels = {
   "gateway.networking.k8s.io/gateway-class-name": "gatewright",
 };
 
-type Content = JsonObject & { readonly metadata?: JsonObject };
+type ObjectContent = JsonObject & { readonly metadata?: JsonObject };
 export const object = (
   apiVersion: string,
   kind: string,
-  { metadata, ...rest }: Content,
+  { metadata, ...rest }: ObjectContent,
 ): DesiredObject & JsonObject => {
   const named = { name: "web-gatewright", namespace: "shop", labels, ownerReferences: [owner], ...metadata };
   return { apiVersion, kind, metadata: named, ...rest };
@@ -103,7 +103,7 @@ export function createCluster() {
     return { status: 200, body: api.put(path, merged) };
   });
 
-  function tell(options: ListWatchOptions, path: string, found: JsonObject | undefined): void {
+  function emit(options: ListWatchOptions, path: string, found: JsonObject | undefined): void {
     const isOfNode = path.startsWith("/api/v1/nodes/");
     const [, kindPath, key] = /^(.*)\/namespaces\/(.*)$/.exec(path) ?? [];
     const [, plural] = key?.split("/") ?? [];
@@ -120,7 +120,7 @@ export function createCluster() {
     ]);
   }
   api.onChange((path, found) => {
-    for (const options of watches) tell(options, path, found);
+    for (const options of watches) emit(options, path, found);
   });
 
   const doubted: string[] = [];
@@ -142,7 +142,7 @@ export function createCluster() {
         watches.add(options);
         let isListed = false;
         queueMicrotask(() => {
-          for (const path of api.paths()) tell(options, path, api.get(path));
+          for (const path of api.paths()) emit(options, path, api.get(path));
           isListed = true;
           options.onState?.();
         });

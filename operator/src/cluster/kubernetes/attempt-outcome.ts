@@ -1,7 +1,7 @@
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 
 /** How an attempt to list or to watch has ended. */
-export type Outcome =
+export type AttemptOutcome =
   | { readonly kind: "listed" }
   /** The list is older than what we have seen, and is to be repeated. */
   | { readonly kind: "late"; readonly pauseMs: number }
@@ -11,24 +11,24 @@ export type Outcome =
   | { readonly kind: "untimely" }
   /** The server no longer has the requested resourceVersion or page. */
   | { readonly kind: "expired" }
-  | { readonly kind: "answer"; readonly response: ApiResponse }
+  | { readonly kind: "response"; readonly response: ApiResponse }
   | { readonly kind: "unreadable" | "unreachable"; readonly message: string }
   | { readonly kind: "failed"; readonly error: unknown };
 
 /** Thrown inside a watch's callback to end that watch. */
-export class Interruption extends Error {
-  readonly outcome: Outcome;
-  constructor(outcome: Outcome) {
+export class WatchInterruption extends Error {
+  readonly outcome: AttemptOutcome;
+  constructor(outcome: AttemptOutcome) {
     super(outcome.kind);
     this.outcome = outcome;
   }
 }
 
-export const answered = (response: ApiResponse): Outcome =>
-  response.status === 410 ? { kind: "expired" } : { kind: "answer", response };
+export const outcomeOfResponse = (response: ApiResponse): AttemptOutcome =>
+  response.status === 410 ? { kind: "expired" } : { kind: "response", response };
 
-export function outcomeOf(error: unknown): Outcome {
-  if (error instanceof Interruption) return error.outcome;
+export function outcomeOfError(error: unknown): AttemptOutcome {
+  if (error instanceof WatchInterruption) return error.outcome;
   if (error instanceof ApiUnreachableError) return { kind: "unreachable", message: error.message };
   return { kind: "failed", error };
 }

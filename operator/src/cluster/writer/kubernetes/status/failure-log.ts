@@ -1,5 +1,5 @@
 import type { Logger } from "../../../../core/lib/index.ts";
-import type { Outcome } from "./outcome.ts";
+import type { RequestResult } from "./outcome.ts";
 
 export type StatusResource = {
   readonly kind: string;
@@ -9,8 +9,8 @@ export type StatusResource = {
 };
 
 /** Logs each problem once, however many objects it affects, and once when it is over. */
-export type Complaints = {
-  readonly failed: (resource: StatusResource, outcome: Outcome) => void;
+export type StatusFailureLog = {
+  readonly failed: (resource: StatusResource, outcome: RequestResult) => void;
   readonly written: (resource: StatusResource) => void;
   /** The object was deleted. */
   readonly forget: (resource: Pick<StatusResource, "kind" | "key">) => void;
@@ -18,25 +18,25 @@ export type Complaints = {
   readonly notKept: (kind: string, fields: readonly string[]) => void;
 };
 
-export function createComplaints(logger: Logger): Complaints {
+export function createStatusFailureLog(logger: Logger): StatusFailureLog {
   /** Logged problems that are not over, with the affected objects. */
-  const said = new Map<string, Set<string>>();
+  const logged = new Map<string, Set<string>>();
 
   function once(scope: string, key: string, say: () => void): void {
-    const keys = said.get(scope);
+    const keys = logged.get(scope);
     if (keys !== undefined) {
       keys.add(key);
       return;
     }
-    said.set(scope, new Set([key]));
+    logged.set(scope, new Set([key]));
     say();
   }
 
   /** A problem is over when no object is affected any more. */
-  function over(scope: string, key: string, say: () => void = () => undefined): void {
-    const keys = said.get(scope);
+  function resolve(scope: string, key: string, say: () => void = () => undefined): void {
+    const keys = logged.get(scope);
     if (keys?.delete(key) !== true || keys.size > 0) return;
-    said.delete(scope);
+    logged.delete(scope);
     say();
   }
 
@@ -91,13 +91,13 @@ export function createComplaints(logger: Logger): Complaints {
     written: (resource) => {
       const { kind, key } = resource;
       const scopes = scopesOf(resource);
-      over(server, server, () => logger.info({}, "statuses can be written again"));
+      resolve(server, server, () => logger.info({}, "statuses can be written again"));
       for (const scope of [scopes.forbidden, scopes.failed])
-        over(scope, key, () => logger.info({ kind }, `statuses of ${kind} can be written again`));
-      over(scopes.refused, key, () => logger.info({ kind, key }, `the status of ${kind} ${key} is written`));
+        resolve(scope, key, () => logger.info({ kind }, `statuses of ${kind} can be written again`));
+      resolve(scopes.refused, key, () => logger.info({ kind, key }, `the status of ${kind} ${key} is written`));
     },
     forget: (resource) => {
-      for (const scope of Object.values(scopesOf(resource))) over(scope, resource.key);
+      for (const scope of Object.values(scopesOf(resource))) resolve(scope, resource.key);
     },
   };
 }

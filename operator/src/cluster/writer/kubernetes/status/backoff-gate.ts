@@ -1,24 +1,24 @@
 import { type Clock, growingPause } from "../../../../core/lib/index.ts";
 
 /** Pauses all requests while the server is unavailable. */
-export type Gate = {
+export type BackoffGate = {
   readonly isOpen: () => boolean;
-  /** Records that a request failed which started at `beganMs`; the server may have asked for a pause. */
+  /** Records that a request failed which started at `beganMs`; the server may have asked for a delay. */
   readonly failed: (beganMs: number, retryAfterMs?: number) => void;
   readonly succeeded: () => void;
   readonly close: () => void;
 };
 
-const pauses = { firstMs: 500, maxMs: 30_000 };
+const backoff = { firstMs: 500, maxMs: 30_000 };
 
 /**
- * Creates the gate that pauses all writes while the API server is unavailable. It opens again after a pause that
+ * Creates the gate that pauses all writes while the API server is unavailable. It opens again after a delay that
  * doubles each time, and then calls `onOpen`.
  */
-export function createGate(
+export function createBackoffGate(
   { clock, monotonicMs, random }: { clock: Clock; monotonicMs: () => number; random: () => number },
   onOpen: () => void,
-): Gate {
+): BackoffGate {
   let cancel: (() => void) | undefined;
   let failures = 0;
   let openedMs = -Infinity;
@@ -28,9 +28,9 @@ export function createGate(
     failed: (beganMs, retryAfterMs = 0) => {
       // Concurrent requests that fail together count once.
       if (cancel !== undefined || beganMs < openedMs) return;
-      const pauseMs = Math.max(retryAfterMs, growingPause(failures, pauses)) * (1 + random() / 2);
+      const delayMs = Math.max(retryAfterMs, growingPause(failures, backoff)) * (1 + random() / 2);
       failures++;
-      cancel = clock.after(pauseMs, () => {
+      cancel = clock.after(delayMs, () => {
         cancel = undefined;
         openedMs = monotonicMs();
         onOpen();

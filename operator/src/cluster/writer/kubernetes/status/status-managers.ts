@@ -1,6 +1,6 @@
 import { compareText, fieldOf } from "../../../../core/lib/index.ts";
 /** Other clients that wrote the status according to managedFields, the latest first. */
-export function rivalsIn(object: unknown, ownManager: string): readonly string[] {
+export function otherStatusManagers(object: unknown, ownManager: string): readonly string[] {
   const metadata = fieldOf(object, "metadata");
   const managed = fieldOf(metadata, "managedFields");
   if (!Array.isArray(managed)) return [];

@@ -1,0 +1,90 @@
+import type { Clock } from "../../../../core/lib/index.ts";
+import type { WriteThrottle } from "./write-throttle.ts";
+import { isNewerVersion, type ObservedStatus } from "./plan.ts";
+
+/** What the writer knows about an object beyond the store. */
+export type WriteState = {
+  readonly throttle: WriteThrottle;
+  /** A newer version than the watch has reported. */
+  ahead?: { readonly object: ObservedStatus; readonly cancelDoubt: () => void } | undefined;
+  /** A version that caused a conflict: do not base a write on it. */
+  stale?: string | undefined;
+  /** The watch is late: read the object. */
+  reread?: boolean;
+  /** Consecutive conflicts. */
+  conflicts: number;
+  failures: number;
+  /** The status that could not be written. A different one may be tried at once. */
+  failed?: unknown;
+  /** The hash (`patchHash`) of a patch whose fields the server drops, so that sending it is useless. */
+  ineffective?: string | undefined;
+  /** Set once we have logged that other controllers' entries leave no room for ours. */
+  crowded?: boolean;
+  /** Cancels the scheduled action. */
+  wait?: (() => void) | undefined;
+};
+
+export type WriteStates = {
+  readonly get: (key: string) => WriteState | undefined;
+  readonly ensure: (key: string) => WriteState;
+  readonly forget: (key: string) => void;
+  /** Schedules `action`, and replaces what was scheduled for the object. */
+  readonly wait: (state: WriteState, delayMs: number, action: () => void) => void;
+  /** Notes a version from a response. Calls `onDoubt` if the watch has not caught up with it in time. */
+  readonly advance: (state: WriteState, object: ObservedStatus, onDoubt: () => void) => void;
+  readonly waiting: () => number;
+  readonly close: () => void;
+};
+
+/** A watch that is this late may never report the version, because a restore of etcd has undone it. */
+const maxWatchLagMs = 30_000;
+
+export function createWriteStates(clock: Clock, createThrottle: () => WriteThrottle): WriteStates {
+  const states = new Map<string, WriteState>();
+
+  function wait(state: WriteState, delayMs: number, action: () => void): void {
+    state.wait?.();
+    state.wait = clock.after(delayMs, () => {
+      state.wait = undefined;
+      action();
+    });
+  }
+
+  function stop(state: WriteState | undefined): void {
+    state?.wait?.();
+    state?.ahead?.cancelDoubt();
+  }
+
+  return {
+    get: (key) => states.get(key),
+    ensure: (key) => {
+      const state = states.get(key) ?? { throttle: createThrottle(), conflicts: 0, failures: 0 };
+      states.set(key, state);
+      return state;
+    },
+    forget: (key) => {
+      stop(states.get(key));
+      states.delete(key);
+    },
+    wait,
+    advance: (state, object, onDoubt) => {
+      state.ahead?.cancelDoubt();
+      state.ahead = { object, cancelDoubt: clock.after(maxWatchLagMs, onDoubt) };
+    },
+    waiting: () => [...states.values()].filter((state) => state.wait !== undefined).length,
+    close: () => {
+      for (const state of states.values()) stop(state);
+      states.clear();
+    },
+  };
+}
+
+/** The newest known state of an object. Forgets a state that the watch has caught up with. */
+export function newestObserved(state: WriteState | undefined, seen: ObservedStatus): ObservedStatus {
+  if (state?.ahead === undefined) return seen;
+  const { object, cancelDoubt } = state.ahead;
+  if (object.uid === seen.uid && isNewerVersion(object.resourceVersion, seen.resourceVersion)) return object;
+  cancelDoubt();
+  state.ahead = undefined;
+  return seen;
+}
