@@ -110,7 +110,11 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   const countIn = (scope: CatchUpScope | undefined) => (scope === undefined ? known.size : keysIn(scope).length);
 
   /** Returns a test for whether each object is known as it is listed, or in a later version. */
-  function compare(listed: ReadonlyMap<string, string>, version: string, scope: CatchUpScope | undefined): () => boolean {
+  function compare(
+    listed: ReadonlyMap<string, string>,
+    version: string,
+    scope: CatchUpScope | undefined,
+  ): () => boolean {
     let differing = [...listed.keys(), ...keysIn(scope)];
     // Until a new list is complete, a higher version may also be one from before a restore of etcd.
     const isLater = (key: string) => position() !== undefined && isOlderVersion(version, known.get(key));

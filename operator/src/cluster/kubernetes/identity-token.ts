@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import http from "node:http";
 import https from "node:https";
 import { OpenIDConnectAuth } from "@kubernetes/client-node/dist/oidc_auth.js";
-import { fieldsOf, messageOf, textOf } from "../../core/lib/index.ts";
+import { awaitResponse, fieldsOf, messageOf, readUpTo, textOf } from "../../core/lib/index.ts";
 import type { UserFields } from "./kubeconfig-file.ts";
 
 type OidcConfig = Readonly<Record<string, string>>;
@@ -72,26 +72,15 @@ async function fetchJson(
   form?: Readonly<Record<string, string>>,
 ): Promise<Readonly<Record<string, unknown>>> {
   const body = form && new URLSearchParams(form).toString();
-  const { status, text } = await new Promise<{ status: number; text: string }>((done, fail) => {
-    const request = (url.startsWith("http:") ? http : https).request(
-      url,
-      {
-        method: form === undefined ? "GET" : "POST",
-        signal: AbortSignal.timeout(timeoutMs),
-        ...(ca !== undefined && { ca }),
-        headers: { accept: "application/json", ...(form && { "content-type": "application/x-www-form-urlencoded" }) },
-      },
-      (response) => {
-        const chunks: Buffer[] = [];
-        response.on("data", (chunk: Buffer) => chunks.push(chunk));
-        response.on("error", fail);
-        response.on("end", () => done({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));
-      },
-    );
-    request.on("error", fail);
-    request.end(body);
+  const request = (url.startsWith("http:") ? http : https).request(url, {
+    method: form === undefined ? "GET" : "POST",
+    signal: AbortSignal.timeout(timeoutMs),
+    ...(ca !== undefined && { ca }),
+    headers: { accept: "application/json", ...(form && { "content-type": "application/x-www-form-urlencoded" }) },
   });
+  const response = await awaitResponse(request.end(body));
+  const content = await readUpTo(response, Infinity);
   // The response may contain a token, so it is not quoted.
-  if (status !== 200) throw new Error(`the response is ${status}`);
-  return fieldsOf(JSON.parse(text));
+  if (response.statusCode !== 200) throw new Error(`the response is ${response.statusCode}`);
+  return fieldsOf(JSON.parse(content.toString()));
 }

@@ -1,10 +1,9 @@
-import { get } from "node:http";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import type { Answers, EnvoyPod } from "../../serve/delivery/index.ts";
 import type { RuntimeOf } from "./proxy-crashes.ts";
-import { sumOf } from "../../core/lib/index.ts";
+import { getText, sumOf } from "../../core/lib/index.ts";
 
 export type EnvoyPods = {
   readonly observe: (events: readonly ObjectEvent[]) => void;
@@ -15,7 +14,7 @@ type Known = Omit<EnvoyPod, "runtime"> & { readonly spec: unknown };
 
 const timeoutMs = 2_000;
 /** Limits the statistics that we read from a pod, since the owner of a Gateway may control what answers there. */
-const maxLength = 1_000_000;
+const maxBytes = 1_000_000;
 /** For this long, all extensions that watch an Envoy share one reading of its statistics. */
 const sharedMs = 500;
 
@@ -76,19 +75,8 @@ export async function readAnswers(host: string, port: number): Promise<Answers |
   return text === undefined ? undefined : parseAnswers(text);
 }
 
-function readStatistics(host: string, port: number, path: string): Promise<string | undefined> {
-  const { promise, resolve } = Promise.withResolvers<string | undefined>();
-  const request = get({ host, port, path, agent: false, signal: AbortSignal.timeout(timeoutMs) }, (response) => {
-    let text = "";
-    response.setEncoding("utf8").on("data", (piece: string) => {
-      if ((text += piece).length > maxLength) request.destroy();
-    });
-    response.on("error", () => resolve(undefined));
-    response.on("close", () => resolve(response.complete && response.statusCode === 200 ? text : undefined));
-  });
-  request.on("error", () => resolve(undefined));
-  return promise;
-}
+const readStatistics = (host: string, port: number, path: string): Promise<string | undefined> =>
+  getText({ host, port, path }, timeoutMs, maxBytes).catch(() => undefined);
 
 function parseAnswers(text: string): Answers {
   const lines = text

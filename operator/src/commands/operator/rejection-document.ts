@@ -1,5 +1,5 @@
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
-import { isFields } from "../../core/lib/index.ts";
+import { isFields, parseJson } from "../../core/lib/index.ts";
 import type { SharedRejection } from "../../serve/reconcile/index.ts";
 
 /** A rejected resource, or a report on connected proxies that use modules. */
@@ -69,12 +69,7 @@ export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): Reject
 }
 
 function parse(text: string): SharedEntry | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(text);
   return isRefusal(value) ? value : undefined;
 }
 

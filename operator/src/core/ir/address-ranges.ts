@@ -1,16 +1,11 @@
 import { BlockList, isIP, SocketAddress } from "node:net";
-import { compareText } from "../lib/index.ts";
+import { compareText, parseCidr } from "../lib/index.ts";
 
 export type AddressRange = { readonly address: string; readonly prefixLength: number };
 
 /** Reads addresses and CIDR ranges that the schema has checked. */
-export const parseRanges = (texts: readonly string[]): readonly AddressRange[] => withoutCovered(texts.map(parseRange));
-
-function parseRange(text: string): AddressRange {
-  const [address = "", length] = text.split("/");
-  const prefixLength = length === undefined ? (isIP(address) === 6 ? 128 : 32) : Number(length);
-  return unmappedRange({ address, prefixLength });
-}
+export const parseRanges = (texts: readonly string[]): readonly AddressRange[] =>
+  withoutCovered(texts.map((text) => unmappedRange(parseCidr(text))));
 
 /** Turns a range such as `::ffff:192.0.2.0/120` into the IPv4 range that it means. Envoy compares only within a family. */
 export function unmappedRange(range: AddressRange): AddressRange {

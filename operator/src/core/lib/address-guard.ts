@@ -1,4 +1,5 @@
 import { BlockList, isIP } from "node:net";
+import { isAddressOrCidr, parseCidr } from "./ip-range.ts";
 
 /** Returns why an IP address is blocked, or undefined if it is allowed. */
 export type AddressGuard = (address: string) => string | undefined;
@@ -44,8 +45,9 @@ export function createAddressGuard({ allowed = [], refused = [], allowsLoopback 
 function blockListOf(cidrs: readonly string[]): BlockList {
   const list = new BlockList();
   for (const cidr of cidrs) {
-    const { address, prefix, family } = parseCidr(cidr);
-    if (family === 6) {
+    if (!isAddressOrCidr(cidr)) throw new RangeError(`"${cidr}" is not an IP address or CIDR`);
+    const { address, prefixLength: prefix } = parseCidr(cidr);
+    if (isIP(address) === 6) {
       list.addSubnet(address, prefix, "ipv6");
       continue;
     }
@@ -62,15 +64,4 @@ function blockListOf(cidrs: readonly string[]): BlockList {
 function sixToFour(address: string): string {
   const [a = 0, b = 0, c = 0, d = 0] = address.split(".").map(Number);
   return `2002:${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}::`;
-}
-
-/** Parses a range of addresses. An address without a prefix means that one address. */
-function parseCidr(cidr: string): { readonly address: string; readonly prefix: number; readonly family: 4 | 6 } {
-  const [address = "", length, ...rest] = cidr.split("/");
-  const family = isIP(address);
-  const bits = family === 4 ? 32 : 128;
-  const prefix = length === undefined ? bits : /^\d{1,3}$/.test(length) ? Number(length) : Number.NaN;
-  if ((family !== 4 && family !== 6) || rest.length > 0 || !(prefix <= bits))
-    throw new RangeError(`"${cidr}" is not an IP address or CIDR`);
-  return { address, prefix, family };
 }

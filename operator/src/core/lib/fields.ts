@@ -24,7 +24,7 @@ export const listOf = (value: unknown): readonly unknown[] => (Array.isArray(val
 
 export const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
 
-/** Parses JSON, or returns undefined if the text is not JSON. */
+/** Parses JSON, or returns undefined if the text is not JSON. The error is dropped, since it may quote a secret. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

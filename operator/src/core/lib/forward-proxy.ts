@@ -1,4 +1,5 @@
 import { BlockList, isIP } from "node:net";
+import { isAddressOrCidr, parseCidr } from "./ip-range.ts";
 import { unescape } from "node:querystring";
 import { Sensitive } from "./sensitive.ts";
 
@@ -53,7 +54,7 @@ export function proxyFor(server: URL, env: Env): string | undefined {
   const named = server.protocol === "https:" ? either(env, "https_proxy") : either(env, "http_proxy");
   if (named === undefined) return undefined;
   const host = serverOf(server).hostname;
-  if (host === "localhost" || isWithin(host, "127.0.0.0", 8) || isWithin(host, "::1", 128)) return undefined;
+  if (host === "localhost" || isWithin(host, "127.0.0.0/8") || isWithin(host, "::1")) return undefined;
   if (coversServer((either(env, "no_proxy") ?? "").split(","), server)) return undefined;
   return named.includes("://") ? named : `http://${named}`;
 }
@@ -72,20 +73,20 @@ const either = (env: Env, name: string): string | undefined => env[name] || env[
  */
 function covers(entry: string, host: string, port: string): boolean {
   if (entry === "*") return true;
-  const [network = "", bits] = entry.split("/");
-  if (bits !== undefined) return isWithin(host, network, Number(bits));
+  if (entry.includes("/")) return isWithin(host, entry);
   const at = isIP(entry) === 0 ? entry.lastIndexOf(":") : -1;
   const name = (at === -1 ? entry : entry.slice(0, at)).replace(/^\[(.*)\]$/, "$1").replace(/^\*\./, ".");
   if (name === "" || (at !== -1 && entry.slice(at + 1) !== port)) return false;
-  if (isIP(name) !== 0) return isWithin(host, name, isIP(name) === 4 ? 32 : 128);
+  if (isIP(name) !== 0) return isWithin(host, name);
   return isIP(host) === 0 && (host === name || host.endsWith(name.startsWith(".") ? name : `.${name}`));
 }
 
-function isWithin(address: string, network: string, bits: number): boolean {
+function isWithin(address: string, cidr: string): boolean {
+  const { address: network, prefixLength } = parseCidr(cidr);
   const family = isIP(network);
-  if (family === 0 || isIP(address) !== family || !(bits >= 0 && bits <= (family === 4 ? 32 : 128))) return false;
+  if (!isAddressOrCidr(cidr) || isIP(address) !== family) return false;
   const list = new BlockList();
   const type = family === 4 ? "ipv4" : "ipv6";
-  list.addSubnet(network, bits, type);
+  list.addSubnet(network, prefixLength, type);
   return list.check(address, type);
 }

@@ -130,6 +130,6 @@ export { whyUnselected } from "./unselected.ts";
 export { createRivals } from "./rivals.ts";
 export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";
 export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";
-export { getText } from "./get-text.ts";
-export { type IpRange, parseIpRange } from "./ip-range.ts";
+export { awaitResponse, getText, readUpTo } from "./read-body.ts";
+export { type IpRange, isAddressOrCidr, parseCidr, parseIpRange } from "./ip-range.ts";
 export { fillField, stepsOfField } from "./fill-field.ts";

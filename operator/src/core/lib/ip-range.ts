@@ -1,5 +1,19 @@
-// IP addresses as numbers.
+import { isIP } from "node:net";
 
+/** Splits `192.0.2.0/24`. An address without a prefix length stands for itself alone. Validates nothing. */
+export function parseCidr(text: string): { readonly address: string; readonly prefixLength: number } {
+  const [address = "", length = bitsOf(address)] = text.split("/");
+  return { address, prefixLength: Number(length) };
+}
+
+export function isAddressOrCidr(text: string): boolean {
+  const { address, prefixLength } = parseCidr(text);
+  return /^[^/]+(?:\/\d+)?$/.test(text) && isIP(address) !== 0 && prefixLength <= bitsOf(address);
+}
+
+const bitsOf = (address: string) => (address.includes(":") ? 128 : 32);
+
+/** The first and last address of a range, as numbers. */
 export type IpRange = { readonly first: bigint; readonly last: bigint; readonly bits: 32 | 128 };
 
 const join = (parts: readonly number[], bits: bigint): bigint =>
@@ -20,9 +34,9 @@ function parseIPv6(text: string): bigint {
 
 /** Parses a valid CIDR range, or a single address. */
 export function parseIpRange(text: string): IpRange {
-  const bits = text.includes(":") ? 128 : 32;
-  const [address = "", length = bits] = text.split("/");
+  const { address, prefixLength } = parseCidr(text);
+  const bits = bitsOf(address);
   const value = bits === 128 ? parseIPv6(address) : join(address.split(".").map(Number), 8n);
-  const mask = (1n << BigInt(Math.max(0, bits - Number(length)))) - 1n;
+  const mask = (1n << BigInt(Math.max(0, bits - prefixLength))) - 1n;
   return { first: value & ~mask, last: value | mask, bits };
 }

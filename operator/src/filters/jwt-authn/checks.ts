@@ -7,7 +7,7 @@ import {
   JwtProviderSchema,
   type JwtRequirement,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { isFields } from "../../core/lib/index.ts";
+import { isFields, parseJson } from "../../core/lib/index.ts";
 import { checkChangeable, checkEach, inlineText, type MessageCheck, otherRoute, type Report } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
@@ -84,12 +84,8 @@ function checkKeys(source: DataSource, report: Report): void {
 }
 
 function keysOf(text: string): readonly unknown[] | undefined {
-  try {
-    const set: unknown = JSON.parse(text);
-    return isFields(set) && Array.isArray(set["keys"]) ? set["keys"] : undefined;
-  } catch {
-    return undefined;
-  }
+  const set = parseJson(text);
+  return isFields(set) && Array.isArray(set["keys"]) ? set["keys"] : undefined;
 }
 
 function isPublicKey(key: unknown): boolean {

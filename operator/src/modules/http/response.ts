@@ -1,4 +1,4 @@
-import { fieldOf, fieldsOf, listOf, messageOf, parseJson, textOf } from "../../core/lib/index.ts";
+import { fieldOf, fieldsOf, listOf, messageOf, parseJson, readUpTo, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { HttpResponse } from "./transport.ts";
 
@@ -42,19 +42,11 @@ async function readError(response: HttpResponse): Promise<string> {
 
 /** Reads a whole response into memory. */
 export async function readBody({ body }: HttpResponse, maxBytes: number, what: string): Promise<Buffer> {
-  const pieces: Buffer[] = [];
-  let bytes = 0;
-  try {
-    for await (const piece of body) {
-      if (!Buffer.isBuffer(piece)) throw new TypeError("a body of bytes is expected");
-      bytes += piece.length;
-      if (bytes > maxBytes) throw new ModuleFault("TooLarge", `${what} has more than ${maxBytes} bytes`);
-      pieces.push(piece);
-    }
-  } catch (error) {
+  const bytes = await readUpTo(body, maxBytes).catch((error: unknown) => {
     throw interruptedDownloadFault(error, what);
-  }
-  return Buffer.concat(pieces);
+  });
+  if (bytes.length > maxBytes) throw new ModuleFault("TooLarge", `${what} has more than ${maxBytes} bytes`);
+  return bytes;
 }
 
 /** The fault for a download that broke off, which may be transient. */

@@ -1,4 +1,4 @@
-import { compareText, fieldsOf, isFields, Sensitive, textOf } from "../../core/lib/index.ts";
+import { compareText, fieldsOf, isFields, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 
 /** A user's credentials for a registry. */
@@ -22,7 +22,9 @@ export function listCredentials(
   config: Sensitive,
   { registry, repository }: ImageName,
 ): readonly RegistryCredentials[] {
-  const auths = memberOf(parseJson(config.reveal()), "auths");
+  const parsed = parseJson(config.reveal());
+  if (parsed === undefined) throw unreadable("it is not JSON");
+  const auths = memberOf(parsed, "auths");
   if (!isFields(auths)) throw unreadable("it has no field auths");
   return Object.entries(auths)
     .map(([key, entry]) => ({ ...parseAuthKey(key), entry }))
@@ -37,15 +39,6 @@ export const findCredentials = (config: Sensitive, image: ImageName): RegistryCr
 /** Reads a member of a JSON object regardless of its name's case, as the kubelet does with Go's JSON parser. */
 const memberOf = (value: unknown, name: string): unknown =>
   Object.entries(fieldsOf(value)).findLast(([key]) => key.toLowerCase() === name)?.[1];
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // The parser's error is not passed on, because it would quote the credentials.
-    throw unreadable("it is not JSON");
-  }
-}
 
 /**
  * The host and path that a key in `auths` stands for. Some keys are URLs with an API version, such as

@@ -1,4 +1,4 @@
-import { fieldOf, type Fields, fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import type { Descriptor } from "./registry.ts";
 
@@ -39,12 +39,8 @@ export function parseOciManifest(bytes: Buffer, name: string): OciManifest {
 }
 
 export function parseImageDocument(bytes: Buffer, name: string): Fields {
-  try {
-    const value: unknown = JSON.parse(bytes.toString("utf8"));
-    if (isFields(value)) return value;
-  } catch {
-    // The parser's error is dropped, because it would quote the response.
-  }
+  const value = parseJson(bytes.toString());
+  if (isFields(value)) return value;
   throw new ModuleFault("InvalidModule", `${name} is not an image: the registry sends something other than a manifest`);
 }
 

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { readUpTo } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { type FileKind, fileSuffixes } from "../types.ts";
 import type { FileSink, FoundFile } from "./unpack.ts";
@@ -90,15 +91,10 @@ async function writeHashed(path: string, bytes: AsyncIterable<Uint8Array>): Prom
 }
 
 async function readText(bytes: AsyncIterable<Uint8Array>): Promise<string> {
-  const pieces: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of bytes) {
-    size += chunk.length;
-    if (size > maxManifestBytes)
-      throw new ModuleFault("TooLarge", `its ${manifestName} has more than ${maxManifestBytes} bytes`);
-    pieces.push(chunk);
-  }
-  return Buffer.concat(pieces).toString("utf8");
+  const content = await readUpTo(bytes, maxManifestBytes);
+  if (content.length > maxManifestBytes)
+    throw new ModuleFault("TooLarge", `its ${manifestName} has more than ${maxManifestBytes} bytes`);
+  return content.toString();
 }
 
 export type CandidateCriteria = {

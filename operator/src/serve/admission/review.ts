@@ -6,6 +6,7 @@ import {
   type Fields,
   fieldsOf,
   isFields,
+  parseJson,
   removedFields,
   textOf,
 } from "../../core/lib/index.ts";
@@ -62,12 +63,7 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
 }
 
 function requestIn(text: string): Fields | undefined {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const parsed = parseJson(text);
   if (!isFields(parsed) || parsed["apiVersion"] !== apiVersion || parsed["kind"] !== "AdmissionReview")
     return undefined;
   return isFields(parsed["request"]) ? parsed["request"] : undefined;

@@ -1,5 +1,5 @@
 import { request } from "node:http";
-import { sumOf } from "../../core/lib/index.ts";
+import { awaitResponse, readUpTo, sumOf } from "../../core/lib/index.ts";
 
 /** The Unix socket of an Envoy's admin interface, which other users cannot access. */
 export type AdminAddress = { readonly socketPath: string };
@@ -10,26 +10,20 @@ export type AdminAnswer = { readonly status: number; readonly body: string };
  * Sends a request to Envoy's admin interface; undefined if there is no response.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/operations/admin
  */
-export function askAdmin(
+export async function askAdmin(
   { socketPath }: AdminAddress,
   method: "GET" | "POST",
   path: string,
   timeoutMs = 2_000,
 ): Promise<AdminAnswer | undefined> {
-  return new Promise((resolve) => {
-    const asked = request({ socketPath, method, path, timeout: timeoutMs, agent: false }, (response) => {
-      let body = "";
-      response.setEncoding("utf8");
-      response.on("data", (chunk: string) => {
-        body += chunk;
-      });
-      response.on("end", () => resolve({ status: response.statusCode ?? 0, body }));
-      response.on("error", () => resolve(undefined));
-    });
-    asked.on("timeout", () => asked.destroy());
-    asked.on("error", () => resolve(undefined));
-    asked.end();
-  });
+  const sent = request({ socketPath, method, path, timeout: timeoutMs, agent: false });
+  sent.on("timeout", () => sent.destroy());
+  try {
+    const response = await awaitResponse(sent.end());
+    return { status: response.statusCode ?? 0, body: (await readUpTo(response, Infinity)).toString() };
+  } catch {
+    return undefined;
+  }
 }
 
 /** Whether Envoy has its first configuration and accepts traffic. */

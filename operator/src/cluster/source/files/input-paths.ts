@@ -1,6 +1,6 @@
 // The paths that commands take: files, folders, `-`, and what a shell puts in the place of `<(command)`.
 import { createReadStream, statSync } from "node:fs";
-import { messageOf } from "../../../core/lib/index.ts";
+import { messageOf, readUpTo } from "../../../core/lib/index.ts";
 import { maxFileBytes } from "./limits.ts";
 
 export const isStdin = (path: string): boolean => path === "-" || path === "/dev/stdin";
@@ -25,13 +25,4 @@ function isFileOrFolder(path: string): boolean {
 }
 
 /** Reads a stream to its end, or until it has exceeded `maxFileBytes`. */
-export async function readStream(path: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of createReadStream(path)) {
-    chunks.push(Buffer.from(chunk));
-    size += chunk.length;
-    if (size > maxFileBytes) break;
-  }
-  return Buffer.concat(chunks);
-}
+export const readStream = (path: string): Promise<Buffer> => readUpTo(createReadStream(path), maxFileBytes);

@@ -1,3 +1,4 @@
+import { parseJson } from "../../../core/lib/index.ts";
 import { endOfValue, skipMatch, type TextRange } from "./json-extents.ts";
 import { splitJsonList, splitYamlList } from "./split-list.ts";
 
@@ -69,15 +70,6 @@ function splitJson(text: string, add: AddDocument): number {
     }
     add(begin, end, { value });
     start = end;
-  }
-}
-
-/** Parses JSON, or returns undefined if the text is not JSON. */
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { AccessLog } from "@gatewright/crd-types/config/v1";
-import { isFields } from "../../../core/lib/index.ts";
+import { isFields, parseJson } from "../../../core/lib/index.ts";
 import { stringMapOf } from "../input/objects.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { expandVariables } from "../nginx/values.ts";
@@ -66,10 +66,6 @@ function convertLogFormat({ controller, notes }: NginxConversion): AccessLog {
 }
 
 function jsonFields(format: string): ReadonlyMap<string, string> | undefined {
-  try {
-    const value: unknown = JSON.parse(format.replaceAll(/(":\s*)(\$\w+)/g, '$1"$2"'));
-    return isFields(value) ? stringMapOf(value) : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(format.replaceAll(/(":\s*)(\$\w+)/g, '$1"$2"'));
+  return isFields(value) ? stringMapOf(value) : undefined;
 }

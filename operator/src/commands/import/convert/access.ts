@@ -1,5 +1,6 @@
 // Converts nginx's address lists, and snippets that deny requests. A rule can have only one rbac filter, so they are
 // merged into one.
+import { parseCidr } from "../../../core/lib/index.ts";
 import { addressRulesAt, conditionHolds, type HttpScheme } from "../nginx/locations.ts";
 import { wholeMatch } from "../nginx/patterns.ts";
 import { type AddressRule, type NginxCondition, type NginxStatement, statementsOfKind } from "../nginx/snippet.ts";
@@ -71,8 +72,8 @@ function plainList(rules: readonly AddressRule[]): ConvertedFilter | undefined {
 const any = { any: true };
 
 function clientPrincipal({ range }: AddressRule): object {
-  const [addressPrefix, bits] = range.split("/");
-  return range === "all" ? any : { remoteIp: { addressPrefix, prefixLen: Number(bits) } };
+  const { address, prefixLength } = parseCidr(range);
+  return range === "all" ? any : { remoteIp: { addressPrefix: address, prefixLen: prefixLength } };
 }
 
 /**

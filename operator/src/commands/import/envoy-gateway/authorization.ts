@@ -1,6 +1,6 @@
 // In `convertAuthorization`, the first rule that matches a request decides. The policies of `rbac` have no order, so
 // each policy excludes the requests of earlier rules with the opposite action.
-import { escapeRegex } from "../../../core/lib/index.ts";
+import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
 import { type SpecField, unlessEmpty } from "./field.ts";
 import { authFeatures, headersOverlap, readBy, setBy } from "./guard-headers.ts";
@@ -21,8 +21,8 @@ const noneOf = (ids: readonly object[]) => anyOf(ids).map((notId) => ({ notId })
 const never = { notId: { any: true } };
 
 export function cidrRange(cidr: string) {
-  const [addressPrefix, length] = cidr.split("/");
-  return { addressPrefix, prefixLen: length === undefined ? undefined : Number(length) };
+  const { address, prefixLength } = parseCidr(cidr);
+  return { addressPrefix: address, prefixLen: prefixLength };
 }
 
 const hasHeader = (name: string, values: readonly string[]) =>

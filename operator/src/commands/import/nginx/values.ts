@@ -1,5 +1,6 @@
 // The syntax of values in annotations and in the controller's ConfigMap.
 import { isIP } from "node:net";
+import { isAddressOrCidr, parseCidr } from "../../../core/lib/index.ts";
 
 export type NamespacedName = { readonly namespace: string; readonly name: string };
 
@@ -35,11 +36,8 @@ export const parseList = (text = ""): readonly string[] => [
 
 /** Returns an address or a range in CIDR notation. */
 export function normalizeCidr(text: string): string | undefined {
-  const [address = "", length, ...rest] = text.split("/");
-  const maxBits = isIP(address) === 4 ? 32 : 128;
-  const bits = length === undefined ? maxBits : parseCount(length);
-  if (isIP(address) === 0 || rest.length > 0 || bits === undefined || bits > maxBits) return undefined;
-  return `${address}/${bits}`;
+  const { address, prefixLength } = parseCidr(text);
+  return isAddressOrCidr(text) ? `${address}/${prefixLength}` : undefined;
 }
 
 /** Replaces the variables `$name`, `${name}` and `$1`. Those without a value stay. */

@@ -2,6 +2,7 @@
 // only the Ingresses, never the converted objects.
 import { BlockList, isIP } from "node:net";
 import { posix } from "node:path";
+import { parseCidr } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import { hstsOf, isConfigEnabled, type NginxController, redirectStatusOf, trustedRanges } from "../nginx/controller.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
@@ -93,10 +94,10 @@ function variablesOf(probe: Probe, uri: string, controller: NginxController): Re
 
 function isInRange(address: string, range: string): boolean {
   if (range === "all") return true;
-  const [network = "", bits] = range.split("/");
+  const { address: network, prefixLength } = parseCidr(range);
   const family = (text: string) => (isIP(text) === 6 ? "ipv6" : "ipv4");
   const list = new BlockList();
-  list.addSubnet(network, Number(bits), family(network));
+  list.addSubnet(network, prefixLength, family(network));
   return family(address) === family(network) && list.check(address, family(address));
 }
 

@@ -12,12 +12,12 @@ import {
   resourcePath,
   retryWhenBusy,
 } from "../../../cluster/kubernetes/index.ts";
-import { fieldOf, listOf, messageOf, textOf, trustAnchorsOf } from "../../../core/lib/index.ts";
+import { awaitResponse, fieldOf, listOf, messageOf, textOf, trustAnchorsOf } from "../../../core/lib/index.ts";
 import { bearerToken, type DashboardHandler, HttpError } from "../http.ts";
 import type { EnvoyItem } from "../items.ts";
 import { authorityConfigMap, operatorServerName, tokenAudience, viewerAccount } from "./contract.ts";
 import { forwardPort, type PodPort } from "./port-forward.ts";
-import { awaitResponse, readBody } from "./responses.ts";
+import { readBody } from "./responses.ts";
 
 export type DashboardClientOptions = ConnectOptions & {
   /** The operator's namespace. */

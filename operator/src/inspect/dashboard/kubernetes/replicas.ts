@@ -1,11 +1,11 @@
 import { get } from "node:https";
 import { networkInterfaces } from "node:os";
 import type { OperatorIdentity } from "../../../cluster/identity/index.ts";
-import { fieldOf, type Logger, messageOf, parseJson, trustAnchorsOf } from "../../../core/lib/index.ts";
+import { awaitResponse, fieldOf, type Logger, messageOf, parseJson, trustAnchorsOf } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { ReplicaReport } from "../model/report.ts";
 import { operatorServerName, operatorService } from "./contract.ts";
-import { awaitResponse, readBody } from "./responses.ts";
+import { readBody } from "./responses.ts";
 
 export const reportPath = "/replica/report";
 

@@ -5,7 +5,13 @@ import { TLSSocket } from "node:tls";
 import { isProxyCertificate, isReplicaCertificate, type OperatorIdentity } from "../../../cluster/identity/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { parseRouteTableKey } from "../../../core/ir/index.ts";
-import { controllerAnnotation, type Logger, messageOf, trustAnchorsOf } from "../../../core/lib/index.ts";
+import {
+  awaitResponse,
+  controllerAnnotation,
+  type Logger,
+  messageOf,
+  trustAnchorsOf,
+} from "../../../core/lib/index.ts";
 import { objectKey, type Store } from "../../../core/store/index.ts";
 import type { Translation } from "../../../gatewayapi/index.ts";
 import type { AdsClient, LogService } from "../../../serve/ads/index.ts";
@@ -17,7 +23,7 @@ import { createReplicaReporter, type ReportOptions } from "../model/report.ts";
 import { createRecentRequests, type RecentRequests } from "../model/requests.ts";
 import { authorityConfigMap as name, operatorServerName } from "./contract.ts";
 import { fetchReplicaReports, type ReplicaOptions, reportPath } from "./replicas.ts";
-import { awaitResponse, readBody } from "./responses.ts";
+import { readBody } from "./responses.ts";
 import { createAuthenticator } from "./reviews.ts";
 
 export type DashboardServerOptions = AuthorityOptions &

@@ -1,4 +1,5 @@
 // Writes a database in MaxMind's format, with an IPv6 tree: https://maxmind.github.io/MaxMind-DB/
+import { parseCidr } from "../../../core/lib/index.ts";
 
 export type Value = string | number | Buffer | readonly Value[] | { readonly [key: string]: Value };
 
@@ -23,12 +24,12 @@ export const pointerTo = (offset: number): Buffer => Buffer.from([0x20 | (offset
 
 /** The bits of a range's prefix in the tree, where IPv4 lies in `::/96`. */
 function bitsOf(range: string): string {
-  const [address = "", length] = range.split("/");
+  const { address, prefixLength } = parseCidr(range);
   const binary = (parts: readonly string[], radix: number, width: number) =>
     parts.map((part) => Number.parseInt(part, radix).toString(2).padStart(width, "0")).join("");
-  if (address.includes(".")) return "0".repeat(96) + binary(address.split("."), 10, 8).slice(0, Number(length));
+  if (address.includes(".")) return "0".repeat(96) + binary(address.split("."), 10, 8).slice(0, prefixLength);
   const [left = "", right = ""] = address.split("::").map((half) => binary(half.split(":").filter(Boolean), 16, 16));
-  return (left.padEnd(128 - right.length, "0") + right).slice(0, Number(length));
+  return (left.padEnd(128 - right.length, "0") + right).slice(0, prefixLength);
 }
 
 /** Builds a database from records by address range. The ranges must not overlap. */
