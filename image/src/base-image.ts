@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { fieldOf, listOf, parseJson, textOf } from "../../operator/src/core/lib/index.ts";
-import { readBody } from "../../operator/src/modules/http/index.ts";
+import { readLimitedBody } from "../../operator/src/modules/http/index.ts";
 import {
   createUserClient,
   type Descriptor,
@@ -82,7 +82,7 @@ async function download(name: string, { architecture, downloads, isInsecure, env
   const image = await findImage(repository, reference.digest ?? reference.tag ?? "", { architecture, name });
   const read = (part: Descriptor) =>
     kept(downloads, { algorithm: "sha256", hex: part.digest.slice("sha256:".length) }, "one of its parts", () =>
-      repository.blob(part, (response) => readBody(response, part.size, part.digest)),
+      repository.blob(part, (response) => readLimitedBody(response, part.size, part.digest)),
     );
   const layers = [];
   for (const layer of image.layers) {

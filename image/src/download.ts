@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { createHttpClient, expectOk, readBody } from "../../operator/src/modules/http/index.ts";
+import { createHttpClient, expectOk, readLimitedBody } from "../../operator/src/modules/http/index.ts";
 import { ImageError, messageOf } from "./image-error.ts";
 
 export type Digest = { readonly algorithm: "sha256" | "sha512"; readonly hex: string };
@@ -50,7 +50,10 @@ export async function fetchFile(address: string): Promise<Fetched> {
   try {
     const response = await client.get(url, { isPinned: true, signal: AbortSignal.timeout(patienceMs) });
     if (response.status !== 404)
-      return { kind: "found", bytes: await readBody(await expectOk(response, url.pathname), maxBytes, url.pathname) };
+      return {
+        kind: "found",
+        bytes: await readLimitedBody(await expectOk(response, url.pathname), maxBytes, url.pathname),
+      };
     response.body.destroy();
     return { kind: "missing" };
   } catch (error) {

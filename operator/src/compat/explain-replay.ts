@@ -8,7 +8,7 @@ export {
   /** @deprecated */ compareHeaders,
   /** @deprecated */ type ClientConnection as Connection,
   /** @deprecated */ type Event,
-  /** @deprecated */ filterNameOf,
+  /** @deprecated */ filterTypeName as filterNameOf,
   /** @deprecated */ findMismatch,
   /** @deprecated */ followRoute,
   /** @deprecated */ formatPercent,

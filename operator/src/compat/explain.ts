@@ -30,7 +30,7 @@ export {
   /** @deprecated */ type RequestExplanation,
   /** @deprecated */ type RequestQuestion,
   /** @deprecated */ runCase,
-  /** @deprecated */ sendRequest,
+  /** @deprecated */ sendAndReadLog as sendRequest,
   /** @deprecated */ type ServedRoute as Served,
   /** @deprecated */ type StepSource as Source,
   /** @deprecated */ type ExplanationStep as Step,

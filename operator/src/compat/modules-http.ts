@@ -9,7 +9,7 @@ export {
   /** @deprecated */ type HttpClientOptions,
   /** @deprecated */ type HttpRequest,
   /** @deprecated */ type HttpResponse,
-  /** @deprecated */ readBody,
+  /** @deprecated */ readLimitedBody as readBody,
   /** @deprecated */ withRetries as retried,
   /** @deprecated */ type RetryContext as Retrying,
   /** @deprecated */ type Transport,

@@ -9,7 +9,7 @@ export {
   /** @deprecated */ claimForAbi as fromAbi,
   /** @deprecated */ parseEnvoyVersion,
   /** @deprecated */ claimForRange as supports,
-  /** @deprecated */ versionAnnotation,
+  /** @deprecated */ envoyVersionAnnotation as versionAnnotation,
   /** @deprecated */ type VersionClaim,
 } from "../modules/version/index.ts";
 export {

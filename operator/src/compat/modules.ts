@@ -33,7 +33,7 @@ export {
   /** @deprecated */ hostArchitecture as ownArchitecture,
   /** @deprecated */ parseEnvoyVersion,
   /** @deprecated */ type ProxyCompatibility,
-  /** @deprecated */ readBody,
+  /** @deprecated */ readLimitedBody as readBody,
   /** @deprecated */ type ReadyModule,
   /** @deprecated */ restrictCalls,
   /** @deprecated */ type RouteSettings,

@@ -10,12 +10,12 @@ export {
   /** @deprecated */ readPod,
   /** @deprecated */ schemaOfKind as schemaOf,
   /** @deprecated */ subdomainViolations,
-  /** @deprecated */ type Violation,
+  /** @deprecated */ type ApiViolation as Violation,
   /** @deprecated */ violationAt,
 } from "../cluster/source/checks/index.ts";
 export {
   /** @deprecated Use `Violation`. */
-  type Violation as Fault,
+  type ApiViolation as Fault,
   /** @deprecated Use `violationAt`. */
   violationAt as faultAt,
   /** @deprecated Use `metadataViolationsOf`. */

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { fieldOf, textOf } from "../core/lib/index.ts";
 import { downloadToFile } from "./download.ts";
 import { ModuleFault } from "./fault.ts";
-import { expectOk, type HttpClient, readBody, withRetries } from "./http/index.ts";
+import { expectOk, type HttpClient, readLimitedBody, withRetries } from "./http/index.ts";
 import {
   type Descriptor,
   findImage,
@@ -23,8 +23,8 @@ import { unpackFile } from "./unpack/unpack.ts";
 import {
   claimBuiltFor,
   claimForRange,
+  envoyVersionAnnotation,
   parseEnvoyVersion,
-  versionAnnotation,
   type VersionClaim,
   versionClaimProblem,
 } from "./version/index.ts";
@@ -42,7 +42,7 @@ export type FetchContext = {
 };
 
 /** The result of a fetch. `signer` is undefined if the policy asks for no signature. */
-export type FetchResult = { readonly signer: Signer | undefined } & (
+export type ModuleFetchResult = { readonly signer: Signer | undefined } & (
   | {
       readonly kind: "file";
       readonly path: string;
@@ -64,7 +64,7 @@ export async function fetchFromSource(
   request: FileRequest,
   policy: ModulePolicy,
   context: FetchContext,
-): Promise<FetchResult> {
+): Promise<ModuleFetchResult> {
   const source = parseSourceUrl(request, policy);
   if (source.kind === "image") return fetchImage(source.reference, request, policy, context);
   const path =
@@ -108,7 +108,7 @@ async function signerOfFile(
       // verify.
       const response = await context.client.get(url, { signal: context.signal, isPinned: true });
       if (response.status === 404) return void response.body.destroy();
-      return readBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
+      return readLimitedBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
     }, context);
   }
 
@@ -159,7 +159,7 @@ async function fetchImage(
   request: FileRequest,
   policy: ModulePolicy,
   { client, clock, signal, folder, architecture, isKnown }: FetchContext,
-): Promise<FetchResult> {
+): Promise<ModuleFetchResult> {
   const isNative = request.kind === "native";
   const name = formatImageReference(reference);
   const [credentials, ...moreCredentials] = request.pullSecret ? listCredentials(request.pullSecret, reference) : [];
@@ -176,7 +176,7 @@ async function fetchImage(
   // The manifest's digest determines the whole image, so a module that is cached under it needs no download.
   if (await isKnown(digests)) return { kind: "known", digests, signer };
 
-  const annotations = image.annotations.map((each) => each[versionAnnotation]);
+  const annotations = image.annotations.map((each) => each[envoyVersionAnnotation]);
   if (isNative) assertEnvoyVersion(claimOf(annotations, undefined), policy);
   const config = await readImageConfig(repository, image.config, name);
   if (isNative && config?.architecture !== undefined && config.architecture !== architecture)
@@ -184,7 +184,7 @@ async function fetchImage(
       "IncompatiblePlatform",
       `${name} is for linux/${config.architecture}, not linux/${architecture}`,
     );
-  const versions = [...annotations, config?.labels[versionAnnotation]];
+  const versions = [...annotations, config?.labels[envoyVersionAnnotation]];
   if (isNative) assertEnvoyVersion(claimOf(versions, undefined), policy);
 
   if (sumOf(image.layers, ({ size }) => size) > policy.maxBytes)

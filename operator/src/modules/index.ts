@@ -19,7 +19,7 @@ export {
   type FixedUpstream,
   type HttpClient,
   type HttpResponse,
-  readBody,
+  readLimitedBody,
 } from "./http/index.ts";
 export { createModuleProbe, type ModuleProbe } from "./probe.ts";
 export { signaturePolicyProblems } from "./signatures/policy-problems.ts";
@@ -51,7 +51,7 @@ export {
   effectiveSettings,
   filledSettings,
   hasAllValues,
+  redactModuleFailure,
   toFilledFields,
   withEarlierValues,
-  withoutSecrets,
 } from "./values.ts";

@@ -60,7 +60,7 @@ export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "
 const redactedError = "the error is not shown, since it may quote a Secret of valuesFrom; run gatewright module test";
 
 /** Removes the module's own output from a failure, since it may contain a secret in any encoding. */
-export const withoutSecrets = (failure: ModuleFailure, { values }: WantedModule): ModuleFailure =>
+export const redactModuleFailure = (failure: ModuleFailure, { values }: WantedModule): ModuleFailure =>
   values?.hasSecrets && ["Rejected", "Crashed", "CrashedInTraffic"].includes(failure.reason)
     ? { ...failure, message: failure.message.replace(/: .*/s, `: ${redactedError}`) }
     : failure;

@@ -7,7 +7,7 @@ import {
   type FetchPolicy,
   type FixedUpstream,
   type HttpClient,
-  readBody,
+  readLimitedBody,
 } from "../modules/index.ts";
 import { discoveryUrlOf, parseDiscovery, parseKeySet } from "./documents.ts";
 
@@ -27,7 +27,7 @@ export async function fetchProvider(
 ): Promise<Provider> {
   async function read(url: string): Promise<string> {
     const response = await client.get(new URL(url), { headers: { accept: "application/json" }, signal });
-    const body = await readBody(await expectOk(response, url), maxDocumentBytes, url);
+    const body = await readLimitedBody(await expectOk(response, url), maxDocumentBytes, url);
     await nextTurn();
     return body.toString();
   }

@@ -32,7 +32,7 @@ export function desiredInfra(proxy: Proxy, settings: InfraSettings): readonly De
 const isObject = (value: unknown): value is DesiredObject =>
   typeof value === "object" && value !== null && "kind" in value && "metadata" in value;
 
-type Metadata = ReturnType<typeof proxyMetadata>;
+type ProxyMetadata = ReturnType<typeof proxyMetadata>;
 
 class ProxyChart extends Chart {
   constructor(proxy: Proxy, settings: InfraSettings) {
@@ -66,7 +66,7 @@ class ProxyChart extends Chart {
     this.addAutoscaler(proxy, metadata);
   }
 
-  private addDisruptionBudget(proxy: Proxy, metadata: Metadata): void {
+  private addDisruptionBudget(proxy: Proxy, metadata: ProxyMetadata): void {
     const { replicas = 1, autoscaling, disruption } = proxy.deployment;
     const least = autoscaling === undefined ? replicas : minReplicasOf(autoscaling);
     // A single pod gets no PodDisruptionBudget by default, because that would block draining its node.
@@ -81,7 +81,7 @@ class ProxyChart extends Chart {
     });
   }
 
-  private addAutoscaler(proxy: Proxy, metadata: Metadata): void {
+  private addAutoscaler(proxy: Proxy, metadata: ProxyMetadata): void {
     const { autoscaling } = proxy.deployment;
     if (autoscaling === undefined) return;
     const { maxReplicas, targetCPUPercent = defaultTargetCPUPercent, targetMemoryPercent, behavior } = autoscaling;

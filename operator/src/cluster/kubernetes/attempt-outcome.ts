@@ -4,7 +4,7 @@ import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 export type AttemptOutcome =
   | { readonly kind: "listed" }
   /** The list is older than what we have seen, and is to be repeated. */
-  | { readonly kind: "late"; readonly pauseMs: number }
+  | { readonly kind: "late"; readonly delayMs: number }
   /** The server has ended the watch at its timeout. */
   | { readonly kind: "ended" }
   /** The watch has ended early, or has run past its timeout. */

@@ -11,7 +11,7 @@ import type { ClusterFields, UserFields } from "./kubeconfig-file.ts";
 import { decodeTextFile, readTextFile } from "./read-text.ts";
 import { readToken } from "./service-account.ts";
 
-type Env = Readonly<Record<string, string | undefined>>;
+type KubeconfigEnv = Readonly<Record<string, string | undefined>>;
 
 /**
  * The cluster and user that a kubeconfig's context refers to: as client-node reads them, plus the fields that
@@ -31,7 +31,7 @@ const idleMs = 30_000;
  */
 export function createKubeconfigCredentials(
   { cluster, user }: SelectedContext,
-  env: Env,
+  env: KubeconfigEnv,
 ): () => Promise<RequestCredentials> {
   const server = new URL(cluster.server);
   const isPlain = server.protocol === "http:";
@@ -109,7 +109,7 @@ async function newestToken({ token = "", tokenFile }: UserFields): Promise<strin
   }
 }
 
-function createAuthentication({ exec, "auth-provider": provider }: UserFields, env: Env) {
+function createAuthentication({ exec, "auth-provider": provider }: UserFields, env: KubeconfigEnv) {
   const applyPlugin = exec && createExecPlugin(exec, env);
   const applyAuthProvider = provider && createOidcTokenSource(provider);
   return async (request: RequestOptions, cluster: SelectedContext["cluster"]): Promise<void> => {

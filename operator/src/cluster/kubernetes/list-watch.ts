@@ -151,7 +151,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         // Do this even if the next list is new enough: a restored etcd may have passed our version by then.
         forget();
         const waitMs = staleListDelaysMs[lateLists++];
-        if (waitMs !== undefined) return { kind: "late", pauseMs: waitMs };
+        if (waitMs !== undefined) return { kind: "late", delayMs: waitMs };
         logger.info(
           {},
           `${name}: the API server has gone back to an earlier state, as after a restore of etcd; listing again`,
@@ -310,7 +310,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         return handleList();
       case "late":
         restart();
-        return outcome.pauseMs;
+        return outcome.delayMs;
       case "ended":
         return delayAfter(tookMs);
       case "untimely":

@@ -8,10 +8,10 @@ import { readTextFile } from "./read-text.ts";
 /** Where kubelets mount the service account: https://kubernetes.io/docs/tasks/run-application/access-api-from-pod/ */
 export const serviceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-type Env = Readonly<Record<string, string | undefined>>;
+type PodEnv = Readonly<Record<string, string | undefined>>;
 
 /** The API server's address from the pod's environment; undefined outside a cluster. */
-export function inClusterServer(env: Env, folder: string): string | undefined {
+export function inClusterServer(env: PodEnv, folder: string): string | undefined {
   const host = env["KUBERNETES_SERVICE_HOST"];
   if (!host || !existsSync(join(folder, "token"))) return undefined;
   return `https://${isIPv6(host) ? `[${host}]` : host}:${env["KUBERNETES_SERVICE_PORT"] || "443"}`;

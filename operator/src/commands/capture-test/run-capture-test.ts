@@ -25,7 +25,7 @@ export type CaptureTestOptions = {
   readonly ending: AbortSignal;
 };
 
-const pauseMs = 2_000;
+const intervalMs = 2_000;
 const timeoutMs = 2_000;
 
 /**
@@ -58,7 +58,7 @@ export async function runCaptureTest({
     const outcome = await test();
     if (outcome !== problem) logger[outcome ? "warn" : "info"]({}, outcome ?? "the node captures this pod's requests");
     problem = outcome;
-    await pause(pauseMs, ending);
+    await pause(intervalMs, ending);
   }
   await health.close();
 }

@@ -11,7 +11,7 @@ import {
   type InvalidInput,
   type Question,
 } from "../../inspect/explain/index.ts";
-import { assumedDefaults, formatProblem, invalidObjects } from "../../inspect/overview/index.ts";
+import { assumedDefaults, formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
 import { loadManifests, type ManifestOptions } from "./manifests.ts";
@@ -49,7 +49,7 @@ export async function explainFiles(
 ): Promise<Explainer> {
   const manifests = await loadManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
-  const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatProblem);
+  const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
   const open = (defaults: DefaultsName | undefined) =>

@@ -1,7 +1,7 @@
 import {
   createFileLocator,
+  type DisplayedProblem,
   lacksClass,
-  type Problem,
   problemsOfFiles,
   type RowContext,
   withDefaultClass,
@@ -32,7 +32,7 @@ export type LoadedManifests =
        * added.
        */
       readonly lacksClass: boolean;
-      readonly problems: readonly Problem[];
+      readonly problems: readonly DisplayedProblem[];
       readonly place: RowContext["place"];
       readonly locate: ReturnType<typeof createFieldLocator>;
     };

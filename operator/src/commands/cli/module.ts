@@ -4,12 +4,12 @@ import type * as Commands from "../module/index.ts";
 import { exitCodes, type Finish, type Io } from "./io.ts";
 import { rootNamespace } from "./options.ts";
 
-type ModuleFlags<Options> = Omit<Options, "env" | "print" | "tell" | "rootNamespace">;
+type ModuleFlags<Options> = Omit<Options, "env" | "print" | "report" | "rootNamespace">;
 
 export function moduleCommand(io: Io, finish: Finish): Command {
   const print = (line: string) => io.out(`${printableLines(line)}\n`);
-  const tell = (line: string) => io.err(`${printableLines(line)}\n`);
-  const shared = { env: io.env, print, tell, rootNamespace };
+  const report = (line: string) => io.err(`${printableLines(line)}\n`);
+  const shared = { env: io.env, print, report, rootNamespace };
 
   /** Runs a subcommand and sets the exit code. `action` resolves to true if it has found no problems. */
   async function run(action: (commands: typeof Commands) => Promise<boolean>): Promise<void> {
@@ -18,7 +18,7 @@ export function moduleCommand(io: Io, finish: Finish): Command {
       finish((await action(commands)) ? exitCodes.ok : exitCodes.problems);
     } catch (error) {
       if (!commands.isUsersError(error)) throw error;
-      tell(`error: ${error.message}`);
+      report(`error: ${error.message}`);
       finish(exitCodes.failed);
     }
   }

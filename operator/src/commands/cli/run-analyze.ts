@@ -7,7 +7,7 @@ import {
   parseEnvoyVersion,
   userStoreOptions,
 } from "../../modules/index.ts";
-import { formatProblem } from "../../inspect/overview/index.ts";
+import { formatDisplayedProblem } from "../../inspect/overview/index.ts";
 import { createStore } from "../../core/store/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { loadManifests } from "./manifests.ts";
@@ -38,7 +38,7 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   const manifests = await loadManifests(paths, { gatewayClass: defaultClass, controllerName }, io);
   if (manifests.kind === "unreadable") return fail(manifests.message);
   const problems = manifests.problems.filter(({ isWarning }) => !isWarning);
-  for (const problem of problems) io.err(`${printable(formatProblem(problem))}\n`);
+  for (const problem of problems) io.err(`${printable(formatDisplayedProblem(problem))}\n`);
 
   const store = createStore(createGraph());
   // Skip invalid extensions, which are marked `unread`: the reader keeps them only so that their targets fail closed.

@@ -20,7 +20,7 @@ import {
   type RequestExplanation,
   type RequestQuestion,
   runCase,
-  sendRequest,
+  sendAndReadLog,
 } from "../../inspect/explain/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { messageOf, printable, printableJson } from "../../core/lib/index.ts";
@@ -190,7 +190,7 @@ async function compareWithSentRequest(
   explained: RequestExplanation,
   { accessLog = "", sendTo }: ExplainCommandOptions,
 ) {
-  const logged = await sendRequest(question, accessLog, sendTo);
+  const logged = await sendAndReadLog(question, accessLog, sendTo);
   if ("kind" in logged) throw new ExplainError(logged.message);
   const agrees = agreesWithLog(
     explained,

@@ -8,9 +8,9 @@ import {
   assumedDefaults,
   createDanglingReferences,
   createListenerLookup,
-  formatProblem,
+  type DisplayedProblem,
+  formatDisplayedProblem,
   invalidObjects,
-  type Problem,
   type RowContext,
   statusToRow,
 } from "../../inspect/overview/index.ts";
@@ -61,7 +61,7 @@ export async function runTranslate(
       ...withInvalidObjects(dangling.problems(), (name) => invalid.has(name)),
     ];
     for (const problem of problems)
-      io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatProblem(problem))}\n`);
+      io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatDisplayedProblem(problem))}\n`);
     const gateway = chooseGateway(translation.gateways, problems, options);
     if (gateway.kind === "none") return printError(gateway.message);
     const { kind, showSecrets } = options;
@@ -96,7 +96,7 @@ type GatewayChoice =
 
 function chooseGateway(
   gateways: readonly string[],
-  problems: readonly Problem[],
+  problems: readonly DisplayedProblem[],
   { gateway, gatewayClass, controllerName }: TranslateCommandOptions,
 ): GatewayChoice {
   const list = gateways.join(", ");
@@ -124,13 +124,19 @@ function chooseGateway(
 }
 
 /** Says why an object that `isMeant` selects is not served. Undefined if no such object has an error. */
-function rejectionAmong(problems: readonly Problem[], isMeant: (object: string) => boolean): string | undefined {
+function rejectionAmong(
+  problems: readonly DisplayedProblem[],
+  isMeant: (object: string) => boolean,
+): string | undefined {
   const found = problems.find(({ object = "", isWarning }) => !isWarning && isMeant(object));
   return found && `${found.object} is invalid: ${found.message}`;
 }
 
 /** The problems in the objects' statuses, and the configuration that Envoy would reject. */
-function collectProblems({ statuses, store, xds }: OfflineTranslation, place: RowContext["place"]): readonly Problem[] {
+function collectProblems(
+  { statuses, store, xds }: OfflineTranslation,
+  place: RowContext["place"],
+): readonly DisplayedProblem[] {
   const context: RowContext = {
     member: () => undefined,
     listeners: createListenerLookup(store),
@@ -145,14 +151,16 @@ function collectProblems({ statuses, store, xds }: OfflineTranslation, place: Ro
     const problem = xds.problems.get(key);
     return problem === undefined ? [] : describeXdsProblem(problem, place);
   });
-  const byText = new Map([...statusProblems, ...envoyProblems].map((problem) => [formatProblem(problem), problem]));
+  const byText = new Map(
+    [...statusProblems, ...envoyProblems].map((problem) => [formatDisplayedProblem(problem), problem]),
+  );
   return [...byText.keys()].toSorted().flatMap((text) => byText.get(text) ?? []);
 }
 
 function describeXdsProblem(
   { type, resource, origin, effect, violations }: XdsProblem,
   place: RowContext["place"],
-): readonly Problem[] {
+): readonly DisplayedProblem[] {
   const object = origin === undefined ? `${type} ${resource}` : formatOrigin(origin);
   const at = origin === undefined ? undefined : place(origin.kind, `${origin.namespace}/${origin.name}`);
   const outcome = effect === "answers-500" ? "its requests are answered 500" : "it is left out";

@@ -17,31 +17,31 @@ export type PushModuleOptions = ExtensionOptions & {
   readonly out?: string;
   readonly env: NodeJS.ProcessEnv;
   /** Gets progress and warnings. */
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 };
 
 /** Pushes one build, or one for each CPU architecture. Returns the TrafficExtension that runs them, as YAML. */
 export async function pushModule(image: string, files: readonly string[], options: PushModuleOptions): Promise<string> {
-  const { env, tell, caFile, insecure: isInsecure } = options;
-  const { packImage, parseImageReference, pushImage, versionAnnotation } = await loadAuthoring();
+  const { env, report, caFile, insecure: isInsecure } = options;
+  const { packImage, parseImageReference, pushImage, envoyVersionAnnotation } = await loadAuthoring();
   const target = image.replace(/^oci:\/\//, "");
   const stem = parseImageReference(target).repository.split("/").at(-1);
   const sign = options.key === undefined ? undefined : await createImageSigner(options.key, env);
   const builds = await Promise.all(files.map(readModuleBuild));
   const { form, sha256 } = firstOf(builds);
-  for (const { missing, warnings } of builds) for (const line of [...missing, ...warnings]) tell(`warning: ${line}`);
+  for (const { missing, warnings } of builds) for (const line of [...missing, ...warnings]) report(`warning: ${line}`);
   const complete = await readExtensionManifest(files[0] ?? "", form, options);
 
   const { metadata } = complete({ url: target, sha256 });
-  const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
+  const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], envoyVersionAnnotation));
   const packed = await (form === "wasm"
     ? packImage("plugin.wasm", builds, {})
-    : packImage(`lib${stem}.so`, builds, { [versionAnnotation]: versionOf(builds, stated) }));
+    : packImage(`lib${stem}.so`, builds, { [envoyVersionAnnotation]: versionOf(builds, stated) }));
   const authorities = caFile === undefined ? [] : [await readFile(caFile, "utf8")];
   await pushImage(target, packed, { env, authorities, isInsecure, ...(sign && { sign }) });
 
   const { digest } = packed.root;
-  tell(`pushed ${sign ? "and signed " : ""}${target}@${digest}`);
+  report(`pushed ${sign ? "and signed " : ""}${target}@${digest}`);
   // The URL has the digest, so the extension keeps its code when the tag moves. For several architectures, `sha256` is
   // the image's digest, since no single file's hash fits all.
   const source = {

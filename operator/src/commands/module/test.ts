@@ -17,7 +17,7 @@ export type TestModuleOptions = ExtensionOptions & {
   /** Gets the results. */
   readonly print: (line: string) => void;
   /** Gets progress, warnings and Envoy's log. */
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
 };
 
 const maxLogLines = 40;
@@ -28,20 +28,20 @@ const crashAdvice = (envoy: string) =>
 
 /** Loads the file in an Envoy of its own, and sends requests through it. Returns whether everything passed. */
 export async function testModule(file: string, options: TestModuleOptions): Promise<boolean> {
-  const { env, print, tell, customImage } = options;
+  const { env, print, report, customImage } = options;
   const build = await readModuleBuild(file);
   if (build.form === "dynamicModule" && process.platform !== "linux")
     throw new InputError("only Envoy for Linux can load a dynamic module: run this in a container");
   const complete = await readExtensionManifest(file, build.form, options);
   const extension = complete({ url: pathToFileURL(file).href, sha256: build.sha256 });
   const requests = await readTestRequests(options.requests, file);
-  const envoy = await resolveEnvoy({ path: options.envoy, env, report: tell });
+  const envoy = await resolveEnvoy({ path: options.envoy, env, report: report });
   if (envoy.kind === "unavailable") throw new InputError(envoy.message);
-  if (envoy.warning !== undefined) tell(`warning: ${envoy.warning}`);
-  if (extension.spec["backendRefs"]) tell("warning: the Services of backendRefs do not exist here, so calls fail");
+  if (envoy.warning !== undefined) report(`warning: ${envoy.warning}`);
+  if (extension.spec["backendRefs"]) report("warning: the Services of backendRefs do not exist here, so calls fail");
   if (extension.spec["valuesFrom"])
-    tell("warning: valuesFrom has no effect in this test; pass --extension with a file that has the values inline");
-  for (const warning of customImage ? [] : build.warnings) tell(`warning: ${warning}`);
+    report("warning: valuesFrom has no effect in this test; pass --extension with a file that has the values inline");
+  for (const warning of customImage ? [] : build.warnings) report(`warning: ${warning}`);
 
   const failures: string[] = [];
   function fail(line: string): void {
@@ -49,8 +49,8 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
     print(`FAIL  ${line}`);
   }
   for (const line of customImage ? [] : build.missing) fail(line);
-  const { logger, log, others } = createLog(tell);
-  const outputs = { stdout: byLine(tell) };
+  const { logger, log, others } = createLog(report);
+  const outputs = { stdout: byLine(report) };
   const passed = await withTestGateway(
     forTest(extension, build),
     { envoy: envoy.path, env, logger, outputs },
@@ -58,12 +58,12 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   );
 
   const readable = others.filter((line) => !bareFrame.test(line));
-  if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) tell(line);
-  if (readable.length < others.length) tell(`hint: ${crashAdvice(envoy.path)}`);
+  if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) report(line);
+  if (readable.length < others.length) report(`hint: ${crashAdvice(envoy.path)}`);
   if ([...failures, ...log].some(isCgoCheck))
-    tell(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebugSetting}`);
+    report(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebugSetting}`);
   else if (env["GODEBUG"]?.includes("cgocheck=0"))
-    tell(`hint: this ran with GODEBUG; a cluster needs ${godebugSetting}`);
+    report(`hint: this ran with GODEBUG; a cluster needs ${godebugSetting}`);
   print(`${passed} passed, ${failures.length} failed`);
   return failures.length === 0;
 }
@@ -72,12 +72,12 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
  * A logger that prints the module's own log lines immediately, at any level. Other warnings and errors are collected in
  * `others`.
  */
-function createLog(tell: (line: string) => void) {
+function createLog(report: (line: string) => void) {
   const log: string[] = [];
   const others: string[] = [];
   const collecting = (isWarning: boolean) => (fields: object, message: string) => {
     log.push(message);
-    if (isFromCode(fields, message)) tell(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
+    if (isFromCode(fields, message)) report(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
     else if (isWarning) others.push(message);
   };
   const logger: Logger = {

@@ -32,7 +32,7 @@ const maxHold = "4s500ms";
  * The port to which the node sends its probe of a pod: the discard port. A pod's kernel replies whether or not a
  * program listens there.
  */
-export const probePort = 9;
+export const discardPort = 9;
 
 /**
  * The traits that distinguish a pod from an earlier one with the same IP address: its MAC address, and the node's

@@ -2,7 +2,14 @@
 import { meshPort } from "../../core/ir/index.ts";
 import { type CapturePoint, receivedMark } from "../../xds/index.ts";
 import { type EnforcedMtls, releasedPods } from "./enforcement.ts";
-import { addressOfPodKey, forgetTraits, learnRule, probePort, traitObjects, unknownPodMatches } from "./hold-rules.ts";
+import {
+  addressOfPodKey,
+  discardPort,
+  forgetTraits,
+  learnRule,
+  traitObjects,
+  unknownPodMatches,
+} from "./hold-rules.ts";
 import { mtlsChains } from "./mtls-chains.ts";
 import {
   addSet,
@@ -124,7 +131,7 @@ function buildMtlsRules(family: IpFamily, { addresses, port }: CapturePoint, upl
     capture: [...receive, `${ip} daddr . tcp dport @mtls_identified${suffix} jump mtls_unknown${suffix}`],
     captureOwn: receive,
     newcomers: [learn],
-    servers: [`${isSynAck} ${learn}`, `tcp sport ${probePort} ${learn}`],
+    servers: [`${isSynAck} ${learn}`, `tcp sport ${discardPort} ${learn}`],
     forward: [
       holdNewServers,
       `${refused} ct direction reply return`,

@@ -1,5 +1,5 @@
 import type { Capture } from "./captures.ts";
-import { addressOfPodKey, knownPods, probePort } from "./hold-rules.ts";
+import { addressOfPodKey, discardPort, knownPods } from "./hold-rules.ts";
 import { ipFamilies, isInFamily } from "./nft.ts";
 import { sendSyn } from "./send-syn.ts";
 
@@ -38,5 +38,5 @@ export const podsOfCaptures = (captures: readonly Capture[]): ReadonlySet<string
   );
 
 function probe(pods: ReadonlySet<string>): void {
-  for (const pod of pods) void sendSyn(addressOfPodKey(pod), probePort, timeoutMs);
+  for (const pod of pods) void sendSyn(addressOfPodKey(pod), discardPort, timeoutMs);
 }

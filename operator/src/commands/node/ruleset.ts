@@ -2,7 +2,7 @@ import type { CapturePoint } from "../../xds/index.ts";
 import type { Capture } from "./captures.ts";
 import { bypassWhileDownRule, detectRefusalRule, failOpenSets, flushDownSet, openElements } from "./fail-open.ts";
 import { flagSets } from "./handover-flags.ts";
-import { holdElements, holdObjects, holdRules, learnRule, probePort } from "./hold-rules.ts";
+import { discardPort, holdElements, holdObjects, holdRules, learnRule } from "./hold-rules.ts";
 import { addMtlsChains, closingMtlsSets, jumpTo } from "./mtls-chains.ts";
 import {
   addDynamicSet,
@@ -78,7 +78,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
     ...replaceChain("servers", "filter hook prerouting priority -106", [
       jumpTo("servers"),
       ...receiving.flatMap((family) =>
-        ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${probePort}`].map(
+        ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${discardPort}`].map(
           (reply) => `${reply} ${learnRule(family)}`,
         ),
       ),

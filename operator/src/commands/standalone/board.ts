@@ -1,8 +1,8 @@
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import {
+  type DisplayedProblem,
   type GatewayRow,
-  type Problem,
   type RouteRow,
   type Row,
   type RowContext,
@@ -24,7 +24,7 @@ export type StatusBoard = {
   readonly gateways: () => readonly GatewayRow[];
   /** Routes with problems first, then by name. */
   readonly routes: () => readonly RouteRow[];
-  readonly problems: () => readonly Problem[];
+  readonly problems: () => readonly DisplayedProblem[];
   /** Keys of statuses with problems. */
   readonly troubled: () => readonly string[];
 };

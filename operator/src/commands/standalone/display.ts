@@ -1,12 +1,18 @@
 import { type Logger, more } from "../../core/lib/index.ts";
-import { formatProblem, type GatewayRow, type Problem, type RouteRow, type Row } from "../../inspect/overview/index.ts";
+import {
+  type DisplayedProblem,
+  formatDisplayedProblem,
+  type GatewayRow,
+  type RouteRow,
+  type Row,
+} from "../../inspect/overview/index.ts";
 import type { RowChange } from "./board.ts";
 
 /** Shows the current state: as a table that is redrawn, or as log lines for changes. */
 export type Display = {
   readonly show: (changes: readonly RowChange[]) => void;
   /** Replaces the list of problems that were found in reading the files. */
-  readonly showFileProblems: (problems: readonly Problem[]) => void;
+  readonly showFileProblems: (problems: readonly DisplayedProblem[]) => void;
   readonly close: () => void;
 };
 
@@ -24,8 +30,8 @@ export function createLogDisplay(logger: Logger): Display {
     const added = onlyIn(after, before);
     const reworded = new Set(added.map(topicOf));
     const solved = onlyIn(before, after).filter((problem) => !reworded.has(topicOf(problem)));
-    limited(added.map(formatProblem), "problem", (line) => logger.warn({}, line), seeCheckHint);
-    limited(solved.map(formatProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
+    limited(added.map(formatDisplayedProblem), "problem", (line) => logger.warn({}, line), seeCheckHint);
+    limited(solved.map(formatDisplayedProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
   }
 
   function limited(lines: readonly string[], what: string, say: (line: string) => void, hint = ""): void {
@@ -53,26 +59,27 @@ export function createLogDisplay(logger: Logger): Display {
  * Problems by a key that leaves out the line number, so that a problem which has only moved counts as neither new nor
  * solved.
  */
-type ProblemsByKey = ReadonlyMap<string, Problem>;
+type ProblemsByKey = ReadonlyMap<string, DisplayedProblem>;
 
-function problemKey(problem: Problem): string {
+function problemKey(problem: DisplayedProblem): string {
   const file = problem.place?.replace(/(?::\d+)+$/, "");
-  return formatProblem({ ...problem, ...(file === undefined ? {} : { place: file }) });
+  return formatDisplayedProblem({ ...problem, ...(file === undefined ? {} : { place: file }) });
 }
 
 /**
  * Identifies a problem apart from its message. A problem does not count as solved if another one with the same topic
  * replaces it.
  */
-const topicOf = (problem: Problem): string => problemKey({ ...problem, message: problem.isWarning ? "warning" : "" });
+const topicOf = (problem: DisplayedProblem): string =>
+  problemKey({ ...problem, message: problem.isWarning ? "warning" : "" });
 
-const byProblemKey = (problems: readonly Problem[]): ProblemsByKey =>
+const byProblemKey = (problems: readonly DisplayedProblem[]): ProblemsByKey =>
   new Map(problems.map((problem) => [problemKey(problem), problem]));
 
 const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): ProblemsByKey =>
   byProblemKey(changes.flatMap((change) => change[side]?.problems ?? []));
 
-const onlyIn = (problems: ProblemsByKey, others: ProblemsByKey): readonly Problem[] =>
+const onlyIn = (problems: ProblemsByKey, others: ProblemsByKey): readonly DisplayedProblem[] =>
   [...problems].flatMap(([identity, problem]) => (others.has(identity) ? [] : [problem]));
 
 const isGateway = (row: Row | undefined): boolean => row?.kind === "gateway" && row.name === row.gateway;

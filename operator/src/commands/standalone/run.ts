@@ -17,9 +17,9 @@ import {
   assumedDefaults,
   createDanglingReferences,
   createFileLocator,
+  type DisplayedProblem,
   invalidObjects,
   lacksClass,
-  type Problem,
   problemsOfFiles,
   withDefaultClass,
   withOpenRoutes,
@@ -186,7 +186,7 @@ async function serve(
     else show();
   }
 
-  function fileProblems(): readonly Problem[] {
+  function fileProblems(): readonly DisplayedProblem[] {
     const served = { attachments: reconciler.translation.attachments, store: reconciler.store };
     const ofFiles = problemsOfFiles(
       source.problems().map((each) => ({ ...each, message: withOpenRoutes(each.message, each.policy, served) })),
@@ -238,7 +238,10 @@ function unreadGuard(source: FileSource): string | undefined {
   );
 }
 
-async function hasProblems({ settled, board }: Session, fileProblems: () => readonly Problem[]): Promise<boolean> {
+async function hasProblems(
+  { settled, board }: Session,
+  fileProblems: () => readonly DisplayedProblem[],
+): Promise<boolean> {
   await settled();
   return [...fileProblems(), ...board.problems()].some(({ isWarning }) => !isWarning);
 }

@@ -1,6 +1,11 @@
 import { stripVTControlCharacters, styleText } from "node:util";
 import { more, printable } from "../../core/lib/index.ts";
-import { formatProblem, type GatewayRow, type Problem, type RouteRow } from "../../inspect/overview/index.ts";
+import {
+  type DisplayedProblem,
+  formatDisplayedProblem,
+  type GatewayRow,
+  type RouteRow,
+} from "../../inspect/overview/index.ts";
 
 export type TableInput = {
   /** The line above the table. */
@@ -8,7 +13,7 @@ export type TableInput = {
   readonly gateways: readonly GatewayRow[];
   readonly routes: readonly RouteRow[];
   /** All problems, including those of the rows. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly DisplayedProblem[];
   readonly size: { readonly columns: number; readonly rows: number };
   readonly color: boolean;
 };
@@ -38,7 +43,8 @@ export function renderTable({ title, gateways, routes, problems, size, color }: 
     !isAttached ? state(false, "not attached") : own.length > 0 ? state(false, "in part") : state(true, "attached"),
   ]);
   const problemLines = problems.map(
-    (problem) => `${problem.isWarning ? paint("yellow", "!") : paint("red", "✗")} ${printable(formatProblem(problem))}`,
+    (problem) =>
+      `${problem.isWarning ? paint("yellow", "!") : paint("red", "✗")} ${printable(formatDisplayedProblem(problem))}`,
   );
 
   // The lines that are left for rows, after the title and each part's heading and blank lines.

@@ -1,4 +1,4 @@
-import type { Problem } from "../../inspect/overview/index.ts";
+import type { DisplayedProblem } from "../../inspect/overview/index.ts";
 import type { StatusBoard } from "./board.ts";
 import type { Display } from "./display.ts";
 import { renderTable } from "./table.ts";
@@ -39,7 +39,7 @@ export function createTerminalDisplay({
 }: TerminalDisplayOptions): TerminalDisplay {
   let drawn = 0;
   let timer: NodeJS.Timeout | undefined;
-  let fileProblems: readonly Problem[] = [];
+  let fileProblems: readonly DisplayedProblem[] = [];
 
   function erase(): string {
     const text = `${up(drawn)}\r${clearBelow}`;

@@ -51,7 +51,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
   const { objects = [], kustomizations = [] } = Object.groupBy(checked.objects, ({ group }) =>
     group === "kustomize.config.k8s.io" ? "kustomizations" : "objects",
   );
-  const ofReading = [
+  const readFindings = [
     ...checked.findings.filter(({ rule }) => fileLevelRules.has(rule)),
     ...ofSkipped,
     ...kustomizations.map((object) =>
@@ -75,7 +75,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
         ),
       ),
   ];
-  if (objects.length === 0 || ofReading.some(isError)) return stop(ofReading);
+  if (objects.length === 0 || readFindings.some(isError)) return stop(readFindings);
 
   const sources = objects.map((object) => ({
     object,
@@ -144,7 +144,11 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
     ...skipped.map(({ name }) => `${name} was skipped: it contains no complete object`),
   ];
-  return { text, result: { ...checked, findings: sortAndDeduplicate([...ofReading, ...errors, ...warnings]) }, notes };
+  return {
+    text,
+    result: { ...checked, findings: sortAndDeduplicate([...readFindings, ...errors, ...warnings]) },
+    notes,
+  };
 }
 
 /** The file as if the user had named it, if it looks like a manifest. */

@@ -4,7 +4,7 @@ import { filled, givenOrDefault, hasLateData, lookupIn, usesIn, type Values } fr
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import { storedKindOf, storedKinds } from "../../core/store/index.ts";
 import type { WrittenObject } from "./documents.ts";
-import type { Identity } from "./finding.ts";
+import type { ObjectIdentity } from "./finding.ts";
 import { indexGenerators, targetNamespaceOf } from "./releases.ts";
 
 /** `values` are the user's, and `samples` are made up. Without either, placeholders are plain text. */
@@ -52,7 +52,7 @@ export function asApplied(written: Fields, { values, samples }: PlaceholderValue
 }
 
 /** Many charts omit the namespace, and rely on their Helm release to set it. */
-export function withReleaseNamespaces<Each extends WrittenObject & Identity>(
+export function withReleaseNamespaces<Each extends WrittenObject & ObjectIdentity>(
   objects: readonly Each[],
 ): readonly Each[] {
   const generators = objects.filter(targetNamespaceOf);

@@ -9,9 +9,9 @@ import { reportListenerFilterOrder } from "./filter-order.ts";
 import {
   type Finding,
   formatIdentity,
-  type Identity,
   isUnacknowledged,
   noObject,
+  type ObjectIdentity,
   sortAndDeduplicate,
 } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
@@ -19,7 +19,7 @@ import { reportWithStandIns } from "./missing-references.ts";
 import { reportDanglingReferences } from "./report-translation.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
 import { type Input, readInputs } from "./read.ts";
-import { createReporter } from "./reporter.ts";
+import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { type Channel, createClusterKinds } from "./cluster-kinds.ts";
@@ -50,7 +50,7 @@ export type CheckOptions = {
 export type CheckResult = {
   /** Sorted, without duplicates. */
   readonly findings: readonly Finding[];
-  readonly objects: readonly (WrittenObject & Identity)[];
+  readonly objects: readonly (WrittenObject & ObjectIdentity)[];
   readonly files: number;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
@@ -121,7 +121,7 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     return { result, written };
   }
   const mayAllowMore = !isComplete && !hasClassSettings(changes, controllerName);
-  const reporter = createReporter({ collector, written, isComplete, mayAllowMore, existing: options.existing });
+  const reporter = createFindingReporter({ collector, written, isComplete, mayAllowMore, existing: options.existing });
   for (const [name, { kind, value }] of written)
     for (const problem of unknownAcknowledgements(value))
       reporter.reportProblem(kind, name.slice(kind.length + 1), problem);

@@ -9,7 +9,7 @@ import {
 import { fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import type { CheckResult } from "./check.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
-import { type Finding, type Identity, sortAndDeduplicate } from "./finding.ts";
+import { type Finding, type ObjectIdentity, sortAndDeduplicate } from "./finding.ts";
 import type { RuleId } from "../../core/ir/index.ts";
 
 /** The rules that an API server checks too, so that our verdicts can be compared with its verdicts. */
@@ -52,11 +52,12 @@ export async function compareByDryRun({ objects, findings }: CheckResult, api: A
   return sortAndDeduplicate(disagreements);
 }
 
-const identityKey = ({ group, kind, namespace, name }: Identity): string => [group, kind, namespace, name].join(" ");
+const identityKey = ({ group, kind, namespace, name }: ObjectIdentity): string =>
+  [group, kind, namespace, name].join(" ");
 
 /** Sends an object to the server as a dry run. Returns undefined if the server does not have its kind. */
 async function dryRun(
-  { value, namespace, name }: WrittenObject & Identity,
+  { value, namespace, name }: WrittenObject & ObjectIdentity,
   api: ApiServer,
   resourceOf: ReturnType<typeof createResourceResolver>,
 ): Promise<ApiResponse | undefined> {
@@ -109,7 +110,7 @@ function createResourceResolver(
 }
 
 function findDisagreements(
-  object: WrittenObject & Identity,
+  object: WrittenObject & ObjectIdentity,
   response: ApiResponse | undefined,
   failsOffline: boolean,
 ): readonly Finding[] {

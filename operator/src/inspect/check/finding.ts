@@ -3,7 +3,7 @@ import { compareText } from "../../core/lib/index.ts";
 import type { RuleId } from "../../core/ir/index.ts";
 
 /** The object of a finding. All fields are empty if there is none; `group` is empty for the core group. */
-export type Identity = {
+export type ObjectIdentity = {
   readonly group: string;
   readonly kind: string;
   /** Empty for kinds without namespaces. */
@@ -11,10 +11,10 @@ export type Identity = {
   readonly name: string;
 };
 
-export const noObject: Identity = { group: "", kind: "", namespace: "", name: "" };
+export const noObject: ObjectIdentity = { group: "", kind: "", namespace: "", name: "" };
 
 /** An error or warning about the files. */
-export type Finding = Identity & {
+export type Finding = ObjectIdentity & {
   readonly severity: "error" | "warning";
   /** The path as it was given, or found in a folder. */
   readonly file: string;
@@ -53,7 +53,7 @@ export const isUnacknowledged = ({ severity, rule }: Finding, object: unknown): 
   severity === "error" || !acknowledgedBy(object).includes(rule);
 
 /** Names an object for messages, such as `HTTPRoute team-a/x`. */
-export const formatIdentity = ({ kind, namespace, name }: Identity): string =>
+export const formatIdentity = ({ kind, namespace, name }: ObjectIdentity): string =>
   [kind, [namespace, name].filter((part) => part !== "").join("/")].filter((part) => part !== "").join(" ");
 
 /** The message with its hint, for formats without a field for hints. */

@@ -6,7 +6,7 @@ import type { Table } from "../../core/lib/index.ts";
 import { assumeMissingParents } from "./assumed.ts";
 import { reportConditions } from "./conditions.ts";
 import { readInputs } from "./read.ts";
-import { createReporter } from "./reporter.ts";
+import { createFindingReporter } from "./reporter.ts";
 import { createClusterKinds } from "./cluster-kinds.ts";
 import { createFindingCollector } from "./collector.ts";
 import { translateOnce, type Translated } from "./translate.ts";
@@ -48,7 +48,7 @@ describe("reportConditions()", () => {
         absent: [],
         onError: (_table, _key, error) => assert.fail(String(error)),
       });
-      const reporter = createReporter({ collector, written, isComplete: false, mayAllowMore: true });
+      const reporter = createFindingReporter({ collector, written, isComplete: false, mayAllowMore: true });
       reportConditions(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
       return collector.findings().map(({ file, line, column, rule, severity, hint }) => {
         return [file, line, column, rule, severity, hint].join(" ");

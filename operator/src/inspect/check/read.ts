@@ -31,7 +31,7 @@ import {
   parseFieldPath,
   type WrittenObject,
 } from "./documents.ts";
-import { type Finding, type Identity, noObject } from "./finding.ts";
+import { type Finding, noObject, type ObjectIdentity } from "./finding.ts";
 import { type ClassifiedFiles, classifyFiles } from "./folder.ts";
 import type { Input } from "./input.ts";
 import { replacementHint, withWellFormedHash } from "./istio.ts";
@@ -43,11 +43,11 @@ export type { Input };
 
 export type ReadObjects = {
   /** All objects, including invalid ones. */
-  readonly objects: readonly (WrittenObject & Identity)[];
+  readonly objects: readonly (WrittenObject & ObjectIdentity)[];
   /** The valid objects of translated kinds. */
   readonly changes: readonly Change[];
   /** The objects of translated kinds, invalid ones included, by `kind key`, such as `HTTPRoute team-a/x`. */
-  readonly written: ReadonlyMap<string, WrittenObject & Identity>;
+  readonly written: ReadonlyMap<string, WrittenObject & ObjectIdentity>;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
   /** The number of files that are not manifests. */
@@ -73,7 +73,7 @@ export function readInputs(
   return reader.finish();
 }
 
-type IdentifiedObject = WrittenObject & Identity;
+type IdentifiedObject = WrittenObject & ObjectIdentity;
 
 function createReader(
   { manifests, skipped, isKustomized }: ClassifiedFiles,
@@ -155,7 +155,7 @@ function createReader(
    */
   function reportAt(
     document: ManifestDocument,
-    identity: Identity,
+    identity: ObjectIdentity,
     base: Path,
     problem: ValidationProblem,
     advice?: string,
@@ -274,7 +274,7 @@ export function* objectsInDocument(
   else for (const [index, item] of items.entries()) yield* objectsInDocument(item, [...path, "items", index]);
 }
 
-function identify(value: Fields): Identity {
+function identify(value: Fields): ObjectIdentity {
   const { namespace, name } = fieldsOf(value["metadata"]);
   const [apiVersion, kind] = [textOf(value["apiVersion"]), textOf(value["kind"])];
   return { group: groupOf(apiVersion), kind, namespace: textOf(namespace), name: textOf(name) };
@@ -292,7 +292,7 @@ function withDefaultNamespace(
   return { ...object, namespace: isNamespaced ? object.namespace || "default" : "" };
 }
 
-function guessIdentity(text: string): Identity {
+function guessIdentity(text: string): ObjectIdentity {
   const [kind = "", key = ""] = (guessObject(text) ?? "").split(" ");
   const slash = key.indexOf("/");
   const apiVersion = /^apiVersion: *["']?([\w./-]+)/m.exec(text)?.[1] ?? "";

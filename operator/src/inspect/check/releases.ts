@@ -1,9 +1,9 @@
 // Pairs the objects that generate others, such as Flux's releases and Argo CD's applications, with their output. The
 // tools mark what they apply with labels or annotations, and so do their renderers.
 import { fieldAt, type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import type { Identity } from "./finding.ts";
+import type { ObjectIdentity } from "./finding.ts";
 
-type GitOpsObject = Identity & { readonly value: Fields };
+type GitOpsObject = ObjectIdentity & { readonly value: Fields };
 
 const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "resourceset.fluxcd.controlplane.io"];
 

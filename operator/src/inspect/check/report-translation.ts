@@ -1,6 +1,6 @@
 import type { Change } from "../../core/store/index.ts";
 import { isBackendKind } from "../../gatewayapi/index.ts";
-import { createDanglingReferences, type Problem } from "../overview/index.ts";
+import { createDanglingReferences, type DisplayedProblem } from "../overview/index.ts";
 import { type ConditionOptions, reportConditions } from "./conditions.ts";
 import { reportRuleFilterOrder } from "./filter-order.ts";
 import type { FindingReporter } from "./reporter.ts";
@@ -28,7 +28,7 @@ export function reportDanglingReferences(
   reportDanglingProblems(dangling.problems(), reporter);
 }
 
-export function reportDanglingProblems(dangling: readonly Problem[], reporter: FindingReporter): void {
+export function reportDanglingProblems(dangling: readonly DisplayedProblem[], reporter: FindingReporter): void {
   for (const { object = "", field = "", message, subject } of dangling) {
     const [kind = "", key = ""] = object.split(" ");
     // A backend without endpoints is not reported: the cluster creates EndpointSlices and pods, so files rarely have

@@ -1,6 +1,6 @@
 import { type Problem, ruleOfWarning, type Subject } from "../../gatewayapi/index.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
-import type { Identity } from "./finding.ts";
+import type { ObjectIdentity } from "./finding.ts";
 import { type RuleId, ruleOfReason } from "../../core/ir/index.ts";
 import type { FindingCollector } from "./collector.ts";
 
@@ -31,9 +31,9 @@ export type ReporterOptions = {
   readonly collector: FindingCollector;
   /** The objects in the files, by `kind key`. */
   readonly written: {
-    readonly get: (name: string) => (Omit<WrittenObject, "value"> & Identity) | undefined;
+    readonly get: (name: string) => (Omit<WrittenObject, "value"> & ObjectIdentity) | undefined;
     readonly has: (name: string) => boolean;
-    readonly values: () => Iterable<Identity>;
+    readonly values: () => Iterable<ObjectIdentity>;
   };
   /** If true, the files are taken to be all that the cluster has, so a reference to any other object is an error. */
   readonly isComplete: boolean;
@@ -50,7 +50,7 @@ const loginHint =
   "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
 const missingHint = "a cluster may have it; with --complete this is an error";
 
-export function createReporter({
+export function createFindingReporter({
   collector,
   written,
   isComplete,

@@ -1,11 +1,11 @@
-import { invalidObjects, type Problem, problemsOfFiles, withOpenRoutes } from "../overview/index.ts";
+import { type DisplayedProblem, invalidObjects, problemsOfFiles, withOpenRoutes } from "../overview/index.ts";
 import { createFieldLocator, type FileSource } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { inMemoryDocument, type ManifestDocument } from "./documents.ts";
-import { type Finding, type Identity, isUnacknowledged, sortAndDeduplicate } from "./finding.ts";
+import { type Finding, isUnacknowledged, type ObjectIdentity, sortAndDeduplicate } from "./finding.ts";
 import { reportDanglingProblems } from "./report-translation.ts";
 import { stripFieldPrefix } from "./read.ts";
-import { createReporter } from "./reporter.ts";
+import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
 import { reportTranslation } from "./report-translation.ts";
 import type { Translated } from "./translate.ts";
@@ -16,7 +16,7 @@ export type ServedFiles = Pick<FileSource, "place" | "problems">;
 /** What `check --complete` reports, for objects that are being served. Without `files`, findings have no file. */
 export function checkRunning(
   translated: Translated,
-  dangling: readonly Problem[],
+  dangling: readonly DisplayedProblem[],
   files: ServedFiles | undefined,
 ): readonly Finding[] {
   const ofFiles = files?.problems() ?? [];
@@ -26,7 +26,7 @@ export function checkRunning(
     isStoredKind(kind) && translated.store.objects[kind].get(key) !== undefined;
   // In a cluster all findings are kept: a limit would let one namespace hide those of the others.
   const collector = createFindingCollector(files === undefined ? Number.POSITIVE_INFINITY : undefined);
-  const reporter = createReporter({
+  const reporter = createFindingReporter({
     collector,
     isComplete: true,
     mayAllowMore: false,
@@ -52,14 +52,14 @@ export function checkRunning(
     });
   reportTranslation(translated, { reporter, assumed: new Set(), isWritten, isComplete: true });
   reportDanglingProblems(dangling, reporter);
-  const objectOf = ({ kind, namespace, name }: Identity) =>
+  const objectOf = ({ kind, namespace, name }: ObjectIdentity) =>
     isStoredKind(kind)
       ? translated.store.objects[kind].get(namespace === "" ? name : `${namespace}/${name}`)
       : undefined;
   return sortAndDeduplicate(collector.findings().filter((each) => isUnacknowledged(each, objectOf(each))));
 }
 
-function parseObjectName(object: string): Identity {
+function parseObjectName(object: string): ObjectIdentity {
   const [kind = "", key = ""] = object.split(" ");
   const slash = key.indexOf("/");
   const group = isStoredKind(kind) ? storedKinds[kind].group : "";

@@ -6,7 +6,7 @@ import { type LoggedRequest, parseAccessLogLine } from "./access-log.ts";
 import { expectationProblem } from "./outcome.ts";
 import { parseQuestion, type QuestionOptions, type RequestQuestion } from "./question.ts";
 import { withoutPort } from "./replay/index.ts";
-import { invalid, type InvalidInput } from "./target.ts";
+import { invalidInput, type InvalidInput } from "./target.ts";
 
 export type ExplainCase = {
   readonly kind: "case";
@@ -39,13 +39,13 @@ export function parseCases(text: string, options: CaseOptions): ParsedCases | In
   if (!isList && lines.some(({ line }) => parseAccessLogLine(line) !== undefined)) {
     const cases = lines.flatMap(({ line, place }) => caseOfLog(parseAccessLogLine(line), place, options) ?? []);
     return cases.length === 0
-      ? invalid(`${options.file} has no valid requests`)
+      ? invalidInput(`${options.file} has no valid requests`)
       : { kind: "cases", cases, skipped: lines.length - cases.length };
   }
   const results = isList
     ? casesOfList(text, options)
     : lines.map(({ line, place }) => parseCase(line, place, options.defaults));
-  if (results.length === 0) return invalid(`${options.file} has no requests`);
+  if (results.length === 0) return invalidInput(`${options.file} has no requests`);
   return (
     results.find((result) => result.kind === "invalid") ?? {
       kind: "cases",
@@ -62,9 +62,9 @@ function casesOfList(text: string, { file, defaults }: CaseOptions): readonly (E
     return `${file}:${line}`;
   };
   const document = readYaml(text, { isTraced: true });
-  if (document.kind === "problem") return [invalid(`${locationAt(document.offset)}: ${document.message}`)];
+  if (document.kind === "problem") return [invalidInput(`${locationAt(document.offset)}: ${document.message}`)];
   const [remark] = document.remarks;
-  if (remark !== undefined) return [invalid(`${locationAt(remark.offset)}: ${remark.message}`)];
+  if (remark !== undefined) return [invalidInput(`${locationAt(remark.offset)}: ${remark.message}`)];
   return listOf(document.value).map((item, index) =>
     parseCase(item, locationAt(document.spot?.items?.[index]?.offset), defaults),
   );
@@ -76,7 +76,7 @@ const isScalar = (value: unknown): value is string | number | boolean =>
   ["string", "number", "boolean"].includes(typeof value);
 
 function parseCase(item: unknown, place: string, defaults: QuestionOptions): ExplainCase | InvalidInput {
-  const wrong = (message: string) => invalid(`${place}: ${message}`);
+  const wrong = (message: string) => invalidInput(`${place}: ${message}`);
   const { headers = [], expect = [], ...others } = isFields(item) ? item : { request: item };
   const texts: Record<string, string> = {};
   for (const [name, value] of Object.entries(others)) {

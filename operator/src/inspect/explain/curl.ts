@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { invalid, type InvalidInput, withoutDotSegments } from "./target.ts";
+import { invalidInput, type InvalidInput, withoutDotSegments } from "./target.ts";
 
 /** What curl would send. Headers have the form `name: value`. */
 export type CurlRequest = {
@@ -29,15 +29,15 @@ type OptionValues = (...names: readonly string[]) => readonly string[];
 /** Parses a command line of curl. Runs nothing and reads no files. */
 export function parseCurl(line: string): CurlRequest | InvalidInput {
   const words = splitWords(line);
-  if (words === undefined) return invalid("the curl command has an unclosed quote");
+  if (words === undefined) return invalidInput("the curl command has an unclosed quote");
   const { tokens, positionals } = parseArgs({ args: words.slice(1), options, strict: false, tokens: true });
   const given = tokens.filter((token) => token.kind === "option");
   const unknown = given.find(({ name }) => !Object.hasOwn(options, name));
-  if (unknown !== undefined) return invalid(`curl's option ${unknown.rawName} is not supported`);
+  if (unknown !== undefined) return invalidInput(`curl's option ${unknown.rawName} is not supported`);
   const values: OptionValues = (...names) =>
     given.filter(({ name }) => names.includes(name)).map(({ value = "" }) => value);
   const [stated, ...others] = [...positionals, ...values("url")];
-  if (stated === undefined || others.length > 0) return invalid("the curl command must have exactly one URL");
+  if (stated === undefined || others.length > 0) return invalidInput("the curl command must have exactly one URL");
 
   const data = given
     .filter(({ name }) => name.startsWith("data"))
@@ -45,12 +45,12 @@ export function parseCurl(line: string): CurlRequest | InvalidInput {
   const inQuery = values("get").length > 0 && data.length > 0;
   const readsFile = [...values("header"), ...(inQuery ? data : [])].some((value) => value.startsWith("@"));
   if (readsFile || values("cookie").some((value) => !value.includes("=")))
-    return invalid("the curl command reads a part of the request from a file; write it out");
+    return invalidInput("the curl command reads a part of the request from a file; write it out");
   if (values("header").some((header) => /^host:\s*$/i.test(header)))
-    return invalid("the curl command sends no Host header, so Envoy rejects the request");
+    return invalidInput("the curl command sends no Host header, so Envoy rejects the request");
   const isGlobbing = values("globoff").length === 0;
   if (isGlobbing && /(?<!\\)(?:\{[^{}]*\}|\[\w+-\w+(?::\d+)?\])/.test(stated))
-    return invalid("curl expands {} and [] to several URLs; write one of them, or add --globoff");
+    return invalidInput("curl expands {} and [] to several URLs; write one of them, or add --globoff");
   const url = urlOf(isGlobbing ? stated.replaceAll(/\\([[\]{}])/g, "$1") : stated, values);
   const bodyType = bodyTypeOf(values, data.length > 0 && !inQuery);
   const httpVersion = versionOf(values, url);

@@ -21,7 +21,7 @@ import {
 import { addEvent, type ExplanationDraft } from "./draft.ts";
 import { failedConditions, problemStep } from "./problems.ts";
 import { findReferences, getStoredObject } from "../overview/index.ts";
-import { type Event, filterNameOf } from "./replay/index.ts";
+import { type Event, filterTypeName } from "./replay/index.ts";
 
 const excepted = "is skipped: the request matches one of its exceptions";
 
@@ -88,7 +88,7 @@ export function traceFilters(
         return addEvent(draft, { ...event, text }, stepSourceOf(context, ref));
       }
       const [filter] = find(event.filter);
-      if (isAuxiliary(filterNameOf(event.filter), filter) || event.name === pickerHeaderFilter) return;
+      if (isAuxiliary(filterTypeName(event.filter), filter) || event.name === pickerHeaderFilter) return;
       const extension = parseExtensionName(event.name?.replace(/@.*/, "") ?? "");
       const ref =
         extension === undefined

@@ -18,7 +18,7 @@ export { hostsNeededBy } from "./request.ts";
 export { type LoggedRequest, readAccessLogFields } from "./access-log.ts";
 export { explainLogged } from "./logged.ts";
 export { findReason } from "./reasons/index.ts";
-export { sendRequest } from "./send.ts";
+export { sendAndReadLog } from "./send.ts";
 export { type CaseResult, type ExplainRequest, formatCaseResult, runCase } from "./suite.ts";
 // The engine of `explain`, exported for the folders that analyze whole classes of requests.
 export { clusterTitle } from "./backends.ts";

@@ -118,7 +118,7 @@ export function findLosingRoutes(
   return { lost, moreLost: losers.length - lost.length };
 }
 
-type RankedRoute = Standing & { readonly ref: ObjectFieldRef };
+type CompetingRoute = Standing & { readonly ref: ObjectFieldRef };
 
 const anyMatch = {
   path: "prefix",
@@ -135,7 +135,7 @@ function rankAttachedRoute(
   context: ExplainContext,
   position: RequestPosition,
   ref: ObjectFieldRef,
-): RankedRoute | undefined {
+): CompetingRoute | undefined {
   if (whyHostNotOwned(context, position, ref) !== undefined) return undefined;
   const { listener, routeTable, host } = position;
   const key = routeKeyOf(ref);
@@ -174,7 +174,7 @@ function rankRoute(
   context: ExplainContext,
   position: RequestPosition,
   { origin, name }: Route,
-): RankedRoute | undefined {
+): CompetingRoute | undefined {
   const ranking = rankAttachedRoute(context, position, originToRef(origin));
   const ranked = context.rules
     .get(routeKeyOf(originToRef(origin)))
@@ -186,7 +186,7 @@ function rankRoute(
 /**
  * The TCPRoute, TLSRoute or UDPRoute behind a filter chain. It is found again here, because Envoy is not sent its name.
  */
-export const connectionWinner = (context: ExplainContext, position: RequestPosition): RankedRoute | undefined =>
+export const connectionWinner = (context: ExplainContext, position: RequestPosition): CompetingRoute | undefined =>
   routesOf(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
     .flatMap((ref) => {
       const rules = context.rules.get(routeKeyOf(ref));
@@ -198,8 +198,8 @@ function losingRules(
   context: ExplainContext,
   position: RequestPosition,
   request: Request,
-  ranking: RankedRoute,
-  winner: RankedRoute | undefined,
+  ranking: CompetingRoute,
+  winner: CompetingRoute | undefined,
 ): readonly Loser[] {
   return (context.rules.get(routeKeyOf(ranking.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
     const ref = { ...ranking.ref, field: `spec.rules[${index}]` };
@@ -246,12 +246,12 @@ const diverted: LossReason = {
   distance: distances.preceded,
 };
 
-const lacksOnlyType = (own: RankedRoute, winner: RankedRoute | undefined): boolean =>
+const lacksOnlyType = (own: CompetingRoute, winner: CompetingRoute | undefined): boolean =>
   winner === undefined || comparePrecedence(own, winner) < 0;
 
 const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
 
-function precededBy(context: ExplainContext, winner: RankedRoute, loser: RankedRoute): LossReason {
+function precededBy(context: ExplainContext, winner: CompetingRoute, loser: CompetingRoute): LossReason {
   const by = decidingCriterion(winner, loser);
   const areGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
   const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";

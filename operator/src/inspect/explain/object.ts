@@ -18,7 +18,7 @@ import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf 
 import type { ObjectQuestion } from "./question.ts";
 import { CannotSay } from "./replay/index.ts";
 import { listServedRoutes } from "./served.ts";
-import { invalid, type InvalidInput } from "./target.ts";
+import { invalidInput, type InvalidInput } from "./target.ts";
 import { explainUsage } from "./usage.ts";
 
 type ObjectSummary = Pick<ObjectExplanation, "summary" | "inEffect" | "steps" | "served">;
@@ -36,9 +36,9 @@ export function explainObject(
     .toSorted();
   const [key] = keys;
   if (key === undefined)
-    return invalid(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name} was not found`);
+    return invalidInput(`${kind} ${namespace === undefined ? "" : `${namespace}/`}${name} was not found`);
   if (keys.length > 1)
-    return invalid(
+    return invalidInput(
       `several objects have this name; choose one of ${keys.map((each) => `${kind.toLowerCase()}/${each}`).join(", ")}`,
     );
   const ref = { kind, key };

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { type Fields, fieldsOf, isHeaderValue, isToken, listOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { parseCurl } from "./curl.ts";
-import { invalid, type InvalidInput, isEncrypted, isHttp, type ParsedUrl, parseRequestUrl } from "./target.ts";
+import { invalidInput, type InvalidInput, isHttpUrl, isTlsUrl, type ParsedUrl, parseRequestUrl } from "./target.ts";
 
 export type Question = RequestQuestion | ObjectQuestion;
 
@@ -62,7 +62,7 @@ export function parseQuestion(line: string, options: QuestionOptions = {}): Ques
   const [, kind, namespace = options.namespace, name] =
     /^([a-z]+)[/ ](?:([^/]+)\/)?([^/]+)$/i.exec(withoutGroup(text)) ?? [];
   if (kind === undefined)
-    return invalid(
+    return invalidInput(
       "expected a URL such as http://shop.io/cart, a curl command in quotes, or an object such as httproute/shop",
     );
   return readQuestion({ kind: "object", objectKind: kindNamed(kind) ?? kind, namespace, name });
@@ -74,12 +74,13 @@ const withoutGroup = (text: string): string =>
     Object.values(storedKinds).some(({ group }) => group === stated) ? kind : whole,
   );
 
-const tooLarge = invalid(`a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`);
+const tooLarge = invalidInput(`a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`);
 
 function requestTo(url: string, { grpc, method, headers = [], ...options }: QuestionOptions): Question | InvalidInput {
   if (grpc === undefined) return readRequest({ ...options, url, method, headers });
-  if (!/^\/?[\w.]+\/\w+$/.test(grpc)) return invalid("a gRPC method must have the form package.Service/Method");
-  if (!/^https?:\/\/[^/?#]+\/?$/i.test(url)) return invalid("a gRPC call needs an http or https URL without a path");
+  if (!/^\/?[\w.]+\/\w+$/.test(grpc)) return invalidInput("a gRPC method must have the form package.Service/Method");
+  if (!/^https?:\/\/[^/?#]+\/?$/i.test(url))
+    return invalidInput("a gRPC call needs an http or https URL without a path");
   return readRequest({
     ...options,
     url: `${url.replace(/\/$/, "")}/${grpc.replace(/^\//, "")}`,
@@ -115,14 +116,14 @@ function kindNamed(word: string): string | undefined {
 export function readQuestion(value: unknown): Question | InvalidInput {
   const fields = fieldsOf(value);
   if (fields["kind"] === "request") return readRequest(fields);
-  if (fields["kind"] !== "object") return invalid("the kind of a question must be request or object");
+  if (fields["kind"] !== "object") return invalidInput("the kind of a question must be request or object");
   const [objectKind = "", name = "", namespace = ""] = ["objectKind", "name", "namespace"].map((key) =>
     textOf(fields[key]),
   );
   if (!isStoredKind(objectKind) || !explainedKinds.includes(objectKind))
-    return invalid(`${objectKind} is not one of the kinds ${explainedKinds.join(", ")}`);
+    return invalidInput(`${objectKind} is not one of the kinds ${explainedKinds.join(", ")}`);
   return name === ""
-    ? invalid("the object has no name")
+    ? invalidInput("the object has no name")
     : { kind: "object", objectKind, name, ...(namespace && { namespace }) };
 }
 
@@ -141,17 +142,17 @@ function readRequest(fields: Fields): RequestQuestion | InvalidInput {
   if (headers.length > maxHeaders || url.length + headers.join("").length > maxRequestLength) return tooLarge;
   const target = parseRequestUrl(url);
   if ("kind" in target) return target;
-  if (!/^[A-Z-]+$/.test(method)) return invalid("the method must be in upper case, such as POST");
+  if (!/^[A-Z-]+$/.test(method)) return invalidInput("the method must be in upper case, such as POST");
   const bad = headers.map(splitHeader).findIndex(([name, value]) => !isToken(name) || !isHeaderValue(value));
-  if (bad !== -1) return invalid(`header ${bad + 1} must have the form "name: value"`);
-  if (!isHttp(target) && (headers.length > 0 || method !== "GET" || target.path !== "/"))
-    return invalid(`a ${target.scheme} connection has no method, path or headers`);
-  if (!isEncrypted(target) && fields["sni"] !== undefined) return invalid("sni needs an https or tls URL");
+  if (bad !== -1) return invalidInput(`header ${bad + 1} must have the form "name: value"`);
+  if (!isHttpUrl(target) && (headers.length > 0 || method !== "GET" || target.path !== "/"))
+    return invalidInput(`a ${target.scheme} connection has no method, path or headers`);
+  if (!isTlsUrl(target) && fields["sni"] !== undefined) return invalidInput("sni needs an https or tls URL");
   const optional: Record<string, string> = {};
   for (const [name, { accepts, form }] of Object.entries(optionalFields)) {
     const value = fields[name];
     if (value === undefined) continue;
-    if (typeof value !== "string" || !accepts(value)) return invalid(`${name} must be ${form}`);
+    if (typeof value !== "string" || !accepts(value)) return invalidInput(`${name} must be ${form}`);
     optional[name] = value;
   }
   return { kind: "request", url, method, headers, ...optional };
@@ -167,4 +168,4 @@ export const parseQuestionUrl = ({ url, httpVersion }: RequestQuestion): ParsedU
   parseRequestUrl(url, httpVersion !== undefined);
 
 export const serverNameOfQuestion = ({ sni }: RequestQuestion, target: ParsedUrl): string =>
-  isEncrypted(target) ? (sni?.toLowerCase() ?? (isIP(target.host) ? "" : target.host.replace(/\.$/, ""))) : "";
+  isTlsUrl(target) ? (sni?.toLowerCase() ?? (isIP(target.host) ? "" : target.host.replace(/\.$/, ""))) : "";

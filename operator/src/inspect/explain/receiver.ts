@@ -49,7 +49,7 @@ function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: 
   const id = isGateway ? gatewayId(domain, gatewayOf(proxy)) : accountId(domain, namespace, "");
   const policy = { kind: "ServicePolicy", key: port.policy, field: "spec.mtls" };
   const calls = `calls with mTLS as ${isGateway ? id : `${id}NAME`}`;
-  const tell = (verdict: string, isProblem = false) =>
+  const addStep = (verdict: string, isProblem = false) =>
     draft.steps.push({
       label: "mtls",
       text: `${calls}${verdict}`,
@@ -60,7 +60,7 @@ function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: 
   const dependsOn = (text: string) => addBranch(draft, { ...refusal, on: "client", text: `${refusal.text}, ${text}` });
   const admits = ({ kind, value }: CallerMatch) => (kind === "exact" ? value === id : id.startsWith(value));
   if (port.isImported || !isVisible(context, policy)) {
-    tell("");
+    addStep("");
     dependsOn(
       port.isImported
         ? "or whatever the filters of the exporting cluster answer, unless that cluster admits the request"
@@ -72,10 +72,10 @@ function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: 
   const accounts = isGateway
     ? []
     : port.callers.flatMap(({ value }) => (value.startsWith(id) ? value.slice(id.length) : []));
-  if (port.callers.some(admits)) tell(`, which ${title} admits`);
-  else if (accounts.length === 0) tell(`, which ${title} does not admit`, true);
+  if (port.callers.some(admits)) addStep(`, which ${title} admits`);
+  else if (accounts.length === 0) addStep(`, which ${title} does not admit`, true);
   else {
-    tell("");
+    addStep("");
     dependsOn(`unless the pod's ServiceAccount is ${accounts.join(" or ")}, which ${title} admits`);
   }
   return port.callers.some(admits) || accounts.length > 0;

@@ -39,7 +39,7 @@ import {
   type WeightedClusterName,
   withoutPort,
 } from "./replay/index.ts";
-import { invalid, type InvalidInput, isEncrypted, isHttp, type ParsedUrl } from "./target.ts";
+import { invalidInput, type InvalidInput, isHttpUrl, isTlsUrl, type ParsedUrl } from "./target.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
 type RequestContext = {
@@ -99,11 +99,11 @@ function findEntryPoints(
     return gateway !== undefined &&
       context.gateways.get(gateway) === undefined &&
       isVisible(context, { kind: "Gateway", key: gateway })
-      ? invalid(`Gateway ${gateway} does not exist or is not of a class of Gatewright`)
+      ? invalidInput(`Gateway ${gateway} does not exist or is not of a class of Gatewright`)
       : gatewayEntryPoints(context, question, target);
   const entry = serviceEntryPoint(context, fromNamespace, target, from);
   return entry === undefined
-    ? invalid(`${target.host} is not a Service for a pod in namespace ${fromNamespace}`)
+    ? invalidInput(`${target.host} is not a Service for a pod in namespace ${fromNamespace}`)
     : [entry];
 }
 
@@ -113,10 +113,10 @@ function replayAt(
   target: ParsedUrl,
   entry: EntryPoint | undefined,
 ): RequestContext {
-  const draft = createDraft(isHttp(target) ? `${question.method} ${question.url}` : question.url);
+  const draft = createDraft(isHttpUrl(target) ? `${question.method} ${question.url}` : question.url);
   const position: RequestPosition = {
     entry,
-    host: isHttp(target) ? hostOf(requestOf(question, target)) : serverNameOfQuestion(question, target),
+    host: isHttpUrl(target) ? hostOf(requestOf(question, target)) : serverNameOfQuestion(question, target),
   };
   const result = { context, question, target, draft, position };
   try {
@@ -195,12 +195,10 @@ function connect(at: RequestContext, entry: EntryPoint): void {
   const sni = serverNameOfQuestion(question, target);
   const accepted =
     listener &&
-    acceptConnection(sent, listener, { isTls: isEncrypted(target), sni, peer: entry.peer, chain: entry.chain });
+    acceptConnection(sent, listener, { isTls: isTlsUrl(target), sni, peer: entry.peer, chain: entry.chain });
   if (accepted === undefined) {
     explainEntryPoint(at, entry, undefined);
-    const offered = isEncrypted(target)
-      ? `TLS ${sni === "" ? "without SNI" : `for ${sni}`}`
-      : "connections without TLS";
+    const offered = isTlsUrl(target) ? `TLS ${sni === "" ? "without SNI" : `for ${sni}`}` : "connections without TLS";
     draft.summary =
       listener === undefined
         ? `Connection refused: no listener on port ${entry.port} is served.`
@@ -233,8 +231,8 @@ function handle(at: RequestContext, entry: EntryPoint, accepted: AcceptedConnect
     explainAddressLists(context, draft, entry, accepted);
     return accepted.isRefused ? undefined : explainTcpProxy(at, proxy, handler.clusters);
   }
-  const failsHandshake = isEncrypted(target) && certificates.length === 0;
-  if (failsHandshake || !isHttp(target)) {
+  const failsHandshake = isTlsUrl(target) && certificates.length === 0;
+  if (failsHandshake || !isHttpUrl(target)) {
     explainEntryPoint(at, entry, accepted);
     draft.summary = failsHandshake
       ? `The TLS handshake fails: port ${entry.port} speaks plain HTTP.`

@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { messageOf } from "../../core/lib/index.ts";
 import { type LoggedRequest, parseAccessLogLine } from "./access-log.ts";
 import { parseQuestionUrl, type RequestQuestion, serverNameOfQuestion, splitHeader } from "./question.ts";
-import { invalid, type InvalidInput, isHttp, type ParsedUrl, parseRequestUrl } from "./target.ts";
+import { invalidInput, type InvalidInput, isHttpUrl, type ParsedUrl, parseRequestUrl } from "./target.ts";
 
 const responseTimeoutMs = 30_000;
 /** How long we wait for a request's line in the log, which Envoy flushes five times a second in standalone mode. */
@@ -17,19 +17,19 @@ const logTimeoutMs = 5_000;
 const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) && host.startsWith("127."));
 
 /** Sends a request without a body to an Envoy on loopback, and returns its line of the access log. */
-export async function sendRequest(
+export async function sendAndReadLog(
   question: RequestQuestion,
   accessLog: string,
   to: string | undefined,
 ): Promise<LoggedRequest | InvalidInput> {
   const target = parseQuestionUrl(question);
-  if ("kind" in target || !isHttp(target)) return invalid("--send needs an http or https URL");
+  if ("kind" in target || !isHttpUrl(target)) return invalidInput("--send needs an http or https URL");
   const envoy =
     to === undefined
       ? { ...target, host: isLoopback(target.host) ? target.host : "127.0.0.1" }
       : parseRequestUrl(`tcp://${to}`);
   if ("kind" in envoy || !isLoopback(envoy.host))
-    return invalid("--send-to must be a loopback address with a port, such as 127.0.0.1:8080");
+    return invalidInput("--send-to must be a loopback address with a port, such as 127.0.0.1:8080");
   try {
     const log = await open(accessLog);
     try {
@@ -47,14 +47,14 @@ export async function sendRequest(
           .find((line) => line?.client.endsWith(`:${port}`));
         if (logged !== undefined) return logged;
       }
-      return invalid(
+      return invalidInput(
         `the request was sent, but ${accessLog} does not show it: it must be this Envoy's access log, in the default format`,
       );
     } finally {
       await log.close();
     }
   } catch (error) {
-    return invalid(
+    return invalidInput(
       `cannot send the request: ${messageOf(error)}; is gatewright standalone running with --access-log ${accessLog}?`,
     );
   }

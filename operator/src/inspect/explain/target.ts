@@ -12,7 +12,7 @@ export type ParsedUrl = {
 
 export type InvalidInput = { readonly kind: "invalid"; readonly message: string };
 
-export const invalid = (message: string): InvalidInput => ({ kind: "invalid", message });
+export const invalidInput = (message: string): InvalidInput => ({ kind: "invalid", message });
 
 const schemes = ["http", "https", "tls", "tcp", "udp"] as const;
 const defaultPorts: Partial<Record<ParsedUrl["scheme"], number>> = { http: 80, https: 443, tls: 443 };
@@ -23,13 +23,15 @@ const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][
  * query stays as it is written, as with curl.
  */
 export function parseRequestUrl(url: string, isQueryRaw = false): ParsedUrl | InvalidInput {
-  if (/[\s\p{Cc}]/u.test(url)) return invalid("the URL contains a space or control character; write a space as %20");
+  if (/[\s\p{Cc}]/u.test(url))
+    return invalidInput("the URL contains a space or control character; write a space as %20");
   const [, stated, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
-  if (stated === undefined || host === "") return invalid("the URL must have the form scheme://host[:port][/path]");
+  if (stated === undefined || host === "")
+    return invalidInput("the URL must have the form scheme://host[:port][/path]");
   const scheme = schemes.find((known) => known === stated.toLowerCase());
-  if (scheme === undefined) return invalid(`the scheme must be one of ${schemes.join(", ")}, not ${stated}`);
+  if (scheme === undefined) return invalidInput(`the scheme must be one of ${schemes.join(", ")}, not ${stated}`);
   const port = statedPort === undefined ? defaultPorts[scheme] : Number(statedPort);
-  if (port === undefined || port < 1 || port > 65_535) return invalid("the URL needs a port from 1 to 65535");
+  if (port === undefined || port < 1 || port > 65_535) return invalidInput("the URL needs a port from 1 to 65535");
   const path = rest
     .toWellFormed()
     .replace(isQueryRaw ? /^[^?]*/ : /.*/, (part) => part.replaceAll(/\P{ASCII}+/gu, encodeURIComponent));
@@ -42,8 +44,8 @@ export function parseRequestUrl(url: string, isQueryRaw = false): ParsedUrl | In
   };
 }
 
-export const isHttp = ({ scheme }: ParsedUrl): boolean => scheme === "http" || scheme === "https";
-export const isEncrypted = ({ scheme }: ParsedUrl): boolean => scheme === "https" || scheme === "tls";
+export const isHttpUrl = ({ scheme }: ParsedUrl): boolean => scheme === "http" || scheme === "https";
+export const isTlsUrl = ({ scheme }: ParsedUrl): boolean => scheme === "https" || scheme === "tls";
 
 /** Joins the segments of a path, and resolves `.` and `..` by RFC 3986, section 5.2.4. */
 export function withoutDotSegments(parts: readonly string[]): string {

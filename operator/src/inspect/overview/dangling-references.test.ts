@@ -3,7 +3,7 @@ import { loadText } from "../../cluster/source/index.ts";
 import { withDefaultClass } from "./default-class.ts";
 import { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
 import { createFileLocator } from "./manifests.ts";
-import { formatProblem } from "./rows.ts";
+import { formatDisplayedProblem } from "./rows.ts";
 
 const ours = "gatewright.dev/gateway-controller";
 const gateway = (className = "gatewright") => `apiVersion: gateway.networking.k8s.io/v1
@@ -45,7 +45,7 @@ function read(...documents: readonly string[]) {
   return { ...dangling, changes: loaded.changes };
 }
 
-const texts = (dangling: DanglingReferences) => dangling.problems().map(formatProblem);
+const texts = (dangling: DanglingReferences) => dangling.problems().map(formatDisplayedProblem);
 
 describe("createDanglingReferences()", () => {
   it("reports a MeshConfig that nothing names, unless objects may be missing", () => {

@@ -23,7 +23,7 @@ import {
   podLabelsOf,
   type StoredKind,
 } from "../../core/store/index.ts";
-import type { Problem, RowContext } from "./rows.ts";
+import type { DisplayedProblem, RowContext } from "./rows.ts";
 
 /**
  * Tracks dangling references, such as routes to missing Gateways and Gateways without a controller. Such objects get no
@@ -34,7 +34,7 @@ export type DanglingReferences = {
   /** Call it when objects have moved within their files. */
   readonly refreshPlaces: () => void;
   /** The current problems. Returns the same array until something changes. */
-  readonly problems: () => readonly Problem[];
+  readonly problems: () => readonly DisplayedProblem[];
 };
 
 type DanglingProblem = {
@@ -106,7 +106,7 @@ export function createDanglingReferences(
     },
   });
   const changed = byObject.watch();
-  let known: readonly Problem[] = [];
+  let known: readonly DisplayedProblem[] = [];
 
   function keysOf(kind: StoredKind, table: Table<unknown>): Table<unknown> {
     return graph.index<unknown>(`names of ${kind}`, table, (_, key) => [`${kind} ${key}`]);
@@ -282,12 +282,12 @@ export function createDanglingReferences(
       ? [{ field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }]
       : [];
 
-  function currentProblems(): readonly Problem[] {
+  function currentProblems(): readonly DisplayedProblem[] {
     return [...byObject.keys()].toSorted().flatMap((object) => {
       const blank = object.indexOf(" ");
       const at = locate(object.slice(0, blank), object.slice(blank + 1));
       return (byObject.get(object) ?? []).map(
-        ({ isError = false, ...each }): Problem => ({
+        ({ isError = false, ...each }): DisplayedProblem => ({
           object,
           ...each,
           ...(at === undefined ? {} : { place: at }),

@@ -14,9 +14,9 @@ export {
   selectorReferences,
 } from "./references.ts";
 export {
-  formatProblem,
+  type DisplayedProblem,
+  formatDisplayedProblem,
   type GatewayRow,
-  type Problem,
   type RouteRow,
   type Row,
   type RowContext,

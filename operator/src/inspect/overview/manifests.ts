@@ -1,9 +1,9 @@
 import type { FilePosition, SourceProblem } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
-import type { Problem, RowContext } from "./rows.ts";
+import type { DisplayedProblem, RowContext } from "./rows.ts";
 
 /** Converts the problems of files to the common form for display. */
-export const problemsOfFiles = (problems: readonly SourceProblem[]): readonly Problem[] =>
+export const problemsOfFiles = (problems: readonly SourceProblem[]): readonly DisplayedProblem[] =>
   problems.map(({ severity, file, line, column, object, message }) => ({
     place: [file, line, column].filter((part) => part !== undefined).join(":"),
     ...(object === undefined ? {} : { object }),
@@ -12,7 +12,7 @@ export const problemsOfFiles = (problems: readonly SourceProblem[]): readonly Pr
   }));
 
 /** Invalid objects in files, as `HTTPFilter team-a/x`. */
-export const invalidObjects = (problems: readonly Problem[]): ReadonlySet<string> =>
+export const invalidObjects = (problems: readonly DisplayedProblem[]): ReadonlySet<string> =>
   new Set(
     problems.flatMap(({ object, isWarning }) => (object === undefined || isWarning ? [] : withNamespace(object))),
   );

@@ -17,7 +17,7 @@ export type GatewayRow = {
   readonly state: string;
   readonly isServing: boolean;
   readonly listeners: readonly ListenerRow[];
-  readonly problems: readonly Problem[];
+  readonly problems: readonly DisplayedProblem[];
 };
 
 export type ListenerRow = {
@@ -41,13 +41,17 @@ export type RouteRow = {
   readonly gateways: readonly string[];
   readonly hostnames: readonly string[];
   readonly isAttached: boolean;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly DisplayedProblem[];
 };
 
-export type OtherRow = { readonly kind: "other"; readonly name: string; readonly problems: readonly Problem[] };
+export type OtherRow = {
+  readonly kind: "other";
+  readonly name: string;
+  readonly problems: readonly DisplayedProblem[];
+};
 
 /** A problem for the user to fix. */
-export type Problem = {
+export type DisplayedProblem = {
   /** The object that has the problem, if any, such as `HTTPRoute namespace/name`. */
   readonly object?: string;
   /** `file:line`, where it is known. */
@@ -80,14 +84,14 @@ type ShownPort =
 
 export type RowContext = {
   readonly member: (gateway: string) => ShownEnvoy | undefined;
-  readonly listeners: (kind: ListenerOwner, key: string) => ListenersSpec | undefined;
-  readonly filters?: (kind: ListenerOwner, key: string, listener: string) => readonly string[];
+  readonly listeners: (kind: ListenerParentKind, key: string) => ListenersSpec | undefined;
+  readonly filters?: (kind: ListenerParentKind, key: string, listener: string) => readonly string[];
   readonly hostnames: (kind: string, key: string) => readonly string[];
   /** `file:line` of an object. */
   readonly place: (kind: string, key: string) => string | undefined;
 };
 
-type ListenerOwner = "Gateway" | "ListenerSet";
+type ListenerParentKind = "Gateway" | "ListenerSet";
 
 /** The displayed part of a Gateway's or ListenerSet's spec. */
 export type ListenersSpec = {
@@ -101,16 +105,21 @@ export type ListenersSpec = {
   }[];
 };
 
-type Condition = { readonly type: string; readonly status: string; readonly reason: string; readonly message: string };
+type RowCondition = {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+};
 
 /** Converts a status to a row, with a warning for each field that has no effect. */
 export function statusToRow(desired: DesiredStatus, context: RowContext): Row {
   const row = rowOfConditions(desired, context);
   const location = context.place(desired.kind, desired.key);
   const warnings = (desired.problems ?? [])
-    .filter(({ isWarning, message }) => isWarning && !row.problems.some((told) => told.message.includes(message)))
+    .filter(({ isWarning, message }) => isWarning && !row.problems.some((shown) => shown.message.includes(message)))
     .map(
-      (warning): Problem => ({
+      (warning): DisplayedProblem => ({
         object: `${desired.kind} ${desired.key}`,
         ...(location !== undefined && { place: location }),
         message: describeProblem(warning),
@@ -124,7 +133,7 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   const { kind, key, status } = desired;
   const name = `${kind} ${key}`;
   const location = context.place(kind, key);
-  const problemAt = (condition: Condition, field?: string): Problem => ({
+  const problemAt = (condition: RowCondition, field?: string): DisplayedProblem => ({
     object: name,
     ...(location === undefined ? {} : { place: location }),
     ...(field === undefined ? {} : { field }),
@@ -143,7 +152,7 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
       isAttached: conditions.some(({ type, status: value }) => type === "Accepted" && value === "True"),
       problems: deduplicate([
         ...conditions.filter(isProblem).map((condition) => problemAt(condition)),
-        ...warningsInTrueConditions(conditions, problemAt).map((remark) => ({ ...remark, isWarning: true })),
+        ...warningsInTrueConditions(conditions, problemAt).map((warning) => ({ ...warning, isWarning: true })),
       ]),
     };
   }
@@ -159,11 +168,11 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
 }
 
 function gatewayRow(
-  kind: ListenerOwner,
+  kind: ListenerParentKind,
   key: string,
   status: DesiredStatus["status"],
   context: RowContext,
-  problemAt: (condition: Condition, field?: string) => Problem,
+  problemAt: (condition: RowCondition, field?: string) => DisplayedProblem,
 ): GatewayRow {
   const { gateway = key, listeners: stated = [] } = context.listeners(kind, key) ?? {};
   const member = context.member(gateway);
@@ -256,7 +265,7 @@ const redundantReasons = [
 ];
 
 /** Whether a condition reports a problem. Some types, such as Conflicted, do so when they are true. */
-function isProblem({ type, status, reason }: Condition): boolean {
+function isProblem({ type, status, reason }: RowCondition): boolean {
   if (["Conflicted", "PartiallyInvalid", "OverlappingTLSConfig"].includes(type)) return status === "True";
   return status === "False" && !(type === "Programmed" && redundantReasons.includes(reason));
 }
@@ -266,9 +275,9 @@ function isProblem({ type, status, reason }: Condition): boolean {
  * problems of referenced objects.
  */
 const warningsInTrueConditions = (
-  conditions: readonly Condition[],
-  problemAt: (condition: Condition) => Problem,
-): readonly Problem[] =>
+  conditions: readonly RowCondition[],
+  problemAt: (condition: RowCondition) => DisplayedProblem,
+): readonly DisplayedProblem[] =>
   conditions
     .filter(
       ({ type, status, message }) => ["Accepted", "ResolvedRefs"].includes(type) && status === "True" && message !== "",
@@ -285,7 +294,7 @@ function parentName(parent: Readonly<Record<string, unknown>>, routeKey: string)
   return `${prefix}${namespace}/${String(ref["name"])}`;
 }
 
-function conditionsOf(holder: Readonly<Record<string, unknown>>): readonly Condition[] {
+function conditionsOf(holder: Readonly<Record<string, unknown>>): readonly RowCondition[] {
   return recordsIn(holder["conditions"]).map(({ type, status, reason, message }) => ({
     type: String(type),
     status: String(status),
@@ -301,18 +310,18 @@ const recordsIn = (value: unknown): readonly Readonly<Record<string, unknown>>[]
   Array.isArray(value) ? value.filter(isRecord) : [];
 
 /** Removes duplicates: several conditions may have the same message with different reasons. */
-function deduplicate(problems: readonly Problem[]): readonly Problem[] {
-  const byText = new Map<string, Problem>();
+function deduplicate(problems: readonly DisplayedProblem[]): readonly DisplayedProblem[] {
+  const byText = new Map<string, DisplayedProblem>();
   for (const problem of problems) {
     const { reason: _, ...said } = problem;
-    const text = formatProblem(said);
+    const text = formatDisplayedProblem(said);
     if (!byText.has(text)) byText.set(text, problem);
   }
   return [...byText.values()];
 }
 
 /** One line: where, what, why. */
-export function formatProblem({ place: location, object, field, reason, message }: Problem): string {
+export function formatDisplayedProblem({ place: location, object, field, reason, message }: DisplayedProblem): string {
   const where = [location, object, field].filter((part) => part !== undefined).join(" ");
   return `${where}${where === "" ? "" : ": "}${message}${reason === undefined ? "" : ` (${reason})`}`;
 }

@@ -201,7 +201,7 @@ function createPartitioner(location: HostComparison) {
     if (++searches > maxSearches) throw new CannotSay(`more than ${maxSearches} combinations of routes for one host`);
     const shown = all([
       ...own.map((each) => each.shown),
-      ...overlapping.filter(({ isAdded }) => !isAdded).map((rival) => not(rival.shown)),
+      ...overlapping.filter(({ isAdded }) => !isAdded).map((other) => not(other.shown)),
     ]);
     const whole = { ...location, when: known ? any([when, known.when]) : when, shown, outcomes };
     try {

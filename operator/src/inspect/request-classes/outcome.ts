@@ -26,7 +26,7 @@ export type ComparedSetting = {
   readonly needsForwarding?: true;
 };
 
-export const setting = (text: string, id = text): ComparedSetting => ({ id, text });
+export const comparedSetting = (text: string, id = text): ComparedSetting => ({ id, text });
 
 /** The type of an entry that only marks a position among the filters. Its settings are compared elsewhere. */
 export const positionMark = "position";
@@ -85,7 +85,7 @@ export const guardsOf = ({ filters }: TrafficShare): readonly AppliedFilter[] =>
 const effectSuffixes: Partial<Record<Effect, string>> = { restricts: ", which lets unauthenticated clients pass" };
 
 const settingOf = ({ name, id, effect }: AppliedFilter): ComparedSetting =>
-  setting(name + (effectSuffixes[effect] ?? ""), id);
+  comparedSetting(name + (effectSuffixes[effect] ?? ""), id);
 
 function join(settings: readonly ComparedSetting[]): ComparedSetting {
   const ids = settings.map(({ id }) => id).toSorted();
@@ -102,7 +102,8 @@ const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share
       ...(settings.filters ?? []),
     ]),
   remainder: ({ settings }) => join(settings.remainder ?? []),
-  order: ({ filters }) => setting(filters.map(({ name }) => name).join(", then "), filters.map(({ id }) => id).join()),
+  order: ({ filters }) =>
+    comparedSetting(filters.map(({ name }) => name).join(", then "), filters.map(({ id }) => id).join()),
 };
 
 const percent = (weight: number): string => `${Number((weight * 100).toPrecision(3))}%`;
@@ -117,7 +118,7 @@ export function describeDestinations(shares: readonly TrafficShare[], isWhole = 
   const isAlone = isWhole && groups.length === 1;
   return join(
     groups.map(({ id, text, weight }) =>
-      setting(isAlone ? text : `${percent(weight)} ${text}`, `${weight.toFixed(9)} ${id}`),
+      comparedSetting(isAlone ? text : `${percent(weight)} ${text}`, `${weight.toFixed(9)} ${id}`),
     ),
   );
 }
@@ -131,13 +132,13 @@ function summarize(shares: readonly TrafficShare[], of: (share: TrafficShare) =>
   if (first !== undefined && groups.length === 1) return of(first);
   const parts = groups.map(([id, own]) => {
     const ends = describeDestinations(own, false);
-    return setting(`${(own[0] && of(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
+    return comparedSetting(`${(own[0] && of(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
   });
-  return setting(parts.map(({ text }) => text).join("; "), parts.map(({ id }) => id).join());
+  return comparedSetting(parts.map(({ text }) => text).join("; "), parts.map(({ id }) => id).join());
 }
 
 export function createRequestOutcome(rule: MatchedRule | undefined, shares: readonly TrafficShare[]): RequestOutcome {
-  const statuses = shares.map((share) => (share.backend ? { ...share, end: setting("forwarded") } : share));
+  const statuses = shares.map((share) => (share.backend ? { ...share, end: comparedSetting("forwarded") } : share));
   const { guards, rewrites, timeouts, filters, order, remainder } = settingsOf;
   const own = {
     status: describeDestinations(statuses),

@@ -3,7 +3,7 @@
 // and no other counter has that name.
 import { filtersOfHost } from "../../core/ir/index.ts";
 import { type ComparedFilter, describeFilter } from "./filters.ts";
-import { type RequestOutcome, setting } from "./outcome.ts";
+import { comparedSetting, type RequestOutcome } from "./outcome.ts";
 import { type HostComparison, type ListenerHost, mapPair, type Pair } from "./listener-hosts.ts";
 
 type ComparedClass = HostComparison & { readonly outcomes: readonly RequestOutcome[] };
@@ -53,6 +53,6 @@ export function classesWithRegroupedCounters(
 
 export function withRegroupedCounter(outcome: RequestOutcome): RequestOutcome {
   const aspect = rateLimitsOf(outcome).some(({ isGuard }) => isGuard) ? "guards" : "filters";
-  const own = setting(`${outcome.aspects[aspect].text}, whose counter is now shared with different requests`);
+  const own = comparedSetting(`${outcome.aspects[aspect].text}, whose counter is now shared with different requests`);
   return { ...outcome, aspects: { ...outcome.aspects, [aspect]: own }, id: outcome.id + own.id };
 }

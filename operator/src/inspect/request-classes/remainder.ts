@@ -4,7 +4,7 @@
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { fieldsOf, isFields } from "../../core/lib/index.ts";
 import { fingerprint } from "./fingerprint.ts";
-import { type ComparedSetting, setting } from "./outcome.ts";
+import { comparedSetting, type ComparedSetting } from "./outcome.ts";
 
 /** The members that `planShares` describes, that follow from these, or that only say where something comes from. */
 const described = {
@@ -44,6 +44,6 @@ export function remainingSettings(host: VirtualHost | undefined, route: Route): 
   ];
   const settings = parts
     .flatMap(Object.entries)
-    .flatMap(([name, value]) => (hasOnlyFilters(value) ? [] : setting(name, fingerprint([name, value]))));
+    .flatMap(([name, value]) => (hasOnlyFilters(value) ? [] : comparedSetting(name, fingerprint([name, value]))));
   return [...new Map(settings.map((each) => [each.id, each])).values()];
 }

@@ -23,7 +23,7 @@ import {
 import { originToRef, readRouteTable, readVirtualHost, resourcesSentTo } from "../explain/index.ts";
 import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
 import { exceptionConditions } from "./exceptions.ts";
-import { setting } from "./outcome.ts";
+import { comparedSetting } from "./outcome.ts";
 import { conditionOfMatch, conditionOfRule, everyPath } from "./matchers.ts";
 import {
   localReplyPlans,
@@ -130,7 +130,7 @@ function routeOfStep(
   const { rule } = toMatchedRule(selection, originToRef(route.origin), route.name);
   const refusing = (plan: ReturnType<typeof localReplyPlans>[number]) => ({
     ...plan,
-    end: setting(`403 (${refusal})`, "403"),
+    end: comparedSetting(`403 (${refusal})`, "403"),
   });
   const { match } = selection.host?.routes[index] ?? route;
   const outcomes = refusal

@@ -45,12 +45,12 @@ import { withCredentialSkips } from "./credentials.ts";
 import { afterExceptions, assumingSentPaths, type ComparedFilter, describeFilter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
+  comparedSetting,
   type ComparedSetting,
   createRequestOutcome,
   type MatchedRule,
   positionMark,
   type RequestOutcome,
-  setting,
   type TrafficShare,
 } from "./outcome.ts";
 import { preflight } from "./matchers.ts";
@@ -156,9 +156,12 @@ const describeAll = (
       : describeFilter(configuration, filter, networkAt({ configuration, listener }));
   });
 
-const localReply = (status: number, text = String(status), id = String(status)) => ({ status, end: setting(text, id) });
+const localReply = (status: number, text = String(status), id = String(status)) => ({
+  status,
+  end: comparedSetting(text, id),
+});
 
-const toBackend = (backend: ComparedBackend) => ({ backend, end: setting(backend.name, backend.id) });
+const toBackend = (backend: ComparedBackend) => ({ backend, end: comparedSetting(backend.name, backend.id) });
 
 /** Envoy responds by itself, after the listener's filters. */
 export const localReplyPlans = (selection: SelectedChain, status: number): readonly SharePlan[] => [
@@ -234,7 +237,7 @@ export function planShares(
         settings: {
           filters:
             isStandIn(action) && route.cors
-              ? [...ofHeaders, setting("adds response header vary: Origin")]
+              ? [...ofHeaders, comparedSetting("adds response header vary: Origin")]
               : ofResponses,
         },
       },
@@ -257,7 +260,7 @@ export function planShares(
     const host = own.hostRewrite ?? action.rewrite?.host;
     const settings = {
       rewrites: [
-        ...(host === undefined ? [] : [setting(`host becomes ${host}`)]),
+        ...(host === undefined ? [] : [comparedSetting(`host becomes ${host}`)]),
         ...pathSettings(match.path, action.rewrite?.path, isLiteral),
         ...rewriteCheckSettings(action),
       ],
@@ -304,7 +307,7 @@ const corsPosition: ComparedFilter = {
 };
 
 const classSettings = ({ host }: SelectedChain, filter: string): ComparedSetting =>
-  setting(`the class's settings for ${filter}`, fingerprint([host?.filterSettings?.[filter]]));
+  comparedSetting(`the class's settings for ${filter}`, fingerprint([host?.filterSettings?.[filter]]));
 
 function atNode(receiver: unknown): ComparedFilter {
   const name = "the guards at the backend's node";
@@ -318,20 +321,20 @@ function hashSettings(
 ): readonly ComparedSetting[] {
   if (hashBy === undefined) return [];
   const order = backends.map(({ cluster }) => toComparedBackend(configuration, cluster)?.name).join(", ");
-  return [setting(`a hash of ${formatHashSources(hashBy)} chooses among ${order}`)];
+  return [comparedSetting(`a hash of ${formatHashSources(hashBy)} chooses among ${order}`)];
 }
 
 const mirrorsOf = ({ configuration }: SelectedChain, { mirrors }: ForwardAction): readonly ComparedSetting[] =>
   mirrors.map(({ cluster, fraction: { numerator, denominator }, withoutHeaders }) => {
     const { name = "nowhere", id } = toComparedBackend(configuration, cluster) ?? {};
     const share = numerator / denominator;
-    return setting(
+    return comparedSetting(
       `mirrors ${Number((share * 100).toPrecision(3))}% to ${name}`,
       fingerprint([share, id, withoutHeaders]),
     );
   });
 
-const closed = { weight: 1, end: setting("no connection"), filters: [], settings: {} };
+const closed = { weight: 1, end: comparedSetting("no connection"), filters: [], settings: {} };
 
 /** A route that `requireGuards` closes keeps its line in `exposure`, as an HTTP rule does. */
 const closedBy = (
@@ -339,7 +342,7 @@ const closedBy = (
 ): [MatchedRule | undefined, readonly SharePlan[]] =>
   found?.reason !== "GuardRequired"
     ? [undefined, [closed]]
-    : [found.rule, [{ ...closed, end: setting(`no connection (${found.reason})`) }]];
+    : [found.rule, [{ ...closed, end: comparedSetting(`no connection (${found.reason})`) }]];
 
 function ruleOfConnections(selection: SelectedChain, host: string, port: number) {
   const { configuration, listener } = selection;
@@ -377,7 +380,7 @@ export function outcomeOfConnections(selection: SelectedChain, host: string, por
   const found = ruleOfConnections(selection, host, port);
   if (backends.length === 0) return whole(...closedBy(found));
   const total = backends.reduce((sum, { weight }) => sum + weight, failingWeight);
-  const settings = { filters: chain?.tls ? [setting("terminates TLS")] : [] };
+  const settings = { filters: chain?.tls ? [comparedSetting("terminates TLS")] : [] };
   const shares = [
     ...backends.flatMap((each) => splitClusterWeight(configuration, each.cluster, each.weight / total)),
     ...(failingWeight > 0 ? [{ backend: undefined, weight: failingWeight / total }] : []),
@@ -463,7 +466,7 @@ export function withPreflights(
   if (cors === undefined) return outcomes();
   const answered = localReplyPlans(selection, 200).map((plan) => ({
     ...plan,
-    end: setting("the answer to a CORS preflight"),
+    end: comparedSetting("the answer to a CORS preflight"),
     settings: { filters: corsSettings(cors) },
     ofResponses: corsSettings(cors),
   }));

@@ -9,7 +9,7 @@ import type {
 } from "../../core/ir/index.ts";
 import { mayCreateDotSegment } from "../../filters/index.ts";
 import { fingerprint } from "./fingerprint.ts";
-import { type ComparedSetting, setting } from "./outcome.ts";
+import { comparedSetting, type ComparedSetting } from "./outcome.ts";
 
 const segmentsOf = (path: string): string[] => path.split("/").filter(Boolean);
 
@@ -23,26 +23,26 @@ export function pathSettings(
   isLiteral: boolean,
 ): readonly ComparedSetting[] {
   if (change === undefined) return [];
-  if (change.kind === "regex") return [setting(`path ${change.pattern} becomes ${change.substitution}`)];
+  if (change.kind === "regex") return [comparedSetting(`path ${change.pattern} becomes ${change.substitution}`)];
   if (change.kind === "fullPath" || match.kind !== "prefix")
     return !isLiteral && match.kind === "exact" && match.value === change.value
       ? []
-      : [setting(`path becomes ${change.value}`)];
+      : [comparedSetting(`path becomes ${change.value}`)];
   const text = `prefix ${match.value} becomes ${change.value}`;
-  if (isLiteral || change.value.includes("//")) return [setting(text)];
+  if (isLiteral || change.value.includes("//")) return [comparedSetting(text)];
   const [from, to] = [segmentsOf(match.value), segmentsOf(change.value)];
   while (from.length > 0 && from.at(-1) === to.at(-1)) for (const each of [from, to]) each.pop();
-  return from.length + to.length === 0 ? [] : [setting(text, `${from.join("/")} ${to.join("/")}`)];
+  return from.length + to.length === 0 ? [] : [comparedSetting(text, `${from.join("/")} ${to.join("/")}`)];
 }
 
 export const rewriteCheckSettings = ({ rewrite: { path } = {} }: ForwardAction): readonly ComparedSetting[] =>
   path?.kind === "regex" && mayCreateDotSegment(path.pattern, path.substitution)
-    ? [setting("400 if the new path has a dot segment")]
+    ? [comparedSetting("400 if the new path has a dot segment")]
     : [];
 
 export const locationSettings = ({ scheme, host, port }: RedirectAction): readonly ComparedSetting[] =>
   Object.entries({ scheme, host, port }).flatMap(([part, value]) =>
-    value === undefined ? [] : setting(`${part} becomes ${value}`),
+    value === undefined ? [] : comparedSetting(`${part} becomes ${value}`),
   );
 
 /**
@@ -61,19 +61,19 @@ export function headerSettings(
   const written = (verb: string, headers: HeaderChange["set"]) =>
     headers.map(({ name, value }) => {
       const text = `${verb} ${what} header ${name}`;
-      return setting(isSecret || mayBeCredential.test(name) ? text : `${text}: ${value}`, `${text}: ${value}`);
+      return comparedSetting(isSecret || mayBeCredential.test(name) ? text : `${text}: ${value}`, `${text}: ${value}`);
     });
   return [
     ...written("sets", change.set),
     ...written("adds", change.add),
-    ...change.remove.map((name) => setting(`removes ${what} header ${name}`)),
+    ...change.remove.map((name) => comparedSetting(`removes ${what} header ${name}`)),
   ];
 }
 
 export function corsSettings(cors: CorsPolicy | undefined): readonly ComparedSetting[] {
   if (cors === undefined) return [];
   const text = `CORS for ${cors.allowOrigins.join(" ") || "no origin"}${cors.allowCredentials ? " with credentials" : ""}`;
-  return [setting(text, fingerprint({ ...cors, allowOrigins: cors.allowOrigins.toSorted() }))];
+  return [comparedSetting(text, fingerprint({ ...cors, allowOrigins: cors.allowOrigins.toSorted() }))];
 }
 
 export function timeoutSettings(action: ForwardAction): readonly ComparedSetting[] {
@@ -81,10 +81,10 @@ export function timeoutSettings(action: ForwardAction): readonly ComparedSetting
   const limits = Object.entries({ request, "each try": attempt || undefined, idle }).flatMap(([what, ms]) =>
     ms === undefined
       ? []
-      : setting(`${what} ${ms === 0 ? "unlimited" : ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`}`),
+      : comparedSetting(`${what} ${ms === 0 ? "unlimited" : ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`}`),
   );
   if (retry === undefined) return limits;
   const codes = retry.statusCodes.toSorted((left, right) => left - right).join(" ");
   const backoff = retry.backoffMs === undefined ? "" : ` after ${retry.backoffMs}ms`;
-  return [...limits, setting(`${retry.attempts} retries${codes && ` on ${codes}`}${backoff}`)];
+  return [...limits, comparedSetting(`${retry.attempts} retries${codes && ` on ${codes}`}${backoff}`)];
 }

@@ -1,5 +1,5 @@
 export { readNativeModule } from "../native.ts";
 export { assertWasm } from "../check-module.ts";
 export { parseImageReference, pushImage } from "../oci/index.ts";
-export { envoyOfAbi, versionAnnotation } from "../version/index.ts";
+export { envoyOfAbi, envoyVersionAnnotation } from "../version/index.ts";
 export { packImage } from "./pack-image.ts";

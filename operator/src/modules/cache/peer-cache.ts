@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { downloadToFile } from "../download.ts";
-import { expectOk, type HttpResponse, readBody } from "../http/index.ts";
+import { expectOk, type HttpResponse, readLimitedBody } from "../http/index.ts";
 import type { FileKind } from "../types.ts";
 import { type CachedModule, type ModuleCache, parseCacheRecord } from "./module-cache.ts";
 
@@ -24,7 +24,7 @@ export async function copyFromPeer(
   { key, kind, maxBytes, signal }: PeerRequest,
 ): Promise<CachedModule | undefined> {
   try {
-    const text = await readBody(await expectOk(await peer(key, "record", signal), what), maxRecordBytes, what);
+    const text = await readLimitedBody(await expectOk(await peer(key, "record", signal), what), maxRecordBytes, what);
     const record = parseCacheRecord(text.toString());
     if (record === undefined) return undefined;
     return await cache.inWorkFolder(async (folder) => {

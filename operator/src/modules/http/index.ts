@@ -12,6 +12,6 @@ export {
   type HttpGetOptions,
   UnreachableFault,
 } from "./client.ts";
-export { expectOk, interruptedDownloadFault, readBody } from "./response.ts";
+export { expectOk, interruptedDownloadFault, readLimitedBody } from "./response.ts";
 export { type RetryContext, withRetries } from "./retry.ts";
 export type { HttpRequest, HttpResponse, Transport } from "./transport.ts";

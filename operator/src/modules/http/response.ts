@@ -34,14 +34,14 @@ function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" 
  * https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#error-codes
  */
 async function readError(response: HttpResponse): Promise<string> {
-  const body = await readBody(response, 16 * 1024, "the error").catch(() => "");
+  const body = await readLimitedBody(response, 16 * 1024, "the error").catch(() => "");
   const { code, message } = fieldsOf(listOf(fieldOf(parseJson(body.toString()), "errors"))[0]);
   if (!/^(DENIED|UNAUTHORIZED|UNSUPPORTED|TOOMANYREQUESTS|[A-Z_]+_(UNKNOWN|INVALID))$/.test(textOf(code))) return "";
   return `: ${(textOf(message) || textOf(code)).replaceAll(/[^ -~]+/g, " ").slice(0, 200)}`;
 }
 
 /** Reads a whole response into memory. */
-export async function readBody({ body }: HttpResponse, maxBytes: number, what: string): Promise<Buffer> {
+export async function readLimitedBody({ body }: HttpResponse, maxBytes: number, what: string): Promise<Buffer> {
   const bytes = await readUpTo(body, maxBytes).catch((error: unknown) => {
     throw interruptedDownloadFault(error, what);
   });

@@ -1,6 +1,6 @@
 import { fieldOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { expectOk, type HttpClient, readBody } from "../http/index.ts";
+import { expectOk, type HttpClient, readLimitedBody } from "../http/index.ts";
 import type { RegistryCredentials } from "./credentials.ts";
 
 export type RegistryAuthOptions = {
@@ -54,7 +54,7 @@ async function fetchToken(registry: URL, challenge: Bearer, options: RegistryAut
           signal,
           authorization: credentials?.kind === "password" ? basic(credentials) : undefined,
         });
-  const body = await readBody(await expectOk(response, what), maxTokenBytes, what);
+  const body = await readLimitedBody(await expectOk(response, what), maxTokenBytes, what);
   const tokenResponse = parseJson(body.toString("utf8"));
   const token = textOf(fieldOf(tokenResponse, "token")) || textOf(fieldOf(tokenResponse, "access_token"));
   if (!/^[\x21-\x7e]+$/.test(token)) throw new ModuleFault("FetchFailed", `${what} gives no token`);

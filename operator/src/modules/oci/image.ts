@@ -1,6 +1,6 @@
 import { fieldOf, fieldsOf, textOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { readBody } from "../http/index.ts";
+import { readLimitedBody } from "../http/index.ts";
 import { type Annotations, type IndexEntry, parseImageDocument, parseOciManifest } from "./manifest.ts";
 import { type Descriptor, type Repository, sha256Digest } from "./registry.ts";
 
@@ -50,7 +50,7 @@ export async function readImageConfig(
 ): Promise<ImageConfig | undefined> {
   if (!/image\.(config\.)?v1\+json$/.test(config.mediaType)) return undefined;
   const what = `the configuration of ${name}`;
-  const bytes = await repository.blob(config, (response) => readBody(response, maxConfigBytes, what));
+  const bytes = await repository.blob(config, (response) => readLimitedBody(response, maxConfigBytes, what));
   if (sha256Digest(bytes) !== config.digest)
     throw new ModuleFault("ChecksumMismatch", `${what} does not have the digest that its manifest states`);
   const parsed = parseImageDocument(bytes, name);

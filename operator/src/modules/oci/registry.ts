@@ -4,7 +4,7 @@ import {
   expectOk,
   type HttpClient,
   type HttpResponse,
-  readBody,
+  readLimitedBody,
   type RetryContext,
   withRetries,
 } from "../http/index.ts";
@@ -94,7 +94,7 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
       const what = `${path.split("?")[0]} of ${name}`;
       const response = await connection.send(path, { headers: { accept: manifestTypes.join(", ") } });
       if (absent.includes(response.status)) return void response.body.destroy();
-      return { ...response, bytes: await readBody(await expectOk(response, what), maxManifestBytes, what) };
+      return { ...response, bytes: await readLimitedBody(await expectOk(response, what), maxManifestBytes, what) };
     }, options);
 
   return {
@@ -111,7 +111,7 @@ export function openRepository(reference: ImageReference, options: RepositoryOpt
     manifest: (tagOrDigest) =>
       withRetries(async () => {
         const response = await get(`manifests/${tagOrDigest}`, manifestTypes, name);
-        const bytes = await readBody(response, maxManifestBytes, `the manifest of ${name}`);
+        const bytes = await readLimitedBody(response, maxManifestBytes, `the manifest of ${name}`);
         const digest = sha256Digest(bytes);
         if (tagOrDigest.startsWith("sha256:") && digest !== tagOrDigest)
           throw new ModuleFault("ChecksumMismatch", `${name}: the registry sent ${digest} for ${tagOrDigest}`);

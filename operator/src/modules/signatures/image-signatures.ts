@@ -2,7 +2,7 @@
 // https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#listing-referrers
 import { parseJson } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
-import { readBody } from "../http/index.ts";
+import { readLimitedBody } from "../http/index.ts";
 import { type Descriptor, parseOciManifest, referrersTag, type Repository, sha256Digest } from "../oci/index.ts";
 import type { SignaturePolicy } from "../types.ts";
 import { readBundle, readSignedLayer, type SignatureOrProblem } from "./signature.ts";
@@ -32,7 +32,7 @@ export function signedImage(repository: Repository, digests: readonly string[], 
   const what = `a signature of ${name}`;
 
   async function read(layer: Descriptor): Promise<SignatureOrProblem> {
-    const bytes = await repository.blob(layer, (response) => readBody(response, maxSignatureBytes, what));
+    const bytes = await repository.blob(layer, (response) => readLimitedBody(response, maxSignatureBytes, what));
     if (sha256Digest(bytes) !== layer.digest) return { problem: "a signature is damaged" };
     return layer.mediaType === signedLayerType
       ? readSignedLayer(bytes, layer.annotations)

@@ -10,7 +10,7 @@ export type VersionClaim =
  * The annotation that says which Envoy version a module was built for. It can be on the manifest or on its entry in an
  * index, or be a label of the image.
  */
-export const versionAnnotation = "io.envoyproxy.envoy.version";
+export const envoyVersionAnnotation = "io.envoyproxy.envoy.version";
 
 /**
  * Envoy guarantees that a module works on the version that it was built for, and on the next one.
@@ -73,7 +73,7 @@ export function closeRange(claim: VersionClaim | undefined, ofAbi: VersionClaim 
 export function versionClaimProblem(claim: VersionClaim | undefined, running: EnvoyVersion): string | undefined {
   const proxy = `the proxy runs ${formatEnvoyVersion(running)}`;
   if (claim === undefined)
-    return `nothing says which Envoy the module was built for, and ${proxy}: set ${versionAnnotation} on its image or extension`;
+    return `nothing says which Envoy the module was built for, and ${proxy}: set ${envoyVersionAnnotation} on its image or extension`;
   if (claim.kind === "unreadable")
     return `"${claim.text.slice(0, 50)}" is not an Envoy version such as 1.40, and ${proxy}`;
   const { oldest, newest } = claim;

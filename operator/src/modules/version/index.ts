@@ -4,7 +4,7 @@ export {
   claimForRange,
   closeRange,
   envoyOfAbi,
-  versionAnnotation,
+  envoyVersionAnnotation,
   type VersionClaim,
   versionClaimProblem,
 } from "./claim.ts";

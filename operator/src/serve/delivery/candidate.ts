@@ -4,9 +4,9 @@ import {
   filledSettings,
   type ModuleFailure,
   type ReadyModule,
+  redactModuleFailure,
   type RouteSettings,
   type WantedModule,
-  withoutSecrets,
 } from "../../modules/index.ts";
 import { buildCapabilities } from "../../xds/native/index.ts";
 import type { Revision, Verdict } from "./trial-record.ts";
@@ -54,7 +54,7 @@ export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): 
       if (failure === undefined) return {};
       return missedBackend(failure, wanted)
         ? { untried: "it needs a backend to start" }
-        : { failure: withoutSecrets(failure, wanted) };
+        : { failure: redactModuleFailure(failure, wanted) };
     },
     (error: unknown) => ({ untried: messageOf(error) }),
   );

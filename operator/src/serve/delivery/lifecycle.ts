@@ -4,9 +4,9 @@ import {
   effectiveSettings,
   hasAllValues,
   type ModuleFailure,
+  redactModuleFailure,
   type WantedModule,
   withEarlierValues,
-  withoutSecrets,
 } from "../../modules/index.ts";
 import { usualArchitecture } from "./builds.ts";
 import { type Build, pairsOf, type Verdicts } from "./override-trials.ts";
@@ -207,7 +207,7 @@ function apply(life: Life, event: LifeEvent, nowMs: number): Life {
       return { ...life, verdicts: { ...Object.fromEntries(own), ...event.recorded } };
     }
     case "failed":
-      return failed(life, event.revision, withoutSecrets(event.failure, life.wanted));
+      return failed(life, event.revision, redactModuleFailure(event.failure, life.wanted));
     case "moved":
       return latest?.first ? { ...life, served: [{ ...latest, first: event.first }, ...earlier] } : life;
     case "watched":

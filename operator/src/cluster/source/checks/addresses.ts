@@ -1,9 +1,9 @@
 import { isIPv4, isIPv6 } from "node:net";
 import type { Path } from "@gatewright/crd-types/schema";
-import { type Violation, invalid, required } from "./violation.ts";
+import { type ApiViolation, invalid, required } from "./violation.ts";
 import { labelViolations, subdomainViolations } from "./names.ts";
 
-export function addressViolations(address: string, path: Path): readonly Violation[] {
+export function addressViolations(address: string, path: Path): readonly ApiViolation[] {
   const isZeroed = /^\d+(\.\d+){3}$/.test(address) && isIPv4(address.replaceAll(/\b0+(?=\d)/g, ""));
   if (isZeroed && !isIPv4(address)) return [invalid(path, address, "must not have leading 0s")];
   if (!isIPv4(address) && (!isIPv6(address) || address.includes("%")))
@@ -25,7 +25,7 @@ export function endpointAddressViolations(
   address: string,
   list: Path,
   index: number,
-): readonly Violation[] {
+): readonly ApiViolation[] {
   const path = [...list, index];
   if (type === "FQDN") return domainViolations(address, path);
   const violations = addressViolations(address, path);
@@ -38,7 +38,7 @@ export function endpointAddressViolations(
   return specialViolations(address, path);
 }
 
-export function specialViolations(address: string, path: Path): readonly Violation[] {
+export function specialViolations(address: string, path: Path): readonly ApiViolation[] {
   const plain = address.toLowerCase();
   if (plain === "0.0.0.0" || /^[0:]+$/.test(plain))
     return [invalid(path, address, `may not be unspecified (${address})`)];
@@ -49,7 +49,7 @@ export function specialViolations(address: string, path: Path): readonly Violati
   return [];
 }
 
-function domainViolations(address: string, path: Path): readonly Violation[] {
+function domainViolations(address: string, path: Path): readonly ApiViolation[] {
   if (address === "") return [required(path)];
   const name = address.replace(/\.$/, "");
   const violations = subdomainViolations(name);

@@ -1,5 +1,5 @@
 import { type Fields, fieldsOf, maxTrustBundleBytes, readTrustBundle, textOf } from "../../../core/lib/index.ts";
-import { type Violation, violationAt, invalid, tooLong } from "./violation.ts";
+import { type ApiViolation, invalid, tooLong, violationAt } from "./violation.ts";
 import { labelViolations, subdomainViolations } from "./names.ts";
 
 // https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#cluster-trust-bundles
@@ -23,13 +23,13 @@ export function bundleNameViolations(bundle: Fields): (name: string) => readonly
 }
 
 /** The API server's checks of a ClusterTrustBundle beyond its schema. */
-export function clusterTrustBundleViolations(bundle: Fields): readonly Violation[] {
+export function clusterTrustBundleViolations(bundle: Fields): readonly ApiViolation[] {
   const spec = fieldsOf(bundle["spec"]);
   const signer = textOf(spec["signerName"]);
   return [...(signer === "" ? [] : signerViolations(signer)), ...textViolations(textOf(spec["trustBundle"]))];
 }
 
-function textViolations(text: string): readonly Violation[] {
+function textViolations(text: string): readonly ApiViolation[] {
   const path = ["spec", "trustBundle"];
   if (Buffer.byteLength(text) > maxTrustBundleBytes) return [tooLong(path, maxTrustBundleBytes)];
   const parsed = readTrustBundle(text);
@@ -39,7 +39,7 @@ function textViolations(text: string): readonly Violation[] {
     : parsed.problems.map((problem) => violationAt(path, `Invalid value: "<value omitted>": ${problem}`));
 }
 
-function signerViolations(signer: string): readonly Violation[] {
+function signerViolations(signer: string): readonly ApiViolation[] {
   const path = ["spec", "signerName"];
   const [domain = "", name, ...others] = signer.split("/");
   if (name === undefined || others.length > 0)

@@ -1,10 +1,10 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, sumOf, textOf } from "../../../core/lib/index.ts";
 import { dataKeyViolations } from "./names.ts";
-import { invalid, required, tooLong, type Violation, violationAt } from "./violation.ts";
+import { type ApiViolation, invalid, required, tooLong, violationAt } from "./violation.ts";
 
 /** An object in the form in which the API server would store it, and the violations for which it would refuse to. */
-export type CompletedObject = { readonly object: Fields; readonly violations: readonly Violation[] };
+export type CompletedObject = { readonly object: Fields; readonly violations: readonly ApiViolation[] };
 
 const maxDataBytes = 1024 * 1024;
 
@@ -42,8 +42,11 @@ export function completeConfigMap(configMap: Fields): CompletedObject {
  * Decodes and re-encodes each base64 value, and reports invalid ones. Values that are not text are left to the schema
  * check.
  */
-function readBytes(data: unknown, path: Path): { readonly bytes: Fields; readonly violations: readonly Violation[] } {
-  const violations: Violation[] = [];
+function readBytes(
+  data: unknown,
+  path: Path,
+): { readonly bytes: Fields; readonly violations: readonly ApiViolation[] } {
+  const violations: ApiViolation[] = [];
   const bytes = Object.entries(fieldsOf(data)).map(([key, text]): [string, unknown] => {
     if (text === null) return [key, ""];
     if (typeof text !== "string") return [key, text];
@@ -62,7 +65,7 @@ function hint(text: string): string {
   return "";
 }
 
-export function secretViolations(secret: Fields): readonly Violation[] {
+export function secretViolations(secret: Fields): readonly ApiViolation[] {
   const data = fieldsOf(secret["data"]);
   return [
     ...Object.keys(data).flatMap((key) => keyViolations(["data"], key)),
@@ -75,7 +78,7 @@ export function secretViolations(secret: Fields): readonly Violation[] {
  * The keys that Secrets of well-known types need:
  * https://kubernetes.io/docs/concepts/configuration/secret/#secret-types
  */
-function missingKeys({ type, metadata }: Fields, data: Fields): readonly Violation[] {
+function missingKeys({ type, metadata }: Fields, data: Fields): readonly ApiViolation[] {
   const lacking = (...keys: readonly string[]) => keys.filter((key) => !Object.hasOwn(data, key)).map(requiredKey);
   switch (type) {
     case "kubernetes.io/tls":
@@ -100,12 +103,12 @@ function missingKeys({ type, metadata }: Fields, data: Fields): readonly Violati
   }
 }
 
-const requiredKey = (key: string): Violation => ({
+const requiredKey = (key: string): ApiViolation => ({
   ...required(["data", key]),
   message: `data[${key}]: Required value`,
 });
 
-export function configMapViolations(configMap: Fields): readonly Violation[] {
+export function configMapViolations(configMap: Fields): readonly ApiViolation[] {
   const data = fieldsOf(configMap["data"]);
   const binary = fieldsOf(configMap["binaryData"]);
   return [
@@ -118,10 +121,10 @@ export function configMapViolations(configMap: Fields): readonly Violation[] {
   ];
 }
 
-const keyViolations = (path: readonly string[], key: string): readonly Violation[] =>
+const keyViolations = (path: readonly string[], key: string): readonly ApiViolation[] =>
   dataKeyViolations(key).map((violation) => keyViolation(path, key, violation));
 
-const keyViolation = (path: readonly string[], key: string, violation: string): Violation => ({
+const keyViolation = (path: readonly string[], key: string, violation: string): ApiViolation => ({
   path: [...path, key],
   message: invalid([`${path.join(".")}[${key}]`], key, violation).message,
 });

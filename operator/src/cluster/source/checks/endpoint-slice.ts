@@ -1,7 +1,7 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { endpointAddressViolations } from "./addresses.ts";
-import { duplicate, type Violation, invalid, required, tooMany, unsupported } from "./violation.ts";
+import { type ApiViolation, duplicate, invalid, required, tooMany, unsupported } from "./violation.ts";
 import {
   labelViolations,
   labelValueViolations,
@@ -16,7 +16,7 @@ const maxEndpoints = 1000;
 const maxAddresses = 100;
 
 /** The API server's checks of an EndpointSlice beyond its schema. */
-export function endpointSliceViolations({ addressType, ports, endpoints }: Fields): readonly Violation[] {
+export function endpointSliceViolations({ addressType, ports, endpoints }: Fields): readonly ApiViolation[] {
   return [
     ...(textOf(addressType) === ""
       ? [required(["addressType"])]
@@ -32,7 +32,7 @@ export function endpointSliceViolations({ addressType, ports, endpoints }: Field
   ];
 }
 
-function portViolations(ports: readonly unknown[]): readonly Violation[] {
+function portViolations(ports: readonly unknown[]): readonly ApiViolation[] {
   const names = new Set<string>();
   return ports.flatMap((entry, index) => {
     const { name, port, protocol, appProtocol } = fieldsOf(entry);
@@ -66,7 +66,7 @@ function endpointViolations(
   addressType: unknown,
   { addresses, hostname, nodeName, hints }: Fields,
   path: Path,
-): readonly Violation[] {
+): readonly ApiViolation[] {
   const list = listOf(addresses);
   const at = [...path, "addresses"];
   return [
@@ -93,7 +93,7 @@ function hintViolations(
   hints: unknown,
   path: Path,
   violationsOf: (name: string) => readonly string[],
-): readonly Violation[] {
+): readonly ApiViolation[] {
   const names = listOf(hints).map((hint) => textOf(fieldsOf(hint)["name"]));
   if (names.length > maxHints) return [tooMany(path, names.length, maxHints)];
   return names.flatMap((name, index) => {

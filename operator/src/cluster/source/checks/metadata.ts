@@ -1,6 +1,6 @@
 import { type Schema, validate } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
-import { type Violation, invalid, required, tooLong } from "./violation.ts";
+import { type ApiViolation, invalid, required, tooLong } from "./violation.ts";
 import { labelViolations, labelValueViolations, qualifiedNameViolations, subdomainViolations } from "./names.ts";
 
 const text: Schema = { type: "string" };
@@ -44,7 +44,7 @@ export type MetadataRules = {
 export function metadataViolations(
   object: Fields,
   { isNamespaced, nameViolations = subdomainViolations }: MetadataRules,
-): readonly Violation[] {
+): readonly ApiViolation[] {
   const metadata = object["metadata"] ?? {};
   if (!isFields(metadata)) return [required(["metadata"])];
   const ofTypes = validate(metadataSchema, { metadata });
@@ -67,7 +67,7 @@ export function metadataViolations(
   ];
 }
 
-function lifecycleProblems({ ownerReferences, finalizers }: Fields): Violation[] {
+function lifecycleProblems({ ownerReferences, finalizers }: Fields): ApiViolation[] {
   const path = ["metadata", "ownerReferences"];
   const owners = listOf(ownerReferences).map(fieldsOf);
   return [
@@ -89,7 +89,7 @@ function nameProblems(
   name: unknown,
   generateName: unknown,
   violationsOf: (name: string) => readonly string[],
-): Violation[] {
+): ApiViolation[] {
   const path = ["metadata", "name"];
   if (typeof name === "string" && name !== "")
     return violationsOf(name).map((violation) => invalid(path, name, violation));
@@ -98,7 +98,7 @@ function nameProblems(
     : [required(path, "name or generateName is required")];
 }
 
-function namespaceProblems(namespace: unknown, isNamespaced: boolean): Violation[] {
+function namespaceProblems(namespace: unknown, isNamespaced: boolean): ApiViolation[] {
   const path = ["metadata", "namespace"];
   if (typeof namespace !== "string" || namespace === "") return [];
   // A cluster-scoped object may have a namespace: many tools write one for every kind, and the API server drops it.
@@ -106,14 +106,14 @@ function namespaceProblems(namespace: unknown, isNamespaced: boolean): Violation
   return labelViolations(namespace).map((violation) => invalid(path, namespace, violation));
 }
 
-export function labelProblems(labels: Fields, path: readonly string[] = ["metadata", "labels"]): Violation[] {
+export function labelProblems(labels: Fields, path: readonly string[] = ["metadata", "labels"]): ApiViolation[] {
   return Object.entries(labels).flatMap(([key, value]) => [
     ...qualifiedNameViolations(key).map((violation) => invalidKey([...path, key], path, key, violation)),
     ...labelValueViolations(textOf(value)).map((violation) => invalidKey([...path, key], path, value, violation)),
   ]);
 }
 
-function annotationProblems(annotations: Fields): Violation[] {
+function annotationProblems(annotations: Fields): ApiViolation[] {
   const path = ["metadata", "annotations"];
   const entries = Object.entries(annotations);
   const size = entries.reduce(
@@ -132,7 +132,12 @@ function annotationProblems(annotations: Fields): Violation[] {
  * A violation in one entry of a map. Its message names the whole map, as the API server's does, but its path leads to
  * the key, so that the key's line is reported.
  */
-const invalidKey = (at: readonly string[], map: readonly string[], value: unknown, violation: string): Violation => ({
+const invalidKey = (
+  at: readonly string[],
+  map: readonly string[],
+  value: unknown,
+  violation: string,
+): ApiViolation => ({
   path: at,
   message: invalid(map, value, violation).message,
 });

@@ -15,12 +15,12 @@ import { metadataViolations } from "./metadata.ts";
 import { labelViolations, qualifiedNameViolations } from "./names.ts";
 import { overlaySchemaOf } from "./overlay.ts";
 import { completeService, serviceViolations } from "./service.ts";
-import { invalid, type Violation } from "./violation.ts";
+import { type ApiViolation, invalid } from "./violation.ts";
 
 const standardFinalizer = "kubernetes";
 
 /** The API server's checks of a Namespace beyond its schema. */
-const namespaceViolations = ({ spec }: Fields): readonly Violation[] =>
+const namespaceViolations = ({ spec }: Fields): readonly ApiViolation[] =>
   listOf(fieldsOf(spec)["finalizers"]).flatMap((finalizer) => {
     const name = textOf(finalizer);
     const violations = qualifiedNameViolations(name);
@@ -67,7 +67,7 @@ export const schemaOfKind = (kind: StoredKind, object: unknown): Schema =>
 /** Kinds whose names must be DNS labels. */
 const labelNamed: ReadonlySet<StoredKind> = new Set(["Namespace", "Service"]);
 
-export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly Violation[] =>
+export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly ApiViolation[] =>
   metadataViolations(object, {
     isNamespaced: storedKinds[kind].namespaced,
     ...(labelNamed.has(kind) ? { nameViolations: labelViolations } : {}),
@@ -83,7 +83,7 @@ export function completeBuiltin(kind: StoredKind, object: Fields): CompletedObje
   return kind === "ConfigMap" ? completeConfigMap(object) : { object, violations: [] };
 }
 
-const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly Violation[]>>> = {
+const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly ApiViolation[]>>> = {
   ClusterTrustBundle: clusterTrustBundleViolations,
   ConfigMap: configMapViolations,
   EndpointSlice: endpointSliceViolations,
@@ -93,5 +93,5 @@ const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly V
 };
 
 /** The API server's checks beyond the schema. */
-export const objectViolations = (kind: StoredKind, object: Fields): readonly Violation[] =>
+export const objectViolations = (kind: StoredKind, object: Fields): readonly ApiViolation[] =>
   checks[kind]?.(object) ?? [];

@@ -2,7 +2,7 @@ import { isIPv6 } from "node:net";
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
 import { addressViolations, specialViolations } from "./addresses.ts";
-import { duplicate, type Violation, forbidden, invalid, required, unsupported } from "./violation.ts";
+import { type ApiViolation, duplicate, forbidden, invalid, required, unsupported } from "./violation.ts";
 import { labelProblems } from "./metadata.ts";
 import {
   labelViolations,
@@ -38,7 +38,7 @@ const withoutEmpty = (fields: Fields, names: readonly string[]): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([name, value]) => value !== "" || !names.includes(name)));
 
 /** The API server's checks of a Service beyond its schema, except for those that need the state of the cluster. */
-export function serviceViolations(service: Fields): readonly Violation[] {
+export function serviceViolations(service: Fields): readonly ApiViolation[] {
   const spec = fieldsOf(service["spec"]);
   const type = textOf(spec["type"]) || "ClusterIP";
   return [
@@ -55,7 +55,7 @@ export function serviceViolations(service: Fields): readonly Violation[] {
   ];
 }
 
-function choice(spec: Fields, field: string, supported: readonly string[]): readonly Violation[] {
+function choice(spec: Fields, field: string, supported: readonly string[]): readonly ApiViolation[] {
   const value = spec[field];
   return typeof value !== "string" || value === "" || supported.includes(value)
     ? []
@@ -65,14 +65,14 @@ function choice(spec: Fields, field: string, supported: readonly string[]): read
 const isHeadless = ({ clusterIP, clusterIPs }: Fields): boolean =>
   clusterIP === "None" || listOf(clusterIPs)[0] === "None";
 
-function typeViolations(spec: Fields, type: string): readonly Violation[] {
+function typeViolations(spec: Fields, type: string): readonly ApiViolation[] {
   if (type === "ExternalName") return externalNameViolations(spec);
   if (isHeadless(spec) && (type === "LoadBalancer" || type === "NodePort"))
     return [invalid(["spec", "clusterIPs", 0], "None", `may not be set to 'None' for ${type} services`)];
   return [];
 }
 
-function externalNameViolations(spec: Fields): readonly Violation[] {
+function externalNameViolations(spec: Fields): readonly ApiViolation[] {
   const path = ["spec", "externalName"];
   const name = textOf(spec["externalName"]).replace(/\.$/, "");
   const isSet = listOf(spec["clusterIPs"]).length > 0 || !["", "None"].includes(textOf(spec["clusterIP"]));
@@ -82,7 +82,7 @@ function externalNameViolations(spec: Fields): readonly Violation[] {
   ];
 }
 
-function portViolations(spec: Fields, type: string): readonly Violation[] {
+function portViolations(spec: Fields, type: string): readonly ApiViolation[] {
   const ports = listOf(spec["ports"]).map(fieldsOf);
   if (ports.length === 0) return isHeadless(spec) || type === "ExternalName" ? [] : [required(["spec", "ports"])];
   const names = new Set<string>();
@@ -102,7 +102,7 @@ function portViolations(spec: Fields, type: string): readonly Violation[] {
   });
 }
 
-function nameViolations(name: string, isNeeded: boolean, names: Set<string>, path: Path): readonly Violation[] {
+function nameViolations(name: string, isNeeded: boolean, names: Set<string>, path: Path): readonly ApiViolation[] {
   if (name === "") return isNeeded ? [required(path)] : [];
   return [
     ...labelViolations(name).map((violation) => invalid(path, name, violation)),
@@ -110,7 +110,7 @@ function nameViolations(name: string, isNeeded: boolean, names: Set<string>, pat
   ];
 }
 
-function onePortViolations({ port, protocol, targetPort, appProtocol }: Fields, path: Path): readonly Violation[] {
+function onePortViolations({ port, protocol, targetPort, appProtocol }: Fields, path: Path): readonly ApiViolation[] {
   const target =
     // An empty target port means the port itself.
     targetPort === 0 || targetPort === ""
@@ -142,7 +142,7 @@ function nodePortViolations(
   type: string,
   seen: Set<string>,
   path: Path,
-): readonly Violation[] {
+): readonly ApiViolation[] {
   if (typeof nodePort !== "number" || nodePort === 0) return [];
   return [
     ...(type === "ClusterIP" ? [forbidden(path, "may not be used when `type` is 'ClusterIP'")] : []),
@@ -157,7 +157,7 @@ function addIfNew(set: Set<string>, value: string): boolean {
   return isNew;
 }
 
-function clusterIpViolations(spec: Fields, type: string): readonly Violation[] {
+function clusterIpViolations(spec: Fields, type: string): readonly ApiViolation[] {
   if (type === "ExternalName") return [];
   const path = ["spec", "clusterIPs"];
   const first = textOf(spec["clusterIP"]);
@@ -176,7 +176,7 @@ function clusterIpViolations(spec: Fields, type: string): readonly Violation[] {
   );
 }
 
-const externalIpViolations = (spec: Fields): readonly Violation[] =>
+const externalIpViolations = (spec: Fields): readonly ApiViolation[] =>
   listOf(spec["externalIPs"]).flatMap((entry, index) => {
     const path = ["spec", "externalIPs", index];
     const address = textOf(entry);

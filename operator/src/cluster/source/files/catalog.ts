@@ -1,7 +1,7 @@
 import { deepEqual, more } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, storedKinds } from "../../../core/store/index.ts";
 import { type FileContent, type FilePosition, formatObjectName, maxDetailedProblems } from "./file-content.ts";
-import { mayGuard } from "./invalid-guard.ts";
+import { isGuardKind } from "./invalid-guard.ts";
 import type { SourceProblem } from "./problem.ts";
 import type { ReadObject } from "./read-object.ts";
 
@@ -200,7 +200,7 @@ function problemMessage(
   if (severity !== "error" || object === undefined) return message;
   const effective = entries.get(withNamespace(object));
   if (effective?.some(isValid)) return `${message} (its last valid version stays in effect)`;
-  const isOpen = effective === undefined && mayGuard(object.split(" ")[0] ?? "");
+  const isOpen = effective === undefined && isGuardKind(object.split(" ")[0] ?? "");
   return isOpen ? `${message} (it protects no target until this is fixed)` : message;
 }
 

@@ -27,7 +27,7 @@ const guardKinds: Readonly<Partial<Record<StoredKind, { readonly needsTargets: b
   TrafficExtension: { needsTargets: false },
 };
 
-export const mayGuard = (kind: string): boolean => Object.hasOwn(guardKinds, kind);
+export const isGuardKind = (kind: string): boolean => Object.hasOwn(guardKinds, kind);
 
 /**
  * Whether an unreadable document looks like a guard with targets, even if its kind or its target field is misspelled.
@@ -36,7 +36,7 @@ export function looksLikeGuard(text: string): boolean {
   const content = text.replaceAll(/#.*/g, "");
   const [, kind = ""] = /^kind: *["']?(\w+)/m.exec(content) ?? /\bkind["']?: *["']?(\w+)/.exec(content) ?? [];
   if (kind === "TrafficExtension") return true;
-  const isGuard = mayGuard(kind) || (!isStoredKind(kind) && content.includes(kinds.HTTPFilter.group));
+  const isGuard = isGuardKind(kind) || (!isStoredKind(kind) && content.includes(kinds.HTTPFilter.group));
   return isGuard && /\bt[ar]{1,2}get_?(s|refs?|selectors?)?\b/i.test(content);
 }
 

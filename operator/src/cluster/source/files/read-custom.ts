@@ -1,6 +1,6 @@
 import { applyDefaults, formatPath, type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields } from "../../../core/lib/index.ts";
-import { type Violation, metadataViolations } from "../checks/index.ts";
+import { type ApiViolation, metadataViolations } from "../checks/index.ts";
 import { ruleProblems } from "../rules/index.ts";
 import { canEvaluateCel, type ObjectProblem, type ObjectRule } from "./read-object.ts";
 
@@ -13,7 +13,7 @@ export type CustomProblem = Pick<ObjectProblem, "severity" | "rule" | "field" | 
 export function readCustom(object: Fields, { schema, isNamespaced }: CustomKind): readonly CustomProblem[] {
   const { status: _, ...given } = object;
   const problems: CustomProblem[] = [];
-  const note = (rule: ObjectRule, violations: readonly Violation[]): void => {
+  const note = (rule: ObjectRule, violations: readonly ApiViolation[]): void => {
     for (const { path, message, isWarning } of violations)
       problems.push({
         severity: isWarning === true ? "warning" : "error",

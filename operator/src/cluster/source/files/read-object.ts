@@ -20,12 +20,12 @@ import {
   storedKinds,
 } from "../../../core/store/index.ts";
 import {
+  type ApiViolation,
   completeBuiltin,
   metadataViolationsOf,
   objectViolations,
   readPod,
   schemaOfKind,
-  type Violation,
   withCurrentFields,
 } from "../checks/index.ts";
 import { ruleProblems } from "../rules/index.ts";
@@ -200,7 +200,7 @@ const problemIn =
     message,
   });
 
-type RuledViolation = Violation & { readonly rule: ObjectRule };
+type RuledViolation = ApiViolation & { readonly rule: ObjectRule };
 
 type ObjectValidation = {
   /** The object with its defaults. Undefined if the API server would reject it. */
@@ -208,9 +208,9 @@ type ObjectValidation = {
   readonly violations: readonly RuledViolation[];
 };
 
-const isError = ({ isWarning }: Violation): boolean => isWarning !== true;
+const isError = ({ isWarning }: ApiViolation): boolean => isWarning !== true;
 
-const withRule = (rule: ObjectRule, violations: readonly Violation[]): readonly RuledViolation[] =>
+const withRule = (rule: ObjectRule, violations: readonly ApiViolation[]): readonly RuledViolation[] =>
   violations.map((violation) => ({ ...violation, rule }));
 
 /** Removes duplicates, since the schema and the built-in checks can report the same problem. */
@@ -247,7 +247,7 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectV
 }
 
 /** Fields of earlier releases of the Gateway API are served, with a warning that says where clusters differ. */
-function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; violations: readonly Violation[] } {
+function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; violations: readonly ApiViolation[] } {
   const { object, former } = withCurrentFields(kind, given);
   const violations = former.map(({ path, current }) => ({
     path,
@@ -260,7 +260,7 @@ function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; vi
 const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);
 
 /** The API server evaluates CEL rules only if the object has none of these problems. */
-export const canEvaluateCel = (ofMetadata: readonly Violation[], ofSchema: readonly SchemaProblem[]): boolean =>
+export const canEvaluateCel = (ofMetadata: readonly ApiViolation[], ofSchema: readonly SchemaProblem[]): boolean =>
   !ofSchema.some(({ kind }) => blocking.has(kind)) &&
   !ofMetadata.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
 
@@ -320,16 +320,16 @@ const refused = (path: Path, message: string): ReadResult => ({
 function withCamelCase(
   object: Fields,
   root: Schema,
-): { readonly object: Fields; readonly violations: readonly Violation[] } {
-  const violations: Violation[] = [];
+): { readonly object: Fields; readonly violations: readonly ApiViolation[] } {
+  const violations: ApiViolation[] = [];
 
-  function respellValue(value: unknown, schema: Schema | undefined, path: Violation["path"]): unknown {
+  function respellValue(value: unknown, schema: Schema | undefined, path: ApiViolation["path"]): unknown {
     if (schema === undefined) return value;
     if (Array.isArray(value)) return value.map((item, index) => respellValue(item, schema.items, [...path, index]));
     return isFields(value) ? respell(value, schema, path) : value;
   }
 
-  const respell = (fields: Fields, { properties = {} }: Schema, parent: Violation["path"]): Fields =>
+  const respell = (fields: Fields, { properties = {} }: Schema, parent: ApiViolation["path"]): Fields =>
     Object.fromEntries(
       Object.entries(fields).map(([written, value]) => {
         const name = written.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());

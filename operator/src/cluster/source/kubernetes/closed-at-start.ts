@@ -5,7 +5,7 @@ import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrder } from "./change-order.ts";
 import { crdPath, goneState, readDeletionState } from "./lifetimes.ts";
-import { parentKinds, routeKinds, type StoredResource, withFields } from "./protection.ts";
+import { parentKinds, routeKinds, type StoredResource, withStoreFields } from "./protection.ts";
 
 export type ClosedAtStartOptions = {
   readonly api: ApiServer;
@@ -50,7 +50,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     if (object !== undefined && namespaces.has(namespaceOf(key))) {
       if (kind === "Service") return { kind, key, object: undefined };
       if (targetKinds.includes(kind))
-        return withFields(change, object, closing("metadata.namespace", namespaceDeletedMessage));
+        return withStoreFields(change, object, closing("metadata.namespace", namespaceDeletedMessage));
     }
     const name = `${kind} ${key}`;
     const before = orphans.get(name)?.object?.metadata;
@@ -58,7 +58,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     if (object === undefined || before === undefined) return change;
     if (before.uid !== object.metadata.uid || before.generation !== object.metadata.generation) return change;
     orphans.set(name, change);
-    return withFields(
+    return withStoreFields(
       change,
       object,
       closing("spec", `${crdDeletedMessage}; create one again, or edit this spec`, guardsDeleted),
@@ -67,7 +67,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
 
   const changesOf = (kind: StoredKind, isWanted: (object: StoredResource, key: string) => boolean): Change[] =>
     [...order.latest(kind)].flatMap(([key, object]) =>
-      isWanted(object, key) ? withFields({ kind, key, object: undefined }, object, {}) : [],
+      isWanted(object, key) ? withStoreFields({ kind, key, object: undefined }, object, {}) : [],
     );
 
   /** The objects whose status mentions filters, although no filter targets them. */

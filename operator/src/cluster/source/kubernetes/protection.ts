@@ -144,7 +144,7 @@ export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change):
 }
 
 /** A change that brings an object with further fields, which only the store knows. */
-export const withFields = (change: Change, object: StoredResource, fields: object): Change =>
+export const withStoreFields = (change: Change, object: StoredResource, fields: object): Change =>
   Object.assign({ ...change }, { object: { ...object, ...fields } });
 
 // Recognizes the edits that let no request reach anything new, and so need not wait for guards.

@@ -16,7 +16,7 @@ import {
   type StoredKind,
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
-import { type StoredResource, withFields } from "./protection.ts";
+import { type StoredResource, withStoreFields } from "./protection.ts";
 import { readClusterObject } from "./read-object.ts";
 
 export type PrunedFieldsOptions = {
@@ -88,5 +88,5 @@ function withFormerSpec(change: Change, before: StoredResource | undefined): Cha
   if (object === undefined || before === undefined || unreadFieldsOf(before).length > 0) return change;
   const pruned = findPrunedFields(before, object);
   if (pruned.length === 0) return change;
-  return withFields(change, object, { spec: fieldOf(before, "spec"), unread: undefined, pruned });
+  return withStoreFields(change, object, { spec: fieldOf(before, "spec"), unread: undefined, pruned });
 }

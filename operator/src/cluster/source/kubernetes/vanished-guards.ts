@@ -5,7 +5,7 @@ import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts
 import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
 import type { HeldChange } from "./change-order.ts";
 import { crdPath, type DeletionState, goneState, namespacePath, readDeletionState } from "./lifetimes.ts";
-import { guardKinds, type StoredResource, withFields } from "./protection.ts";
+import { guardKinds, type StoredResource, withStoreFields } from "./protection.ts";
 
 export type VanishedGuardsOptions = {
   readonly api: ApiServer;
@@ -74,7 +74,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
       if (typeof namespace === "string") return namespace;
       if (typeof definition === "string") return definition;
       const kept = each.before && causeOf(each.before, namespace, definition);
-      if (each.before && kept) revised.set(each, withFields(each.change, each.before, { kept }));
+      if (each.before && kept) revised.set(each, withStoreFields(each.change, each.before, { kept }));
     }
     return revised;
   }
@@ -109,7 +109,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     isEnding: (namespace) => ending.has(namespace),
     keep: (change) => {
       if (change.object === undefined || exists(change)) return "exists";
-      deliver(withFields(change, change.object, { kept: "CRD" }));
+      deliver(withStoreFields(change, change.object, { kept: "CRD" }));
       return "kept";
     },
     discard: (kind, key) => {

@@ -1,8 +1,8 @@
 import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, isToken } from "../../../core/lib/index.ts";
+import { deepEqual, escapeRegex, isToken } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
-import { escapeRegex, re2Groups, wholeMatch } from "../nginx/patterns.ts";
+import { re2Groups, wholeMatch } from "../nginx/patterns.ts";
 import type { NginxLocation } from "../nginx/servers.ts";
 import { canaryShare } from "../nginx/settings.ts";
 import { addBackendPolicies, addServicePolicy, toBackendRef } from "./backends.ts";

@@ -3,7 +3,7 @@ import type { ClientPolicy, MeshConfigSpec, ProxyService } from "@gatewright/crd
 import { listOf, textOf } from "../../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { dig, stringMapOf } from "../input/objects.ts";
-import { isConfigEnabled, type NginxController, trustedRanges } from "../nginx/controller.ts";
+import { isConfigEnabled, type NginxController, realIpRanges } from "../nginx/controller.ts";
 import { defaultIdleSeconds } from "../nginx/settings.ts";
 import { parseCount, parseFlag } from "../nginx/values.ts";
 import { convertAccessLog } from "./access-log.ts";
@@ -91,7 +91,7 @@ const resumptionOf = (controller: NginxController): ClientPolicy["tls"] =>
 
 function convertClientPolicy(controller: NginxController): ClientPolicy {
   const { config } = controller;
-  const addresses = trustedRanges(controller).slice(0, maxTrustedRanges);
+  const addresses = realIpRanges(controller).slice(0, maxTrustedRanges);
   const versions = (["1.2", "1.3"] as const).filter((version) =>
     config.get("ssl-protocols")?.includes(`TLSv${version}`),
   );
@@ -152,7 +152,7 @@ function noteDifferences({ notes, controller }: NginxConversion, keepsSlashes: b
       "differs",
       "the controller's ConfigMap is not in the input, so its defaults are assumed; the real ConfigMap may have guards for all hosts",
     );
-  const ranges = trustedRanges(controller);
+  const ranges = realIpRanges(controller);
   if (isConfigEnabled(controller, "use-forwarded-headers"))
     notes.add(
       { source, topic: "use-forwarded-headers", difference: "forwarded-host" },

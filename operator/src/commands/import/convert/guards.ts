@@ -2,7 +2,7 @@
 // closed: it returns 403.
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
-import { isConfigEnabled, trustedRanges } from "../nginx/controller.ts";
+import { isConfigEnabled, realIpRanges } from "../nginx/controller.ts";
 import { addressRulesAt, skipsLogin, statementsAt } from "../nginx/locations.ts";
 import { type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
 import { identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
@@ -42,7 +42,7 @@ export const mayUseSecret = (
   isReference(secret) &&
   (secret.namespace === from || isConfigEnabled(controller, "allow-cross-namespace-resources", controller.minor < 12));
 
-export function checkGuards(scope: LocationScope): void {
+export function checkNginxGuards(scope: LocationScope): void {
   const { server, location, notes, controller } = scope;
   const { settings } = location;
   for (const { topic, text, mayGuard, advice } of statementsOfKind(statementsAt(server, location), "unknown")) {
@@ -63,7 +63,7 @@ export function checkGuards(scope: LocationScope): void {
   const header = controller.config.get("forwarded-for-header") ?? "x-forwarded-for";
   if (
     header.toLowerCase() !== "x-forwarded-for" &&
-    trustedRanges(controller).length > 0 &&
+    realIpRanges(controller).length > 0 &&
     addressRulesAt(server, location).length > 0
   )
     blockLocation(scope, "forwarded-for-header", `address lists cannot use ${header}`, {

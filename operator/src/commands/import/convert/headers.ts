@@ -89,7 +89,7 @@ function certificateHeaders(server: LocationScope["server"], listener: HttpSchem
   };
 }
 
-type HeaderChanges = {
+type HeaderModifier = {
   set?: { name: string; value: string }[];
   add?: { name: string; value: string }[];
   remove?: string[];
@@ -126,7 +126,7 @@ function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: Defa
 }
 
 function changesOf(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders = {}) {
-  const [literal, computed]: [HeaderChanges, HeaderChanges] = [{}, {}];
+  const [literal, computed]: [HeaderModifier, HeaderModifier] = [{}, {}];
   for (const [name, { value, isAdded }] of mergeEdits(scope, of, usual, final)) {
     const list = value === "" ? "remove" : isAdded ? "add" : "set";
     const changes = hasVariables(value) || literal[list]?.length === maxChanges ? computed : literal;

@@ -1,7 +1,8 @@
 // Converts locations to path matches. nginx and the Gateway API try matches in different orders, so the matches are
 // shaped to make both select the same rule.
+import { escapeRegex } from "../../../core/lib/index.ts";
 import { isLocationGuarded, locationRegex } from "../nginx/locations.ts";
-import { escapeRegex, literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
+import { literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
 import { blockLocation, type LocationScope, noteSubject } from "./scope.ts";
 
 export type LocationMatch = {

@@ -10,7 +10,7 @@ import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } 
 export type StatedRewrite = NginxRewrite & { readonly topic: string };
 export type ConvertedRewrite = { readonly path?: HTTPPathModifier; readonly filters: readonly ConvertedFilter[] };
 
-export const unchanged: ConvertedRewrite = { filters: [] };
+export const noRewrite: ConvertedRewrite = { filters: [] };
 
 /** Whether the pattern matches all paths of the location. */
 export const isUnconditional = ({ topic, pattern }: StatedRewrite): boolean =>
@@ -35,7 +35,7 @@ function pathChange(rewrite: StatedRewrite, match: LocationMatch): ConvertedRewr
   if (!target.includes("$") && (isUnconditional(rewrite) || rewrite.status !== undefined))
     return { path: { type: "ReplaceFullPath", replaceFullPath: target }, filters: [] };
   const { start, rest } = asPrefix(pattern.replace(/^(?:\(\?i\))?\^/, "")) ?? {};
-  if (start === "" && target === `/${rest}`) return unchanged;
+  if (start === "" && target === `/${rest}`) return noRewrite;
   if (match.type === "PathPrefix" && match.value === start && target === `/${rest}`)
     return { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" }, filters: [] };
   return { filters: [{ purpose: "rewrite", spec: { pathRewrite: { pattern, replacement: target } } }] };
@@ -57,7 +57,7 @@ export function convertRewrite(scope: LocationScope, rewrite: StatedRewrite, mat
       noteSubject(scope, topic),
       `every request that matches ${location.path} reaches the Service as ${change.path.replaceFullPath}, as in nginx; this does not strip a prefix`,
     );
-  return change ?? unchanged;
+  return change ?? noRewrite;
 }
 
 const noteEncoding = (scope: LocationScope, topic: string): void =>
@@ -89,7 +89,7 @@ export function convertRedirect(
   const isVerbatim = /^[^$]*[?#][^$]*$/.test(url) && !keepsQuery;
   const ofPath =
     before === undefined ? { ...rewrite, target } : { ...rewrite, pattern: "^/(.*)", target: `${before}/$1` };
-  const change = isVerbatim ? unchanged : pathChange(ofPath, match);
+  const change = isVerbatim ? noRewrite : pathChange(ofPath, match);
   const statusCode = ([301, 302, 303, 307, 308] as const).find((status) => status === rewrite.status);
   if (whole === undefined || change === undefined || statusCode === undefined) {
     blockLocation(scope, topic, `a RequestRedirect cannot return ${rewrite.status} with ${rewrite.target}`);

@@ -1,12 +1,12 @@
 // Distributes the rules of a host over routes: one route for each Ingress and listener, and more if a route reaches the
 // API's limits.
 import type { HTTPRouteMatch, HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
+import { escapeRegex } from "../../../core/lib/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost, type Ingress } from "../nginx/ingress.ts";
 import { findLocation, type HttpScheme } from "../nginx/locations.ts";
-import { escapeRegex } from "../nginx/patterns.ts";
 import { isPassthrough, type NginxServer } from "../nginx/servers.ts";
 import { denyAll } from "./access.ts";
 import { toBackendRef } from "./backends.ts";

@@ -10,10 +10,10 @@ import { statementsOfKind } from "../nginx/snippet.ts";
 import { hostVariables, isName } from "../nginx/values.ts";
 import { accessFilters } from "./access.ts";
 import { canaryBranches } from "./canary.ts";
-import { checkGuards, loginFilters } from "./guards.ts";
+import { checkNginxGuards, loginFilters } from "./guards.ts";
 import { type ClientScheme, headerFilters, withConstants } from "./headers.ts";
 import { exactMatch, locationMatch, type LocationMatch, patternMatch, preserveNginxOrder } from "./matches.ts";
-import { convertRedirect, convertRewrite, isUnconditional, type StatedRewrite, unchanged } from "./rewrite.ts";
+import { convertRedirect, convertRewrite, isUnconditional, noRewrite, type StatedRewrite } from "./rewrite.ts";
 import {
   blockLocation,
   type ConvertedFilter,
@@ -127,7 +127,7 @@ function reachable(entries: readonly LocationEntry[]): readonly LocationEntry[] 
 function actionsOf(entry: LocationEntry, schemes: ClientScheme): readonly RuleAction[] {
   const { scope, match } = entry;
   const { server, location, controller } = scope;
-  checkGuards(scope);
+  checkNginxGuards(scope);
   const statements = statementsAt(server, location);
   const rewrites = rewritesAt(scope, schemes);
   const stated = entry.redirect ?? rewrites.find((each) => each.status !== undefined && isUnconditional(each));
@@ -229,7 +229,7 @@ function forward(
       "nginx selects the location after this rewrite, but Envoy selects the route before it",
       {},
     );
-  const { path, filters: rewriting } = rewrite ? convertRewrite(scope, rewrite, match) : unchanged;
+  const { path, filters: rewriting } = rewrite ? convertRewrite(scope, rewrite, match) : noRewrite;
   const host = upstreamHost(scope);
   // URLRewrite takes no port, so a host with one is set by `headerFilters` instead.
   const hostname = host !== undefined && isName(host) ? host : undefined;

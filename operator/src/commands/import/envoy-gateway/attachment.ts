@@ -46,7 +46,7 @@ import { isGuardFeature } from "./verdicts.ts";
 export type AttachingConversion = EnvoyGatewayConversion & Topology & { readonly writer: FilterWriter };
 
 /** A filter with the requests that skip it. */
-type AttachedFilter = { readonly filter: PolicyFilter; readonly excepted: MatchScope[] };
+type FilterWithExceptions = { readonly filter: PolicyFilter; readonly excepted: MatchScope[] };
 
 /** An HTTPFilter can have 32 exceptions, and an address list may need one of them itself. */
 const maxExceptions = 31;
@@ -139,12 +139,12 @@ function maySkip(
 /** Lets the requests of a rule skip the filters that its own policy replaces. */
 function exempt(
   { notes }: AttachingConversion,
-  attached: readonly AttachedFilter[],
+  attached: readonly FilterWithExceptions[],
   wanted: readonly PolicyFilter[],
   scopes: readonly MatchScope[],
   policy: SourceObject,
 ): void {
-  const isLacking = ({ filter }: AttachedFilter) => !has(wanted, filter);
+  const isLacking = ({ filter }: FilterWithExceptions) => !has(wanted, filter);
   // A guard may need what an earlier one has verified, so the guards are replaced together.
   const replacesGuards = attached.some((each) => isGuardFeature(each.filter.field) && isLacking(each));
   for (const each of attached) {
@@ -164,7 +164,10 @@ function exempt(
 }
 
 /** The filters that every request of a rule is certain to pass. */
-const certainFilters = (attached: readonly AttachedFilter[], scopes: readonly MatchScope[]): readonly PolicyFilter[] =>
+const certainFilters = (
+  attached: readonly FilterWithExceptions[],
+  scopes: readonly MatchScope[],
+): readonly PolicyFilter[] =>
   attached.flatMap(({ filter, excepted }) =>
     excepted.some((each) => scopes.some((scope) => mayOverlapException(scope, each))) ? [] : filter,
   );
@@ -218,7 +221,7 @@ function attachToRoute(
   context: AttachingConversion,
   policies: PolicyIndex,
   route: SourceRoute,
-  above: ReadonlyMap<SourceListener, readonly AttachedFilter[]>,
+  above: ReadonlyMap<SourceListener, readonly FilterWithExceptions[]>,
   selected: readonly PolicyFilter[],
 ): void {
   const { source, rules } = route;
@@ -239,7 +242,7 @@ function attachToRoute(
   const hasOwn = policies.of(toPolicyTarget(source)) !== undefined;
   const shared = rules.filter((rule) => policyOf(rule) === undefined && (hasOwn || nameOf(rule) === undefined));
   const attached = distinct([undefined, ...shared].flatMap((rule) => missingAt(rule))).map(
-    (filter): AttachedFilter => ({ filter, excepted: [] }),
+    (filter): FilterWithExceptions => ({ filter, excepted: [] }),
   );
   const target = { ...toPolicyTarget(source), name: route.name };
   for (const rule of rules) {
@@ -299,7 +302,7 @@ function exceptionUnitsOf(policies: PolicyIndex, route: SourceRoute, listener: S
 function listenerFilters(
   context: AttachingConversion,
   policies: PolicyIndex,
-): ReadonlyMap<SourceListener, readonly AttachedFilter[]> {
+): ReadonlyMap<SourceListener, readonly FilterWithExceptions[]> {
   const { listeners, routes } = context;
   const above = new Map(
     listeners.map((listener) => {
@@ -307,7 +310,7 @@ function listenerFilters(
       return [
         listener,
         distinct(applicableFilters(context, filters, "Gateway", listener)).map(
-          (filter): AttachedFilter => ({ filter, excepted: [] }),
+          (filter): FilterWithExceptions => ({ filter, excepted: [] }),
         ),
       ];
     }),

@@ -15,9 +15,9 @@ import { deepMerge, SpecField, specFieldOf } from "./field.ts";
 import { mergeRateLimits } from "./limit-rules.ts";
 import {
   choosesNamespace,
-  labelsOf,
   routeKinds,
   selectorMatches,
+  sourceLabels,
   type SourceListener,
   type SourceRoute,
 } from "./topology.ts";
@@ -77,7 +77,7 @@ export const objectsSelectedBy = (conversion: EnvoyGatewayConversion, selector: 
     .filter(
       (object) =>
         choosesNamespace(conversion, selector.at("namespaces"), object.namespace) &&
-        selectorMatches(selector, labelsOf(object)) &&
+        selectorMatches(selector, sourceLabels(object)) &&
         isGranted(conversion, selector.source, object),
     );
 

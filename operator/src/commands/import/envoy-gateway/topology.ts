@@ -59,7 +59,7 @@ export const isEnvoyGatewayClass = (source: SourceObject): boolean =>
 export const selectorMatches = (selector: SpecField, labels: unknown): boolean =>
   matchesSelector(labelSelectorOf(fieldsOf(selector.value)), Object.fromEntries(stringMapOf(labels)));
 
-export const labelsOf = (source: SourceObject | undefined): unknown => dig(source?.value, "metadata", "labels");
+export const sourceLabels = (source: SourceObject | undefined): unknown => dig(source?.value, "metadata", "labels");
 
 /**
  * Whether a field with `from` and `selector` selects a namespace. If the Namespace is not in the input, any selector
@@ -69,7 +69,7 @@ export function choosesNamespace({ lookup }: EnvoyGatewayConversion, field: Spec
   const from = field.at("from").text ?? "Same";
   if (from !== "Selector") return from === "All" || (from === "Same" && name === field.source.namespace);
   const namespace = lookup("Namespace", `default/${name}`);
-  const labels = { ...fieldsOf(labelsOf(namespace)), "kubernetes.io/metadata.name": name };
+  const labels = { ...fieldsOf(sourceLabels(namespace)), "kubernetes.io/metadata.name": name };
   return namespace === undefined || selectorMatches(field.at("selector"), labels);
 }
 

@@ -125,7 +125,7 @@ export const isConfigEnabled = ({ config }: NginxController, key: string, byDefa
   parseFlag(config.get(key)) ?? byDefault;
 
 /** The proxies from which nginx accepts the client's address in X-Forwarded-For. */
-export function trustedRanges(controller: NginxController): readonly string[] {
+export function realIpRanges(controller: NginxController): readonly string[] {
   const isTrusting =
     isConfigEnabled(controller, "use-forwarded-headers") ||
     (isConfigEnabled(controller, "enable-real-ip") && !isConfigEnabled(controller, "use-proxy-protocol"));

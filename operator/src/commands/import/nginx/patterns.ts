@@ -1,8 +1,6 @@
 // Regular expressions as nginx uses them: PCRE, which searches for a match anywhere in the text.
 import { RE2JS } from "re2js";
 
-export const escapeRegex = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-
 type SearchPattern = (text: string) => readonly string[] | undefined;
 const compiled = new Map<string, { readonly search: SearchPattern; readonly groups?: number }>();
 

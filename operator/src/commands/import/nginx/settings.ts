@@ -1,9 +1,9 @@
 // What the annotations of an Ingress and the controller's ConfigMap mean for its paths.
 // https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/
+import { escapeRegex } from "../../../core/lib/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import type { NginxController } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";
-import { escapeRegex } from "./patterns.ts";
 import {
   type NginxHeaderEdit,
   type NginxStatement,

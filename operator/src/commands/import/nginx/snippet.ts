@@ -1,7 +1,7 @@
 // Recognizes common statements of snippets. Snippets are never run or copied.
-import { isFraming, isToken } from "../../../core/lib/index.ts";
+import { escapeRegex, isFraming, isToken } from "../../../core/lib/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
-import { escapeRegex, re2Groups } from "./patterns.ts";
+import { re2Groups } from "./patterns.ts";
 import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";
 
 /**

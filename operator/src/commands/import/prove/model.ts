@@ -2,9 +2,9 @@
 // only the Ingresses, never the converted objects.
 import { BlockList, isIP } from "node:net";
 import { posix } from "node:path";
-import { parseCidr } from "../../../core/lib/index.ts";
+import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
-import { hstsOf, isConfigEnabled, type NginxController, redirectStatusOf, trustedRanges } from "../nginx/controller.ts";
+import { hstsOf, isConfigEnabled, type NginxController, realIpRanges, redirectStatusOf } from "../nginx/controller.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
 import {
   addressRulesAt,
@@ -16,7 +16,7 @@ import {
   slashLocation,
   statementsAt,
 } from "../nginx/locations.ts";
-import { escapeRegex, searchPattern } from "../nginx/patterns.ts";
+import { searchPattern } from "../nginx/patterns.ts";
 import {
   errorBackend,
   isPassthrough,
@@ -71,7 +71,7 @@ function variablesOf(probe: Probe, uri: string, controller: NginxController): Re
   const { headers, path, scheme, host } = probe;
   const forwarded = (name: string) =>
     isConfigEnabled(controller, "use-forwarded-headers") ? headers[`x-forwarded-${name}`] : undefined;
-  const trusted = trustedRanges(controller);
+  const trusted = realIpRanges(controller);
   const hops = [...parseList(headers["x-forwarded-for"]), probe.address];
   const query = /\?(.*)/s.exec(path)?.[1] ?? "";
   const values = new Map(

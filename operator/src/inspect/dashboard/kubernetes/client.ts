@@ -17,7 +17,7 @@ import { bearerToken, type DashboardHandler, HttpError } from "../http.ts";
 import type { EnvoyItem } from "../items.ts";
 import { authorityConfigMap, operatorServerName, tokenAudience, viewerAccount } from "./contract.ts";
 import { forwardPort, type PodPort } from "./port-forward.ts";
-import { readBody } from "./responses.ts";
+import { readOkBody } from "./responses.ts";
 
 export type DashboardClientOptions = ConnectOptions & {
   /** The operator's namespace. */
@@ -68,7 +68,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
 
   async function getJson(path: string): Promise<string> {
     try {
-      return await readBody(await send(path));
+      return await readOkBody(await send(path));
     } catch (error) {
       throw new ClusterError(messageOf(error), { cause: error });
     }

@@ -5,9 +5,9 @@ import { awaitResponse, fieldOf, type Logger, messageOf, parseJson, trustAnchors
 import type { Store } from "../../../core/store/index.ts";
 import type { ReplicaReport } from "../model/report.ts";
 import { operatorServerName, operatorService } from "./contract.ts";
-import { readBody } from "./responses.ts";
+import { readOkBody } from "./responses.ts";
 
-export const reportPath = "/replica/report";
+export const replicaReportPath = "/replica/report";
 
 export type ReplicaOptions = {
   readonly namespace: string;
@@ -29,8 +29,8 @@ export function fetchReplicaReports(
       const { certificate, privateKey } = await identity.replicaCertificate();
       const tls = { ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal(), servername };
       const signal = AbortSignal.timeout(8_000);
-      const request = get({ host, port, path: reportPath, headers: { host: servername }, signal, ...tls });
-      const report = parseJson(await readBody(await awaitResponse(request)));
+      const request = get({ host, port, path: replicaReportPath, headers: { host: servername }, signal, ...tls });
+      const report = parseJson(await readOkBody(await awaitResponse(request)));
       return isReport(report) ? report : undefined;
     } catch (error) {
       logger.debug({ replica: host, failure: messageOf(error) }, "a replica did not report its Envoys");

@@ -5,7 +5,7 @@ import { readUpTo } from "../../../core/lib/index.ts";
 const maxBytes = 64 * 1024 * 1024;
 
 /** Reads the body of a response. Rejects with the body unless the status is 200. */
-export async function readBody(response: IncomingMessage): Promise<string> {
+export async function readOkBody(response: IncomingMessage): Promise<string> {
   const body = await readUpTo(response, maxBytes);
   if (body.length > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`);
   const text = body.toString();

@@ -22,8 +22,8 @@ import type { ModelOptions } from "../model/model.ts";
 import { createReplicaReporter, type ReportOptions } from "../model/report.ts";
 import { createRecentRequests, type RecentRequests } from "../model/requests.ts";
 import { authorityConfigMap as name, operatorServerName } from "./contract.ts";
-import { fetchReplicaReports, type ReplicaOptions, reportPath } from "./replicas.ts";
-import { readBody } from "./responses.ts";
+import { fetchReplicaReports, type ReplicaOptions, replicaReportPath } from "./replicas.ts";
+import { readOkBody } from "./responses.ts";
 import { createAuthenticator } from "./reviews.ts";
 
 export type DashboardServerOptions = AuthorityOptions &
@@ -77,7 +77,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
       maxHeaderSize,
     },
     sameOriginListener([operatorServerName(namespace)], logger, async (request, response, url) => {
-      if (url.pathname !== reportPath) return handle(request, response, url);
+      if (url.pathname !== replicaReportPath) return handle(request, response, url);
       if (!isFromReplica(request)) throw new HttpError(403, "only for replicas of the operator");
       sendJson(response, await report());
     }),
@@ -110,7 +110,7 @@ const isFromReplica = ({ socket }: IncomingMessage): boolean =>
 function scrape({ address }: AdsClient, port: number, path: string): Promise<string | undefined> {
   const host = address.slice(0, address.lastIndexOf(":")).replace(/^::ffff:/, "");
   return awaitResponse(get({ host, port, path, signal: AbortSignal.timeout(5_000) }))
-    .then(readBody)
+    .then(readOkBody)
     .catch(() => undefined);
 }
 

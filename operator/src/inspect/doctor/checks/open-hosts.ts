@@ -4,7 +4,7 @@ import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { covers } from "../../../gatewayapi/index.ts";
 import { type DoctorResult, warning } from "../result.ts";
 
-type AllowedNamespaces = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
+type NamespacePolicy = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
 
 const nameLabel = "kubernetes.io/metadata.name";
 
@@ -15,7 +15,7 @@ const maxNamed = 3;
 const admitsSeveral = ({
   from,
   selector: { matchLabels = {}, matchExpressions = [] } = {},
-}: AllowedNamespaces = {}): boolean =>
+}: NamespacePolicy = {}): boolean =>
   from === "All" ||
   (from === "Selector" &&
     !(nameLabel in matchLabels) &&

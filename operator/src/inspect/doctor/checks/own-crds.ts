@@ -6,7 +6,7 @@ import { crdKind, crdNameOf, type DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { error, orOk, warning } from "../result.ts";
 
-type Crd = {
+type StoredCrd = {
   readonly spec: {
     readonly versions: readonly { readonly name: string; readonly schema?: { readonly openAPIV3Schema?: Schema } }[];
   };
@@ -18,7 +18,7 @@ export const checkOwnCrds: DoctorCheck = async ({ reader, installation }) => {
   const isInstalled = (await installation()) !== undefined;
   const problems = await Promise.all(
     (["HTTPFilter", "MeshConfig", "ServicePolicy"] as const).map(async (kind) => {
-      const crd = await reader.get<Crd>(resourcePathOf(crdKind, undefined, crdNameOf(kinds[kind])));
+      const crd = await reader.get<StoredCrd>(resourcePathOf(crdKind, undefined, crdNameOf(kinds[kind])));
       if (crd === undefined) return isInstalled ? [error(`the cluster lacks the CRD of ${kind}`, advice)] : [];
       const stored = crd.spec.versions.find(({ name }) => name === kinds[kind].version)?.schema?.openAPIV3Schema;
       const lacking = lackingFields(schemas[kind], stored ?? {}, []);

@@ -12,7 +12,7 @@ import type { OIDC } from "@gatewright/crd-types/config/v1";
 import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.ts";
 import { usesDiscovery } from "../../../filters/index.ts";
 import { listed } from "../../../gatewayapi/index.ts";
-import { type FetchPolicy, type HttpClient, readBody } from "../../../modules/index.ts";
+import { type FetchPolicy, type HttpClient, readLimitedBody } from "../../../modules/index.ts";
 import { createProviderClient, fetchProvider } from "../../../providers/index.ts";
 import { type DoctorResult, error, ok } from "../result.ts";
 
@@ -100,7 +100,7 @@ async function tryClient(
     signal: timeoutSignal(),
   });
   const code = safeErrorCode(
-    textOf(fieldOf(parseJson(String(await readBody(response, 1024 * 1024, endpoint))), "error")),
+    textOf(fieldOf(parseJson(String(await readLimitedBody(response, 1024 * 1024, endpoint))), "error")),
   );
   // Retry with HTTP Basic authentication, as a real login does unless its filter sets `clientAuthentication`.
   if (code === "invalid_client" && secret && !oidc.clientAuthentication && !isBasic)

@@ -74,7 +74,7 @@ const program: FilterReplay = (_, request) => {
 
 const filterReplays = new Map([...knownReplays, ["dynamic_modules", program], ["lua", program], ["wasm", program]]);
 
-export const filterNameOf = (config: Any): string =>
+export const filterTypeName = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
 
 /** Gatewright's own filters that refuse ambiguous requests, each with the explanation of its refusal. */
@@ -96,7 +96,7 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
         runMarkerFilter(instance, filter, run);
         continue;
       }
-      const name = filterNameOf(filter);
+      const name = filterTypeName(filter);
       const replay = filterReplays.get(name);
       if (replay === undefined) throw new CannotSay(`the filter ${name}`);
       const {
@@ -190,12 +190,12 @@ function* filtersOf(
   else if (evaluateMatcher(matcher, run) !== undefined) return;
   else if (holds(CompositeSchema, own))
     yield* filtersOfSlot(own, perRoute, run).filter((each) => !isUnexplained(each.name));
-  else if (filterNameOf(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
+  else if (filterTypeName(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
   else if (perRoute !== undefined && finalScriptNames.includes(name))
     yield { name, typedConfig: withContextOf(own, perRoute) };
   else if (perRoute !== undefined && perRoute.typeUrl !== own.typeUrl)
-    throw new CannotSay(`a per-route configuration of ${filterNameOf(own)}`);
-  else if (filterNameOf(own) !== "router") yield { name, typedConfig: perRoute ?? own };
+    throw new CannotSay(`a per-route configuration of ${filterTypeName(own)}`);
+  else if (filterTypeName(own) !== "router") yield { name, typedConfig: perRoute ?? own };
 }
 
 /** The filters that a filter contains; undefined if it is not a container. */

@@ -7,7 +7,7 @@ import {
   downloadToFile,
   expectOk,
   maxDatabaseBytes,
-  readBody,
+  readLimitedBody,
   type RunningDatabaseStore,
 } from "../../../modules/index.ts";
 import type { Authorization, AuthorizeRequest, Peer } from "../../ads/index.ts";
@@ -53,7 +53,7 @@ export function mirrorSupply(access: () => OperatorAccess, nodeCluster: () => st
     offer: async (kind, signal) => {
       const response = await get(kind, "offer", signal);
       if (response.status === 404) return void response.body.resume();
-      const body = await readBody(await expectOk(response, what), 1024, what);
+      const body = await readLimitedBody(await expectOk(response, what), 1024, what);
       const { sha256, fetchedAtMs } = fieldsOf(parseJson(body.toString()));
       return { sha256: textOf(sha256), fetchedAtMs: Number(fetchedAtMs) };
     },

@@ -67,9 +67,9 @@ function clusterAddresses({ spec }: Service): readonly PlacedAddress[] {
   return own.filter((ip) => isIP(ip) !== 0).map((value) => ({ type: "IPAddress", value, routability: "Cluster" }));
 }
 
-type NodeState = Pick<ProxyNetworkState, "nodeAddresses" | "readyPods">;
+type NodesAndPods = Pick<ProxyNetworkState, "nodeAddresses" | "readyPods">;
 
-function externalAddresses({ spec, status }: Service, nodes: NodeState): readonly PlacedAddress[] {
+function externalAddresses({ spec, status }: Service, nodes: NodesAndPods): readonly PlacedAddress[] {
   if (spec?.type === "LoadBalancer")
     return (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = "", hostname = "" }): readonly PlacedAddress[] => [
       ...(ip === "" ? [] : [{ type: "IPAddress", value: ip } as const]),
@@ -86,7 +86,7 @@ function externalAddresses({ spec, status }: Service, nodes: NodeState): readonl
 /** The addresses of all nodes, or of those with one of the pods, in the IP families of the Service. */
 function addressesOfNodes(
   spec: Service["spec"],
-  nodeAddresses: NodeState["nodeAddresses"],
+  nodeAddresses: NodesAndPods["nodeAddresses"],
   pods: readonly ReadyPod[] | undefined,
 ): readonly PlacedAddress[] {
   const ipFamilies = spec?.ipFamilies ?? ["IPv4"];

@@ -28,11 +28,11 @@ export function createWriteThrottle(nowMs: () => number, random: () => number): 
   let tokens = burst;
   let filledMs = nowMs();
   let last:
-    | { readonly effect: string; readonly atMs: number; readonly undone: number; readonly pauseMs: number }
+    | { readonly effect: string; readonly atMs: number; readonly undone: number; readonly backoffMs: number }
     | undefined;
 
   function revertCount(effect: string): number {
-    const isRepeated = last?.effect === effect && nowMs() - last.atMs < Math.max(revertWindowMs, 2 * last.pauseMs);
+    const isRepeated = last?.effect === effect && nowMs() - last.atMs < Math.max(revertWindowMs, 2 * last.backoffMs);
     return isRepeated && last !== undefined ? last.undone + 1 : 0;
   }
 
@@ -46,7 +46,7 @@ export function createWriteThrottle(nowMs: () => number, random: () => number): 
     delayMs: (effect, isMinor = false) => {
       fill();
       const tokenDelayMs = tokens >= 1 ? 0 : (1 - tokens) * refillMs;
-      const revertDelayMs = revertCount(effect) > 0 && last !== undefined ? last.atMs + last.pauseMs - nowMs() : 0;
+      const revertDelayMs = revertCount(effect) > 0 && last !== undefined ? last.atMs + last.backoffMs - nowMs() : 0;
       const minorDelayMs = isMinor && last !== undefined ? last.atMs + refillMs - nowMs() : 0;
       return Math.ceil(Math.max(0, tokenDelayMs, revertDelayMs, minorDelayMs));
     },
@@ -56,7 +56,7 @@ export function createWriteThrottle(nowMs: () => number, random: () => number): 
       const undone = revertCount(effect);
       // The first revert may be an accident and is repaired at once.
       const backoffMs = undone === 0 ? 0 : growingPause(undone - 1, revertBackoff) * (0.75 + random() / 2);
-      last = { effect, atMs: nowMs(), undone, pauseMs: backoffMs };
+      last = { effect, atMs: nowMs(), undone, backoffMs: backoffMs };
       return undone;
     },
   };

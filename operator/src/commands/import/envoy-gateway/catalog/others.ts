@@ -10,7 +10,7 @@ import {
   oneOf,
   refused,
   same,
-  setting,
+  settingRow,
 } from "./rows.ts";
 import { reference } from "./security.ts";
 
@@ -34,17 +34,17 @@ function utilization({ value }: SpecField): unknown {
 export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
   same("mergeType=Replace|StrategicMerge|JSONMerge provider.type=Kubernetes", "the Gateway's MeshConfig"),
   noEffect("provider.{type=Host,host.*}", "gatewright standalone runs Envoy without a cluster"),
-  setting(`${kubernetes}.envoyDeployment.replicas concurrency`, "proxy."),
-  setting(`${workload}.container.resources.*`, "proxy."),
-  setting(`${workload}.pod.annotations.*`, "proxy.podAnnotations"),
-  setting(`${workload}.pod.labels.*`, "proxy.podLabels"),
-  setting(
+  settingRow(`${kubernetes}.envoyDeployment.replicas concurrency`, "proxy."),
+  settingRow(`${workload}.container.resources.*`, "proxy."),
+  settingRow(`${workload}.pod.annotations.*`, "proxy.podAnnotations"),
+  settingRow(`${workload}.pod.labels.*`, "proxy.podLabels"),
+  settingRow(
     `${workload}.pod.{affinity,nodeSelector,tolerations,topologySpreadConstraints,priorityClassName}.*`,
     "proxy.scheduling.",
     undefined,
     "selectors for the labels of Envoy Gateway's pods do not match the new pods",
   ),
-  setting(`${workload}.strategy.rollingUpdate.*`, "proxy."),
+  settingRow(`${workload}.strategy.rollingUpdate.*`, "proxy."),
   noEffect(
     `${workload}.{name,strategy.type=RollingUpdate} ${kubernetes}.{envoyService,envoyHpa,envoyPDB}.name`,
     "Gatewright's default applies",
@@ -69,20 +69,20 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     `${kubernetes}.useListenerPortAsContainerPort`,
     "Envoy always binds the port of the listener; to use host ports, set proxy.network",
   ),
-  setting(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
-  setting(
+  settingRow(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
+  settingRow(
     `${kubernetes}.envoyHpa.metrics.*`,
     "proxy.autoscaling",
     utilization,
     "only CPU and memory utilization targets are imported",
   ),
-  setting(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
+  settingRow(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
   differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
   leftOut(
     `${workload}.{patch.*,strategy.type} ${kubernetes}.{envoyHpa,envoyPDB}.patch.*`,
     "adapt it to the new objects in proxy.patches of the class's MeshConfig, which applies to all its Gateways",
   ),
-  setting(
+  settingRow(
     `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
@@ -94,7 +94,7 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     `${service}.patch.*`,
     "the patch may keep the load balancer private: set the equivalent in proxy.service, or in proxy.patches of the class's MeshConfig",
   ),
-  setting(
+  settingRow(
     "ipFamily",
     "proxy.service",
     oneOf({
@@ -104,13 +104,13 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
       PreferDualStack: { ipFamilyPolicy: "PreferDualStack" },
     }),
   ),
-  setting(
+  settingRow(
     "logging.level.*",
     "proxy.logLevel",
     (level) => level.at("default").text,
     "all of Envoy's components log at the default level",
   ),
-  setting("shutdown.drainTimeout", "proxy.drainSeconds", ({ text = "" }) =>
+  settingRow("shutdown.drainTimeout", "proxy.drainSeconds", ({ text = "" }) =>
     Math.ceil((parseDurationMs(text) ?? 0) / 1000),
   ),
   differs("shutdown.{minDrainDuration,healthCheckFailureDelay}", "proxy.drainSeconds is the only shutdown timeout"),

@@ -45,7 +45,12 @@ export const needsConfirmation = (ruling: CatalogRow, isRisky: CatalogRow["isRis
 });
 
 /** A row for plain settings, which become fields of a MeshConfig or a ServicePolicy. */
-export function setting(fields: string, to: string, convert?: CatalogRow["convert"], difference?: string): CatalogRow {
+export function settingRow(
+  fields: string,
+  to: string,
+  convert?: CatalogRow["convert"],
+  difference?: string,
+): CatalogRow {
   const message = [to.replace(/\.$/, ""), difference ?? []].flat().join("; ");
   return { fields, verdict: difference === undefined ? "same" : "differs", message, to, ...(convert && { convert }) };
 }

@@ -9,7 +9,7 @@ import {
   oneOf,
   refused,
   same,
-  setting,
+  settingRow,
   targetRows,
 } from "./rows.ts";
 import { reference } from "./security.ts";
@@ -20,14 +20,14 @@ const pings = (keepalive: SpecField): unknown =>
     : undefined;
 
 const http2 = (parent: string) => [
-  setting("http2.initialStreamWindowSize", `${parent}http2.streamWindowSize`),
-  setting("http2.initialConnectionWindowSize", `${parent}http2.connectionWindowSize`),
-  setting("http2.maxConcurrentStreams", `${parent}http2.`),
-  setting("connection.bufferLimit", `${parent}bufferSize`),
-  setting("tcpKeepalive.idleTime", `${parent}tcpKeepalive`),
+  settingRow("http2.initialStreamWindowSize", `${parent}http2.streamWindowSize`),
+  settingRow("http2.initialConnectionWindowSize", `${parent}http2.connectionWindowSize`),
+  settingRow("http2.maxConcurrentStreams", `${parent}http2.`),
+  settingRow("connection.bufferLimit", `${parent}bufferSize`),
+  settingRow("tcpKeepalive.idleTime", `${parent}tcpKeepalive`),
   differs("tcpKeepalive()", "Envoy always sends TCP keepalive probes, after 3 idle minutes"),
   differs("tcpKeepalive.{interval,probes}", "Envoy sends up to nine keepalive probes, 30 s apart"),
-  setting("http2.connectionKeepalive.*", `${parent}http2`, pings, "only interval and timeout are imported"),
+  settingRow("http2.connectionKeepalive.*", `${parent}http2`, pings, "only interval and timeout are imported"),
   differs("http2.onInvalidMessage connection.socketBufferLimit", "Envoy's default applies"),
   leftOut("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
 ];
@@ -128,37 +128,37 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   ),
   leftOut("httpUpgrade[].connect.*", "CONNECT is not served"),
 
-  setting("timeout.tcp.connectTimeout", "connectTimeout"),
+  settingRow("timeout.tcp.connectTimeout", "connectTimeout"),
   differs("timeout.http.connectionIdleTimeout", "backends.idleTimeout of the class applies, by default 900ms"),
-  setting("timeout.http.maxConnectionDuration", "maxConnectionAge", ({ text = "" }) =>
+  settingRow("timeout.http.maxConnectionDuration", "maxConnectionAge", ({ text = "" }) =>
     parseDurationMs(text) === 0 ? undefined : text,
   ),
   leftOut(
     "timeout.http.maxStreamDuration",
     "a rule has timeouts.request instead, which starts when the whole request has been received",
   ),
-  setting("loadBalancer.type=LeastRequest|RoundRobin|Random|BackendUtilization", "loadBalancing.algorithm"),
-  setting(
+  settingRow("loadBalancer.type=LeastRequest|RoundRobin|Random|BackendUtilization", "loadBalancing.algorithm"),
+  settingRow(
     "loadBalancer.type=ConsistentHash",
     "loadBalancing",
     () => ({ algorithm: "Maglev", hashAcrossBackends: true }),
     "hash keys may move to other pods once, at the migration",
   ),
-  setting(
+  settingRow(
     "loadBalancer.consistentHash.*",
     "loadBalancing.hashBy",
     hashBy,
     "a cookie with a ttl becomes a session, whose Set-Cookie has another value and Gatewright's attributes",
   ),
-  setting("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
+  settingRow("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
   differs(
     "loadBalancer.backendUtilization.*",
     "only the load reports in responses are used, with fixed periods, and clients get Endpoint-Load-Metrics too",
   ),
   leftOut("loadBalancer.{type,dynamicModule.*,endpointOverride.*}", "the less busy of two pods gets the request"),
   leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
-  setting("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
-  setting("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
+  settingRow("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
+  settingRow("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
   needsConfirmation(
     differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
     ({ value }) => value !== 1024,
@@ -166,11 +166,16 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
   leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
   needsConfirmation(
-    setting(`${active}.type=HTTP|TCP|GRPC`, "healthCheck", oneOf({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }), noPanic),
+    settingRow(
+      `${active}.type=HTTP|TCP|GRPC`,
+      "healthCheck",
+      oneOf({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }),
+      noPanic,
+    ),
   ),
-  setting(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
+  settingRow(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
   needsConfirmation(
-    setting(
+    settingRow(
       `${active}.timeout`,
       "healthCheck.",
       (field) => (isLongCheck(field) ? "5s" : field.text),
@@ -179,23 +184,23 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     isLongCheck,
   ),
   needsConfirmation(
-    setting(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
+    settingRow(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
     ({ source }) => !specFieldOf(source).at(`${active}.http.expectedStatuses`).isSet,
   ),
-  setting(`${active}.http.hostname`, "healthCheck.http.host"),
-  setting(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
-  setting(`${active}.grpc.service`, "healthCheck.grpc."),
+  settingRow(`${active}.http.hostname`, "healthCheck.http.host"),
+  settingRow(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
+  settingRow(`${active}.grpc.service`, "healthCheck.grpc."),
   noEffect(`${active}.http.{method=GET,protocol=Auto}`, "it is the default"),
   leftOut(
     `${active}.{http.{method,protocol,{expectedResponse,requestBody,retriableStatuses}.*},tcp.*,grpc.hostname}`,
     "a health check only connects, or sends a plain request and reads the response's status",
   ),
   differs(`${active}.{initialJitter,disableConnectionReuse,healthCheckLog.*}`, "Envoy's default applies"),
-  setting(`${passive}.consecutive5XxErrors`, "outlierDetection.consecutiveErrors"),
-  setting(`${passive}.baseEjectionTime`, "outlierDetection.ejectionTime"),
-  setting(`${passive}.maxEjectionPercent`, "outlierDetection."),
+  settingRow(`${passive}.consecutive5XxErrors`, "outlierDetection.consecutiveErrors"),
+  settingRow(`${passive}.baseEjectionTime`, "outlierDetection.ejectionTime"),
+  settingRow(`${passive}.maxEjectionPercent`, "outlierDetection."),
   needsConfirmation(
-    setting(
+    settingRow(
       `${passive}.{interval,consecutiveGatewayErrors,consecutiveLocalOriginFailures,failurePercentageThreshold,splitExternalLocalOriginErrors,alwaysEjectOneEndpoint}`,
       "outlierDetection",
       () => ({}),
@@ -205,15 +210,15 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   ),
   needsConfirmation(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
   leftOut("admissionControl()", "write loadShedding in a ServicePolicy"),
-  setting("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
-  setting("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
-  setting("admissionControl.minRequestRate", "loadShedding.minRequestsPerSecond"),
-  setting("admissionControl.samplingWindow", "loadShedding.window"),
+  settingRow("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
+  settingRow("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
+  settingRow("admissionControl.minRequestRate", "loadShedding.minRequestsPerSecond"),
+  settingRow("admissionControl.samplingWindow", "loadShedding.window"),
   leftOut(
     "admissionControl.{rejectionAggression,successCriteria.*}",
     "5xx responses and gRPC's server errors count as failures",
   ),
-  setting("proxyProtocol.version", "proxyProtocol"),
+  settingRow("proxyProtocol.version", "proxyProtocol"),
   ...http2(""),
   leftOut("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
   leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides, or protocol in a ServicePolicy"),
@@ -235,20 +240,24 @@ const kibibytes = ({ text = "" }: SpecField) => Math.ceil((parseQuantity(text) ?
 
 export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
   ...targetRows,
-  setting("clientIPDetection.xForwardedFor.trustedCIDRs.*", "clients.trustedProxies.addresses"),
+  settingRow("clientIPDetection.xForwardedFor.trustedCIDRs.*", "clients.trustedProxies.addresses"),
   // Envoy Gateway treats 0 as 1.
-  setting("clientIPDetection.xForwardedFor.numTrustedHops", "clients.trustedProxies.hops", ({ value }) => value || 1),
+  settingRow(
+    "clientIPDetection.xForwardedFor.numTrustedHops",
+    "clients.trustedProxies.hops",
+    ({ value }) => value || 1,
+  ),
   differs("clientIPDetection.xForwardedFor.disableXForwardedForAppend", "Envoy appends the address of its peer"),
-  setting(
+  settingRow(
     "clientIPDetection.customHeader.name",
     "clients.trustedProxies",
     ({ text }) => ({ header: text, addresses: ["0.0.0.0/0", "::/0"] }),
     "as before, every client can spoof its address: list your proxies in addresses",
   ),
-  setting("clientIPDetection.customHeader.failClosed", "clients.trustedProxies.requireHeader"),
+  settingRow("clientIPDetection.customHeader.failClosed", "clients.trustedProxies.requireHeader"),
   noEffect("clientIPDetection.directSourceIP.*", "it is the default"),
   same("enableProxyProtocol proxyProtocol.optional", "clients.proxyProtocol"),
-  setting("proxyProtocol.forwardProtoConfig.httpsDestinationPorts.*", "clients.httpsPorts"),
+  settingRow("proxyProtocol.forwardProtoConfig.httpsDestinationPorts.*", "clients.httpsPorts"),
   differs(
     "proxyProtocol.forwardProtoConfig.httpDestinationPorts.*",
     "all other ports have the scheme of their listener",
@@ -271,39 +280,39 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     `${validation}.crl.*`,
     "put the revocation lists into the entry ca.crl beside ca.crt, and then ignore this field",
   ),
-  setting("tls.fingerprints.*", "clients.tlsFingerprints", () => true, "all listeners compute both JA3 and JA4"),
+  settingRow("tls.fingerprints.*", "clients.tlsFingerprints", () => true, "all listeners compute both JA3 and JA4"),
   leftOut("tls.{ecdhCurves,signatureAlgorithms}.*", "Envoy's default applies"),
-  setting(
+  settingRow(
     "tls.session.resumption.{stateless,stateful}.*",
     "clients.tls.sessionResumption",
     () => "Enabled",
     "both tickets and IDs resume sessions, unless the port verifies client certificates",
   ),
 
-  setting("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
-  setting("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
-  setting("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
+  settingRow("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
+  settingRow("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
+  settingRow("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
   needsConfirmation(differs("path.escapedSlashesAction", "the client is redirected to the path with /")),
-  setting(
+  settingRow(
     "headers.withUnderscoresAction",
     "clients.headersWithUnderscores",
     oneOf({ Allow: "Allow", DropHeader: "Drop", RejectRequest: "Reject" }),
   ),
-  setting("headers.preserveXRequestID", "clients.requestID", oneOf({ true: "Preserve" })),
-  setting(
+  settingRow("headers.preserveXRequestID", "clients.requestID", oneOf({ true: "Preserve" })),
+  settingRow(
     "headers.requestID=PreserveOrGenerate|Generate",
     "clients.requestID",
     oneOf({ PreserveOrGenerate: "Preserve" }),
   ),
-  setting("headers.requestID", "clients.requestID", () => "Preserve", "a request without an ID gets one"),
-  setting("headers.maxRequestHeaderLimit", "clients.maxRequestHeadersKiB", kibibytes),
-  setting(
+  settingRow("headers.requestID", "clients.requestID", () => "Preserve", "a request without an ID gets one"),
+  settingRow("headers.maxRequestHeaderLimit", "clients.maxRequestHeadersKiB", kibibytes),
+  settingRow(
     "headers.xForwardedClientCert.mode=SanitizeSet|AppendForward",
     "clients.forwardClientCertificate.enabled",
     () => true,
     "the header that a client has sent is removed",
   ),
-  setting("headers.xForwardedClientCert.certDetailsToAdd.*", "clients.forwardClientCertificate.details"),
+  settingRow("headers.xForwardedClientCert.certDetailsToAdd.*", "clients.forwardClientCertificate.details"),
   noEffect("headers.xForwardedClientCert.mode=Sanitize", "it is the default"),
   leftOut("headers.xForwardedClientCert.mode", "the header that a client has sent is removed"),
   differs(
@@ -321,28 +330,28 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
     "each rate limit decides whether responses get X-RateLimit-* and Retry-After",
   ),
-  setting("http1.preserveHeaderCase", "clients.headerCase", oneOf({ true: "Preserve" })),
+  settingRow("http1.preserveHeaderCase", "clients.headerCase", oneOf({ true: "Preserve" })),
   differs(
     "http1.{http10.*,disableSafeMaxConnectionDuration}",
     "HTTP/1.0 is always served; set clients.defaultHost for requests without a host",
   ),
   leftOut("http1.ignoredUpgradeTypes.*", "only Upgrade headers for TLS and HTTP/2 are ignored"),
-  setting(
+  settingRow(
     "http3.*",
     "clients.http3",
     (http3) => ({ enabled: true, advertisedPort: http3.at("advertisedPort").value }),
     "Alt-Svc lasts an hour, not a day",
   ),
   ...http2("clients."),
-  setting("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
-  setting("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
+  settingRow("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
+  settingRow("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
   needsConfirmation(
     differs(
       "timeout.{http.{requestReceivedTimeout,requestHeadersReceivedTimeout},tcp.{tlsHandshakeTimeout,connectionInspectionTimeout}}",
       "a handshake may take 10 s and headers 60 s; only the idle timeout limits a body",
     ),
   ),
-  setting(
+  settingRow(
     "connection.connectionLimit.maxConnectionDuration",
     "clients.maxConnectionAge",
     undefined,
@@ -352,8 +361,8 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     "connection.{connectionLimit.{maxConnectionDurationJitter,closeDelay},maxAcceptPerSocketEvent}",
     "Gatewright's default applies",
   ),
-  setting("connection.connectionLimit.value", "clients.maxConnections"),
-  setting("connection.connectionLimit.maxStreamDuration", "clients.maxStreamAge"),
+  settingRow("connection.connectionLimit.value", "clients.maxConnections"),
+  settingRow("connection.connectionLimit.maxStreamDuration", "clients.maxStreamAge"),
   leftOut("connection.connectionLimit.maxRequestsPerConnection", "Gatewright has no such limit"),
   same("healthCheck.path", "health_check"),
   same("grpc.enableWeb", "grpc_web"),
