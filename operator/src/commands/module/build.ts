@@ -28,12 +28,12 @@ const staticFlags: Readonly<Record<string, string>> = {
 
 /** Reads a module's file without loading its code. */
 export async function readModuleBuild(file: string): Promise<ModuleBuild> {
-  const { assertWasm, readNativeModule, envoyOfAbi } = await loadAuthoring();
+  const { expectWasm, readNativeModule, envoyOfAbi } = await loadAuthoring();
   const bytes = await readFile(file);
   const content = { bytes, sha256: hash("sha256", bytes) };
   try {
     if (file.endsWith(".wasm")) {
-      await assertWasm(file);
+      await expectWasm(file);
       // Wasm runs on any CPU architecture. Its image is labelled amd64, because that is the platform for which Istio
       // pulls plugins.
       return { ...content, form: "wasm", architecture: "amd64", missing: [], warnings: [] };

@@ -23,9 +23,9 @@ export type PushModuleOptions = ExtensionOptions & {
 /** Pushes one build, or one for each CPU architecture. Returns the TrafficExtension that runs them, as YAML. */
 export async function pushModule(image: string, files: readonly string[], options: PushModuleOptions): Promise<string> {
   const { env, report, caFile, insecure: isInsecure } = options;
-  const { packImage, parseImageReference, pushImage, envoyVersionAnnotation } = await loadAuthoring();
+  const { packImage, parseReference, pushImage, versionAnnotation } = await loadAuthoring();
   const target = image.replace(/^oci:\/\//, "");
-  const stem = parseImageReference(target).repository.split("/").at(-1);
+  const stem = parseReference(target).repository.split("/").at(-1);
   const sign = options.key === undefined ? undefined : await createImageSigner(options.key, env);
   const builds = await Promise.all(files.map(readModuleBuild));
   const { form, sha256 } = firstOf(builds);
@@ -33,10 +33,10 @@ export async function pushModule(image: string, files: readonly string[], option
   const complete = await readExtensionManifest(files[0] ?? "", form, options);
 
   const { metadata } = complete({ url: target, sha256 });
-  const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], envoyVersionAnnotation));
+  const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
   const packed = await (form === "wasm"
     ? packImage("plugin.wasm", builds, {})
-    : packImage(`lib${stem}.so`, builds, { [envoyVersionAnnotation]: versionOf(builds, stated) }));
+    : packImage(`lib${stem}.so`, builds, { [versionAnnotation]: versionOf(builds, stated) }));
   const authorities = caFile === undefined ? [] : [await readFile(caFile, "utf8")];
   await pushImage(target, packed, { env, authorities, isInsecure, ...(sign && { sign }) });
 

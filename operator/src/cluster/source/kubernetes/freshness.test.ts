@@ -28,7 +28,7 @@ describe("the freshness of a source", () => {
       return `${view().kind} ${cluster.source().freshness.isUntroubled()}`;
     });
     assert.deepEqual(views, ["current true", "current false", "stale false"]);
-    assert.partialDeepStrictEqual(view(), { reason: "the API server does not respond" });
+    assert.partialDeepStrictEqual(view(), { reason: "the API server does not answer" });
     await until(() => hanging.length > 0);
     reconnect();
     cluster.pass(10_000);
