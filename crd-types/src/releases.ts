@@ -5,7 +5,7 @@ export const supportedReleases = {
     oldest: "1.31",
     /** The oldest Kubernetes for the experimental channel, whose CEL rules also call `format`. */
     oldestForExperimental: "1.32",
-    newest: "1.37",
+    newest: "1.38",
   },
   /** The supported releases of the Gateway API, in both channels and with all patches. */
   gatewayApi: { oldest: "v1.3", newest: "v1.7" },

@@ -5,7 +5,7 @@ import type { CheckCommandOptions } from "./run-check.ts";
 
 // Copies of the checker's constants, so that help and usage errors need not load its code.
 const formats = ["text", "json", "sarif", "junit"];
-const minors = { oldest: 30, newest: 37 };
+const minors = { oldest: 30, newest: 38 };
 
 export function checkCommand(io: Io, finish: Finish): Command {
   return new Command("check")

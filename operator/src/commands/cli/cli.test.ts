@@ -74,7 +74,7 @@ describe("gatewright", () => {
     [["standalone", "/dev/zero"], /no such file or folder: \/dev\/zero/],
     [["check"], /missing required argument 'file'/],
     [["check", "/dev/zero"], /no such file or folder: \/dev\/zero/],
-    [["check", ".", "--kubernetes-version", "2"], /must be a release from 1\.30 to 1\.37/],
+    [["check", ".", "--kubernetes-version", "2"], /must be a release from 1\.30 to 1\.38/],
     [["check", ".", "--output", "xml"], /Allowed choices are text, json, sarif, junit/],
     [["check", ".", "--against", "x", "--kubeconfig", "/no/such/file"], /error: .*\/no\/such\/file/],
     [["translate", "/dev/zero"], /no such file or folder: \/dev\/zero/],
