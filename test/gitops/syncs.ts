@@ -1,9 +1,7 @@
 // The recipe of docs/guides/gitops.md, with the files of examples/gitops, under the requests of a stranger and a user.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { createInterface } from "node:readline";
 import { parse, parseAllDocuments } from "yaml";
 import { buildReleasedVersion, releases } from "../cluster/support/released-version.ts";
 import { copyRelease } from "../conformance/charts-command.ts";
@@ -13,9 +11,9 @@ import { ownLab } from "../lab/testing/own-lab.ts";
 import { until } from "../lab/testing/until.ts";
 import { runReviewStep } from "../review/support/workflow.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { startVisitors, type Visits } from "../support/visitors.ts";
 import { type ArgoCd, patienceMs, startArgoCd } from "./argo-cd.ts";
 import { asDocuments, type Manifest, openFlux } from "./flux.ts";
-import type { Visits } from "./visitors.ts";
 
 const address = "198.19.128.7";
 const hosts = ["shop", "blog"];
@@ -102,9 +100,10 @@ describe("the recipe for GitOps", function () {
    * failed requests at these hosts, from the first that has passed.
    */
   async function watch(wanted: Readonly<Record<string, number>>, work: () => Promise<unknown>): Promise<number> {
-    const all: Visits = {};
+    const all: Record<string, number[]> = {};
     const collect = async () => {
-      for (const [name, statuses] of Object.entries(await takeVisits())) (all[name] ??= []).push(...statuses);
+      for (const [name, visits] of Object.entries(await takeVisits()))
+        (all[name] ??= []).push(...visits.map(({ status }) => status));
     };
     const isSettled = () =>
       Object.entries(wanted).every(([host, status]) =>
@@ -145,12 +144,12 @@ describe("the recipe for GitOps", function () {
     await copyRelease(path.join(folder, "release"), "0.2.0", image);
     argo = await startArgoCd(lab, folder, closing);
     await install(earlier.files, earlier.image);
-    const script = path.join(import.meta.dirname, "visitors.ts");
-    const [program = "", ...args] = lab.inside([process.execPath, script, `http://${address}:8080/`, ...hosts]);
-    const visitors = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
-    closing.defer(() => void visitors.kill());
-    const answers = createInterface(visitors.stdout)[Symbol.asyncIterator]();
-    takeVisits = async () => (visitors.stdin.write("\n"), JSON.parse((await answers.next()).value ?? ""));
+    const url = `http://${address}:8080/`;
+    const visitors = hosts.flatMap((host) => [
+      [`stranger ${host}`, { url, headers: { host } }],
+      [`user ${host}`, { url, headers: { host, "x-api-key": "example-key" } }],
+    ]);
+    takeVisits = closing.use(startVisitors(lab.inside, Object.fromEntries(visitors))).take;
     await commit({ platform: [], shop: [], blog: [] });
     for (const name of ["platform", "shop", "blog"]) await argo.create(name);
     await watch({ shop: 200 }, () => deploy({ platform, shop: site("shop") }));

@@ -14,7 +14,8 @@ export { LabError, messageOf } from "./lab-error.ts";
 export { mustRun, runCommand } from "./run-command.ts";
 export { preflight, type Problem } from "./preflight.ts";
 export {
-  addonPrograms,
+  certManagerProgram,
+  externalDnsProgram,
   flaggerProgram,
   fluxProgram,
   type GoProgram,

@@ -113,7 +113,7 @@ export const rateLimitProgram = {
   coldMinutes: 2,
 } as const satisfies GoProgram;
 
-/** Flagger, for the cluster test of its guide, which builds it. It does not compile with the libraries of the lab's Kubernetes. */
+/** Flagger, for `npm run test:controllers`, which builds it. It does not compile with the libraries of the lab's Kubernetes. */
 export const flaggerProgram = {
   name: "flagger",
   module: folder("flagger"),
@@ -144,8 +144,9 @@ const addon = <Name extends string>(name: Name) => ({
   coldMinutes: 4,
 });
 
-/** cert-manager and external-dns, for the cluster tests of the guides, which build them. */
-export const addonPrograms = [addon("cert-manager"), addon("external-dns")] as const satisfies readonly GoProgram[];
+/** For `npm run test:controllers`, which builds them. */
+export const certManagerProgram = addon("cert-manager") satisfies GoProgram;
+export const externalDnsProgram = addon("external-dns") satisfies GoProgram;
 
 /** Paths of the lab's programs by name. */
 export type LabPrograms = Readonly<Record<(typeof labPrograms)[number]["name"], string>>;
