@@ -2,7 +2,7 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: api-keys}
 spec:
-  targetRefs: [{kind: Gateway, name: web}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web}]
   apiKeyAuth:
     keysFrom: {name: api-keys}
     forwardClientHeader: x-client

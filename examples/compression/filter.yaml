@@ -2,5 +2,5 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: gzip}
 spec:
-  targetRefs: [{kind: Gateway, name: web}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web}]
   compression: {algorithm: Gzip, minSize: 100}

@@ -2,7 +2,7 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: office-only}
 spec:
-  targetRefs: [{kind: HTTPRoute, name: app}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: app}]
   rbac:
     action: ALLOW
     policies:

@@ -8,5 +8,5 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: uploads}
 spec:
-  targetRefs: [{kind: Gateway, name: web}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web}]
   bodyLimit: {maxSize: 1Ki}

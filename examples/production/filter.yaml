@@ -2,21 +2,21 @@ apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: limit}
 spec:
-  targetRefs: [{kind: Gateway, name: web, sectionName: https}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: https}]
   localRateLimit: {requests: 6000, per: 1m, perClient: {ipv6PrefixLength: 64}}
 ---
 apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: login}
 spec:
-  targetRefs: [{kind: Gateway, name: web, sectionName: https}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: https}]
   basicAuth: {usersFrom: {name: users}, forwardUserHeader: x-user, forwardPassword: false}
 ---
 apiVersion: config.aether.io/v1
 kind: HTTPFilter
 metadata: {name: gzip}
 spec:
-  targetRefs: [{kind: Gateway, name: web, sectionName: https}]
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: https}]
   compression: {algorithm: Gzip}
 ---
 apiVersion: v1

@@ -56,6 +56,15 @@ describe("the Markdown of the repository", () => {
       assert.ok(words <= maxWords, `${words} words`);
     });
 
+  it("states the group of a target of the Gateway API, as the examples do, since gwctl needs it", () => {
+    const lacksGroup = /^ *targetRefs: .*\{kind: (Gateway|ListenerSet|\w+Route),/m;
+    const files = filesOf("docs/*.md", "examples/*.yaml", ":!docs/adr");
+    assert.deepEqual(
+      files.filter((file) => lacksGroup.test(read(file))),
+      [],
+    );
+  });
+
   it("links only to files and headings that exist", () => {
     const broken = pages.flatMap(linksOf).filter(({ target, anchor }) => isBroken(target, anchor));
     assert.deepEqual(broken, []);
