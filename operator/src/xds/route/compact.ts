@@ -18,6 +18,8 @@ import { everyPath } from "./route-init.ts";
 
 /** What the compact form must know of a host's routes. They are most of its bytes, and so are decoded only to be changed. */
 type Outline = {
+  /** Whether no filter can make Envoy select the route again. Released programs can read it. */
+  readonly keepsRoute: boolean;
   /** The index of the route that a shared list can replace; -1 if there is none. */
   readonly methodRoute: number;
   /** Whether the last route is a catch-all that no request reaches. */
@@ -43,6 +45,7 @@ const everyRequest = create(RouteMatchSchema, everyPath);
  * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
 const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): Outline => ({
+  keepsRoute,
   methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRoute) : -1,
   endsInVain: routes.at(-1)?.name === catchAllRoute && deepEqual(routes.at(-2)?.match, everyRequest),
   hasListOfRules: listEntry in typedPerFilterConfig,
