@@ -14,6 +14,7 @@ import { Failure, statusOf } from "./failure.ts";
 import {
   buildHeader,
   buildMutation,
+  coverSpellings,
   type Head,
   type HeaderValues,
   headersOf,
@@ -128,6 +129,7 @@ export class Call {
       duplex: "half",
       signal: this.#abort.signal,
     });
+    coverSpellings(request.headers, head);
     const original = { values: valuesOf(request.headers), body };
     const next = (changed = request) => this.#forward(original, request, changed);
     const response: Response | undefined = await this.#middleware.handle(request, next);

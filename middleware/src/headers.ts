@@ -19,6 +19,8 @@ const framing = /^(content-length|transfer-encoding|connection|keep-alive|proxy-
 const fixed =
   /^(host|authority|expect|http2-settings|proxy-authenticate|proxy-authorization|forwarded|x-real-ip|x-(forwarded|envoy|gatewright)-.*)$/;
 
+const isEnvoys = (name: string): boolean => fixed.test(name) || framing.test(name);
+
 /** `Headers` takes most of these, but Envoy would fail the request, with no line in our log. */
 const controlCharacter = /[^\t -~\x80-\xff]/;
 /** The encodings that Node's `fetch` undoes. */
@@ -56,14 +58,38 @@ export const buildHeader = (key: string, value: string, append = false) => ({
   append,
 });
 
+/** Many backends read `x_user` and `x.user` as `x-user`. */
+const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, "-");
+
+/**
+ * Makes `set` and `delete` remove the other spellings of a name too. The result alone would not show that a handler has
+ * deleted `x-user`, if the client has sent only `x_user`.
+ */
+export function coverSpellings(headers: Headers, { fields }: Head): void {
+  if (!fields.some(([name]) => /[_.]/.test(name))) return;
+  const [set, remove] = [headers.set.bind(headers), headers.delete.bind(headers)];
+  const removeOthers = (name: string) => {
+    for (const [sent] of fields) if (sent !== name.toLowerCase() && normalName(sent) === normalName(name)) remove(sent);
+  };
+  Object.assign(headers, {
+    set: (name: string, value: string) => (removeOthers(name), set(name, value)),
+    delete: (name: string) => (removeOthers(name), remove(name)),
+  });
+}
+
 /** Has only the headers that differ, so that the others keep their lines and their order. */
 export function buildMutation(side: Side, before: HeaderValues, headers: Headers) {
   const after = valuesOf(headers);
+  // A handler may have edited a copy of the headers, and a client may send the very value that the handler sets.
+  const isRival = (name: string) =>
+    side === "request" && /[_.]/.test(name) && after.has(normalName(name)) && !isEnvoys(normalName(name));
   const setHeaders: ReturnType<typeof buildHeader>[] = [];
   const removeHeaders: string[] = [];
   for (const name of new Set([...before.keys(), ...after.keys()])) {
     const values = after.get(name);
-    if (before.get(name)?.join("\n") === values?.join("\n") || framing.test(name)) continue;
+    const isSame = before.get(name)?.join("\n") === values?.join("\n");
+    if (isSame && isRival(name)) removeHeaders.push(name);
+    if (isSame || framing.test(name)) continue;
     if (side === "request" && fixed.test(name.replaceAll("_", "-")))
       throw new Failure(503, `the handler changed or dropped the header ${name}, which only the Gateway can set`);
     if (values?.some((value) => controlCharacter.test(value)))

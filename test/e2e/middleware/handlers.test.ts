@@ -578,6 +578,34 @@ describe("middleware", function () {
     assert.equal((await ask("none.login", { headers: { "x-key": "k" } })).backend?.headers["x-client"], "ada");
   });
 
+  const onCopy =
+    (edit: (headers: Headers) => void): Handler =>
+    (request, next) => {
+      const copy = new Request(request);
+      edit(copy.headers);
+      return next(copy);
+    };
+  const inPlace =
+    (edit: (headers: Headers) => void): Handler =>
+    (request, next) => (edit(request.headers), next());
+  for (const [does, edited, sent, expected] of [
+    ["sets", inPlace((headers) => headers.set("X-User", "ada")), {}, ["x-user: ada"]],
+    ["sets with _", inPlace((headers) => headers.set("x_user", "root")), { "x-user": "a" }, ["x_user: root"]],
+    ["deletes", inPlace((headers) => headers.delete("x-user")), {}, []],
+    ["sets in a copy", onCopy((headers) => headers.set("x-user", "ada")), {}, ["x-user: ada"]],
+    ["confirms in a copy", onCopy((headers) => headers.set("x-user", "ada")), { "x-user": "ada" }, ["x-user: ada"]],
+  ] as const)
+    it(`removes the client's other spellings of a header that it ${does}`, async () => {
+      handler = edited;
+      const others = { x_theme: "dark", x_forwarded_proto: "a" };
+      const { backend } = await ask("none", { headers: { x_user: "root", "x.user": "root", ...others, ...sent } });
+      assert.deepEqual(
+        backend?.lines.filter((line) => /^x.user/.test(line)),
+        expected,
+      );
+      assert.equal(backend.headers["x_theme"], "dark");
+    });
+
   it("runs for other spellings of its rule's path", async () => {
     handler = () => new Response(null, { status: 403 });
     for (const path of ["/admin/x", "/admin%2Fx", "//admin", "/x/../admin", "/%61dmin"])
