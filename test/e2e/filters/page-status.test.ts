@@ -27,9 +27,13 @@ const filters = {
   script: {
     lua: {
       inlineCode: `function envoy_on_request(handle)
-        handle:respond({[":status"] = "404", ["x-gatewright-details"] = "by via_upstream", ["cache-status"] = "gatewright; hit"}, "refused") end`,
+        handle:respond({[":status"] = "404", ["x-gatewright-details"] = "404 by via_upstream", ["cache-status"] = "gatewright; hit"}, "refused") end`,
     },
   },
+  censor: {
+    lua: { inlineCode: `function envoy_on_response(handle) handle:headers():replace(":status", "404") end` },
+  },
+  framed: { headerMutation: { response: { set: [{ name: "content-security-policy", value: "frame-ancestors *" }] } } },
 };
 
 /** Its server refuses the path /404 with that status. */
@@ -42,6 +46,9 @@ const lists = [
   "down",
   "fixed-script-cache",
   "fixed-cache",
+  "fixed-censor",
+  "fixed-censor-cache",
+  "index-framed",
   "hiding-nobody",
   "fixed-hiding-nobody",
 ];
@@ -56,6 +63,12 @@ describe("the status of an error page", function () {
   before(async () => {
     [backend, port] = await Promise.all([startMoodyBackend(), freePort()]);
     backend.server.prependListener("request", (_, response) => response.setHeader("cache-control", "max-age=600"));
+    backend.server.prependListener("request", ({ url }, response) => {
+      if (url === "/404") response.setHeader("content-security-policy", "default-src 'none'");
+      if (url !== "/index.html") return;
+      response.setHeader("content-security-policy", ["script-src 'self'", "img-src 'self'"]);
+      response.setHeader("x-frame-options", "DENY");
+    });
     backend.server.on("request", ({ url }) => (indexRequests += url === "/index.html" ? 1 : 0));
     const all = joinDocuments(
       allowingClass([], {
@@ -92,6 +105,16 @@ describe("the status of an error page", function () {
     assert.deepEqual([await get("fixed", "/404"), await get("fixed", "/404", "HEAD")], ["200 the page", "200"]);
   });
 
+  it("gives the application its own policies for browsers, or the rule's, and not that of the 404", async () => {
+    const policies = async (name: string) => {
+      const { headers } = await send({ port, host: `${name}.example.com` }, "/404");
+      return [headers["content-security-policy"], headers["x-frame-options"]];
+    };
+    assert.deepEqual(await policies("index"), ["script-src 'self', img-src 'self'", "DENY"]);
+    assert.deepEqual(await policies("index-framed"), ["frame-ancestors *", "DENY"]);
+    assert.deepEqual(await policies("fixed"), [undefined, undefined]);
+  });
+
   it("leaves other responses and failed writes alone", async () => {
     assert.deepEqual(
       [await get("fixed", "/"), await get("fixed", "/403"), await get("fixed", "/404", "POST")],
@@ -118,6 +141,12 @@ describe("the status of an error page", function () {
       [await get("fixed-asking", "/404"), await get("fixed-script-cache", "/"), await get("fixed-hiding-nobody", "/")],
       ["404 from the backend", "404 refused", "404 the page"],
     );
+  });
+
+  it("is never 200 for a guard that turns the backend's response into 404", async () => {
+    // The last request is a hit of the cache.
+    for (const name of ["fixed-censor", "fixed-censor-cache", "fixed-censor-cache"])
+      assert.equal(await get(name, "/"), "404 from the backend", name);
   });
 
   for (const [name, message] of [

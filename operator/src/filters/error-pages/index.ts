@@ -53,10 +53,14 @@ function statusProblem({ statusCode, statuses }: Pick<ErrorPages, "statusCode" |
     : { field: "statusCode", message: "can be 200 only if statuses is [404], since other errors may be refusals" };
 }
 
-/** Tells the script who made the response, which Lua cannot ask. */
+/** Tells the script who made the response, and with which status, which Lua cannot ask. */
 const withDetails = () =>
   mutatingResponse(
-    writeHeader("x-gatewright-details", "by %RESPONSE_CODE_DETAILS%", Append.OVERWRITE_IF_EXISTS_OR_ADD),
+    writeHeader(
+      "x-gatewright-details",
+      "%RESPONSE_CODE% by %RESPONSE_CODE_DETAILS%",
+      Append.OVERWRITE_IF_EXISTS_OR_ADD,
+    ),
   );
 
 const fetchSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua");
