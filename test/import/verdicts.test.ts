@@ -44,6 +44,7 @@ const cases: readonly Case[] = [
   ["rewrite-target: /$1", [{ path: "/a/b%40c?d" }], stripping],
   ["rewrite-target: /b", [{ path: "/a?c" }], { paths: ["/a E web", "/ P web"] }],
   ["x-forwarded-prefix: /a", [{ path: "/a/b" }], beside({ "rewrite-target": "/$1" }, stripping)],
+  ["x-forwarded-prefix: /$1", [{ path: "/a/b" }], beside({ "rewrite-target": "/$1" }, stripping)],
   ["upstream-vhost: inner.example", [{}]],
   ["app-root: /start", [{}]],
   ["permanent-redirect: https://new.example/$request_uri", [{}]],

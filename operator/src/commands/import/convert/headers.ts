@@ -50,15 +50,30 @@ export function withConstants({ location: { settings, backend } }: LocationScope
   return expandVariables(text, (variable) => constants.get(variable));
 }
 
+/** The name of both the header and its annotation. */
+const prefixHeader = "x-forwarded-prefix";
+
+/** A header's value with its constants, or undefined if it has a variable that Envoy lacks, such as `$1`. */
+function knownValue(
+  scope: LocationScope,
+  { name, value: stated, topic }: Pick<NginxHeaderEdit, "name" | "value"> & { readonly topic: string },
+) {
+  const value = withConstants(scope, stated);
+  if (!hasVariables(expandVariables(value, (variable) => commandOperatorFor(variable) && ""))) return value;
+  scope.notes.confirm(
+    noteSubject(scope, topic),
+    `the header ${name} is removed, because Envoy has no value for ${value}`,
+  );
+  return undefined;
+}
+
 type DefaultHeaders = Readonly<Record<string, string>>;
 
-function defaultRequestHeaders(
-  { controller, server, location }: LocationScope,
-  { scheme, listener }: ClientScheme,
-): DefaultHeaders {
+function defaultRequestHeaders(scope: LocationScope, { scheme, listener }: ClientScheme): DefaultHeaders {
+  const { controller, server, location } = scope;
   const { get } = location.settings;
   const isForwarded = isConfigEnabled(controller, "use-forwarded-headers");
-  const prefix = (get("rewrite-target") ?? location.path) === location.path ? undefined : get("x-forwarded-prefix");
+  const prefix = (get("rewrite-target") ?? location.path) === location.path ? undefined : get(prefixHeader);
   return {
     "x-real-ip": "$remote_addr",
     ...(!(isForwarded && isConfigEnabled(controller, "compute-full-forwarded-for")) && {
@@ -70,7 +85,9 @@ function defaultRequestHeaders(
     "x-forwarded-scheme": "$scheme",
     "x-scheme": "$scheme",
     proxy: "",
-    ...(prefix && { "x-forwarded-prefix": prefix }),
+    ...(prefix && {
+      [prefixHeader]: knownValue(scope, { name: prefixHeader, value: prefix, topic: prefixHeader }) ?? "",
+    }),
     ...(isConfigEnabled(controller, "proxy-add-original-uri-header") && { "x-original-uri": "$request_uri" }),
     ...(get("auth-type") && !skipsLogin(location, controller) && { authorization: "" }),
     ...certificateHeaders(server, listener),
@@ -98,11 +115,11 @@ type HeaderModifier = {
 const maxChanges = 16;
 
 function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders) {
-  const { server, location, notes } = scope;
+  const { server, location } = scope;
   const edits = new Map(Object.entries(usual).map(([name, value]) => [name, { value, isAdded: false }]));
   const lookedUp = of === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
   for (const edit of statementsOfKind(statementsAt(server, location), "header")) {
-    const { name, topic, isAdded = false } = edit;
+    const { name, isAdded = false } = edit;
     if (
       edit.of !== of ||
       isFraming(name) ||
@@ -110,16 +127,13 @@ function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: Defa
       (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
     )
       continue;
-    const value = withConstants(scope, edit.value);
-    const isKnown = !hasVariables(expandVariables(value, (variable) => commandOperatorFor(variable) && ""));
-    if (!isKnown)
-      notes.confirm(
-        noteSubject(scope, topic),
-        `the header ${name} is removed, because Envoy has no value for ${value}`,
-      );
+    const value = knownValue(scope, edit);
     const earlier = edits.get(name);
-    const values = isAdded && earlier?.value ? `${earlier.value}, ${value}` : value;
-    edits.set(name, { value: isKnown ? values : "", isAdded: isAdded && (earlier?.isAdded ?? true) });
+    const before = isAdded && earlier?.value ? `${earlier.value}, ` : "";
+    edits.set(name, {
+      value: value === undefined ? "" : before + value,
+      isAdded: isAdded && (earlier?.isAdded ?? true),
+    });
   }
   for (const [name, value] of Object.entries(final)) edits.set(name, { value, isAdded: false });
   return edits;
