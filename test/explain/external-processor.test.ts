@@ -26,6 +26,18 @@ describe("externalProcessor", () => {
     assert.match(text, /503, if the server fails/);
   });
 
+  it("is explained with the lack of its server's endpoints", async () => {
+    const explain = async (name: string) =>
+      (
+        await run(
+          ["http://a.io/", "-"],
+          joinDocuments(base + filter({ backendRef: { name, port: 80 } }), service("idle", [])),
+        )
+      ).text;
+    assert.match(await explain("idle"), /asks Service team-a\/idle:80, which has no ready endpoints/);
+    assert.doesNotMatch(await explain("scanner"), /no ready endpoints/);
+  });
+
   it("is validated by the webhook", () => {
     const fieldsOf = (more: object) =>
       parseManifests(filter(more)).flatMap((object) =>

@@ -79,6 +79,13 @@ export function describeCluster(context: ExplainContext, sent: SentResources, na
   return first.isEmpty ? first : { ...first, text: `${first.text}, over HTTP/1.1 or else HTTP/2` };
 }
 
+/** Names the server that a filter calls, and says if it has no endpoints. */
+export function describeServer(context: ExplainContext, sent: SentResources, name: string): string {
+  const title = clusterTitle(context, name);
+  if (context.ir.clusters.get(name)?.endpoints.kind !== "eds") return title;
+  return describeEndpoints(context, sent, name).isEmpty ? `${title}, which has no ready endpoints` : title;
+}
+
 /** Describes where requests go when a backend has standbys. `members` are the primary and its standbys. */
 function describeFailover(members: readonly ClusterDescription[]): ClusterDescription {
   const text = members.map((each, index) => (index === 0 ? each.text : `its standby ${each.text}`)).join("; or else ");

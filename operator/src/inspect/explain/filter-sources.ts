@@ -9,7 +9,7 @@ import {
   respond,
 } from "../../filters/index.ts";
 import { buildRequestFilter } from "../../xds/index.ts";
-import { clusterTitle } from "./backends.ts";
+import { describeServer } from "./backends.ts";
 import {
   displayName,
   type ExplainContext,
@@ -21,7 +21,7 @@ import {
 import { addEvent, type ExplanationDraft } from "./draft.ts";
 import { failedConditions, problemStep } from "./problems.ts";
 import { findReferences, getStoredObject } from "../overview/index.ts";
-import { type Event, filterTypeName } from "./replay/index.ts";
+import { type Event, filterTypeName, type SentResources } from "./replay/index.ts";
 
 const excepted = "is skipped: the request matches one of its exceptions";
 
@@ -53,6 +53,7 @@ function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
 /** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
 export function traceFilters(
   context: ExplainContext,
+  sent: SentResources,
   filters: readonly RequestFilter[],
   holder: ObjectFieldRef,
 ): FilterSources {
@@ -105,7 +106,7 @@ export function traceFilters(
       const text = filter?.filter === respond.name ? "an invalid filter blocks all requests" : event.text;
       const parts = [
         ref !== holder && displayName(context, ref),
-        ...(filter?.servers ?? []).map(({ cluster }) => `asks ${clusterTitle(context, cluster)}`),
+        ...(filter?.servers ?? []).map(({ cluster }) => `asks ${describeServer(context, sent, cluster)}`),
         text,
       ];
       addEvent(draft, { ...event, text: parts.filter(Boolean).join(", ") }, stepSourceOf(context, ref));

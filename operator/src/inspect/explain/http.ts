@@ -71,7 +71,7 @@ export function explainHttp(http: HttpContext, arrival: HostSelection): void {
   const { context, draft, position, holder } = http;
   const host = hostOf(http);
   explainTablePart(http);
-  const filters = traceFilters(context, host.filters, holder);
+  const filters = traceFilters(context, http.sent, host.filters, holder);
   const routing = selectRoute(arrival, filters.isSecret);
   for (const event of routing.events) filters.explainEvent(draft, event);
   const { route, request, response } = routing;
@@ -206,7 +206,7 @@ function explainRule(http: HttpContext, routing: RouteSelection, route: SentRout
   explainPathInterpretation(draft, rule, routing.request);
   const problems = problemsOfRule(context, ref, proxy, http.position.routeTable);
   requireRead(context, [...causesOf(rule.action), ...problems]);
-  const filters = traceFilters(context, filtersOfRoute(rule), ref);
+  const filters = traceFilters(context, http.sent, filtersOfRoute(rule), ref);
   const all = followRoute(routing, route, filters.isSecret);
   const isOneResponse = all.every(({ response }) => response !== undefined && deepEqual(response, all[0]?.response));
   const outcomes = isOneResponse ? all.slice(0, 1) : all;

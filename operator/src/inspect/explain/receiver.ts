@@ -110,7 +110,7 @@ export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: Req
   const handler = chain && terminalFilterOf(chain);
   if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");
   const { routes = [] } = context.ir.virtualHosts.get(virtualHostKey(chain.name, anyHost)) ?? {};
-  const filters = traceFilters(context, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
+  const filters = traceFilters(context, sent, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
   // The replay leaves out two things: the check of the caller, which is done above, and the header with the client's
   // address, which is known already.
   const manager = {

@@ -297,7 +297,10 @@ function explainEntryPoint(
     });
   if (listener?.passthrough) draft.steps.push({ label: "tls", text: "passed through" });
   if (isShown) explainConnectionSettings(draft, entry.listener, accepted);
-  for (const event of accepted?.events ?? []) traceFilters(context, [], holder).explainEvent(draft, event);
+  if (entry.listener && accepted) {
+    const filters = traceFilters(context, resourcesSentTo(context, entry.listener.proxy), [], holder);
+    for (const event of accepted.events) filters.explainEvent(draft, event);
+  }
   explainBrokenListeners(at, entry);
   return holder;
 }
