@@ -30,6 +30,11 @@ describe("forwardLog()", () => {
   it("hides warnings that users cannot do anything about", async () => {
     const field = String.raw`field \'envoy.extensions.filters.udp.udp_proxy.v3.UdpProxyConfig.matcher\'`;
     assert.deepEqual(await said(`[warning][misc] ${field} is marked as work-in-progress. Do not use it.`), []);
+    for (const text of [
+      String.raw`field \'envoy.extensions.tracers.opentelemetry.samplers.v3.CELSamplerConfig.expression\' is`,
+      String.raw`message \'xds.type.v3.CelExpression\' is contained in proto file \'xds/type/v3/cel.proto\'`,
+    ])
+      assert.deepEqual(await said(`[warning][misc] ${text} marked as work-in-progress.`), []);
     for (const name of ["api_key_auth/v3/api_key_auth", "cache_v2/v3/cache", "maxmind/v3/maxmind"]) {
       const file = String.raw`proto file \'envoy/extensions/filters/http/${name}.proto\'`;
       assert.deepEqual(await said(`[warning][misc] message is contained in ${file} marked as work-in-progress.`), []);

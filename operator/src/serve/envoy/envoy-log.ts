@@ -20,6 +20,9 @@ const expected = [
   // Our docs for these filters already say that they are unfinished, and Envoy repeats it for each use, at each edit.
   "api_key_auth.proto\\' marked as work-in-progress",
   "maxmind.proto\\' marked as work-in-progress",
+  // The same for the sampler of `untracedRoutes`.
+  "CELSamplerConfig.expression\\' is marked as work-in-progress",
+  "xds/type/v3/cel.proto\\' marked as work-in-progress",
   // Our bootstrap uses this unfinished filter, so that parallel requests share one refresh of an OIDC token. Tests
   // cover what we need of it (xds/provider-calls.ts).
   "cache_v2/v3/cache.proto\\' marked as work-in-progress",
