@@ -278,6 +278,9 @@ describeRule("futile-exception", {
 });
 
 const tenant = (metadataKey = "tenant") => ({ headerToMetadata: { rules: [{ header: "x-tenant", metadataKey }] } });
+const teamCopy = {
+  headerMutation: { request: { set: [{ name: "x-team", value: "%DYNAMIC_METADATA(envoy.lb:tenant)%" }] } },
+};
 const ofTenant = { metadata: { filter: "envoy.lb", path: [{ key: "tenant" }], value: { presentMatch: true } } };
 const byTenant = (rules = "rules") =>
   opaque("rbac", "RBACPerRoute", {
@@ -296,6 +299,11 @@ describeRule("missing-metadata", {
   "a route's guard, and a rule's writer": [onRule(tenant()) + onShop(byTenant())],
   "a rule's guard, and a Gateway's writer": [onRule(byTenant()) + onGateway("tenant", tenant())],
   "audited rules": [onRule(byTenant("shadowRules"))],
+  "a Gateway's copy, and a rule's writer": [
+    onRule(tenant()) + onGateway("copy", teamCopy),
+    /^copy .*own writes it only later/,
+  ],
+  "a rule's copy, and a Gateway's writer": [onRule(teamCopy) + onGateway("tenant", tenant())],
 });
 
 describeRule("refused-challenge", {

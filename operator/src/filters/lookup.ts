@@ -116,6 +116,10 @@ export function metadataReadBy(filter: RequestFilter): readonly MetadataEntry[] 
 export const setsMetadata = (filter: RequestFilter, entry: MetadataEntry): boolean =>
   isReadable(filter) && byName.get(filter.filter)?.setsMetadata?.(filter.config, entry) === true;
 
+/** The metadata and filter state that a filter copies into the request, such as into a header. */
+export const metadataCopiedBy = (filter: RequestFilter): readonly MetadataEntry[] =>
+  (isReadable(filter) && byName.get(filter.filter)?.metadataCopiedBy?.(filter.config)) || [];
+
 const claimKeys = new WeakMap<ExtensionConfig, readonly string[]>();
 
 export function claimKeysOf(filter: RequestFilter): readonly string[] {

@@ -38,6 +38,9 @@ const forShop = { jwt: { providers: [{ ...jwt.providers[0], audiences: ["shop"] 
 const google = { oidc: { ...oidc, issuer: "https://accounts.google.com" } };
 
 const tenant = (metadataKey = "tenant") => ({ headerToMetadata: { rules: [{ header: "x-tenant", metadataKey }] } });
+const copy = {
+  headerMutation: { request: { set: [{ name: "x-team", value: "%DYNAMIC_METADATA(envoy.lb:tenant)%" }] } },
+};
 const byTenant = denying(
   { any: true },
   { metadata: { filter: "envoy.lb", path: [{ key: "tenant" }], value: { presentMatch: true } } },
@@ -190,6 +193,13 @@ export const guardCases = {
     "a later writer": {
       warned: onRule(tenant()) + onGateway("deny", byTenant),
       followed: { "attach both at the same place, with that filter first": listing(tenant(), byTenant) },
+    },
+    "a copy before its writer": {
+      warned: onRule(tenant()) + onGateway("copy", copy),
+      followed: {
+        "list both at the same place, with that filter first, in a class with ordering: AsWritten":
+          settings({ extensionFilters: { ordering: "AsWritten" } }) + listing(tenant(), copy),
+      },
     },
     "no writer": {
       warned: listing(tenant("team"), byTenant),

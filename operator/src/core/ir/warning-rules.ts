@@ -76,7 +76,8 @@ export const warningRules = {
   "open-exception":
     "A guard's exception exposes a route that is not labelled as public, or a route that matches any host.",
   "futile-exception": "Requests skip authentication, but a later policy refuses them because they have no claims.",
-  "missing-metadata": "A guard decides by metadata or filter state that no filter writes before it.",
+  "missing-metadata":
+    "A guard decides by metadata or filter state that no filter writes before it, or a filter copies it too early.",
   "open-credential": "Unauthenticated clients can use a backend's credential, because the rule has no guard.",
   "refused-challenge": "A listener's guard refuses the ACME challenges by which certificates are issued.",
   "refused-preflight":

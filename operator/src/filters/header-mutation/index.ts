@@ -13,7 +13,7 @@ import {
 } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 import { form } from "./form.ts";
-import { withoutLateReads } from "./late-reads.ts";
+import { formatOf, withoutLateReads } from "./late-reads.ts";
 import { prepareHeaderMutation } from "./prepare.ts";
 import { warnOfRemoval } from "./removals.ts";
 
@@ -38,6 +38,13 @@ export const headerMutation = envoyFilter({
   perRoute: HeaderMutationPerRouteSchema,
   prepare: prepareHeaderMutation,
   withoutLateReads,
+  requestFormatsOf: ({ mutations }) => [
+    ...(mutations?.requestMutations ?? []).map(formatOf),
+    ...(mutations?.queryParameterMutations ?? []).flatMap(({ append }) => {
+      const { kind } = append?.record?.value ?? {};
+      return kind?.case === "stringValue" ? kind.value : [];
+    }),
+  ],
   remarkOn: warnOfRemoval,
   form,
   replay,

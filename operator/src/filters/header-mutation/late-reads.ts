@@ -9,9 +9,14 @@ const ofHeaders = /%(?:REQ|REQUEST_HEADER)\(([^)]*)\)/g;
 /** Matches a command that reads the query, or what filters have stored with the request. */
 const ofRest = /%(?:PATH|QUERY_PARAMS?|DYNAMIC_METADATA)\b/;
 
-function headersReadBy({ action }: HeaderMutation): readonly string[] {
+/** The value that a mutation writes, with its commands. */
+export function formatOf({ action }: HeaderMutation): string {
   const { value = "", rawValue = [] } = (action.case === "append" && action.value.header) || {};
-  const format = value + Buffer.from(rawValue).toString("latin1");
+  return value + Buffer.from(rawValue).toString("latin1");
+}
+
+function headersReadBy(mutation: HeaderMutation): readonly string[] {
+  const format = formatOf(mutation);
   const headers = [...format.matchAll(ofHeaders)].flatMap(([, names = ""]) => names.split("?"));
   return ofRest.test(format) ? [...headers, ":path"] : headers;
 }

@@ -9,7 +9,7 @@ import type { MessageCheck } from "./checks.ts";
 import type { Filter, MetadataEntry, NamedFilter } from "./filter.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
 import { replayLookup } from "./lookup.ts";
-import { decodingOnce } from "./metadata.ts";
+import { decodingOnce, entriesInFormat } from "./metadata.ts";
 import type { Prepared } from "./prepared.ts";
 import { preservingQuery, replayQueryMutation } from "./query.ts";
 import { removingHeaders } from "./spellings.ts";
@@ -50,7 +50,7 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
   KnownFilter,
   "name" | "does" | "reason" | "traits"
 > &
-  Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form" | "setsMetadata">> & {
+  Partial<Omit<KnownFilter, "perRoute" | "prepare" | "form" | "setsMetadata" | "metadataCopiedBy">> & {
     readonly perRoute: Desc;
     /**
      * Adapts the per-route `config`, and may change it in place. Envoy's filter gets `config`, unless the result has a
@@ -59,6 +59,8 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
     readonly prepare?: (config: MessageShape<Desc>) => Partial<Prepared>;
     readonly form?: TypedForm<Field>;
     readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
+    /** The format strings that the filter expands before the request continues. */
+    readonly requestFormatsOf?: (config: MessageShape<Desc>) => readonly string[];
     /** What `explain` says of the filter, given the configuration that Envoy gets. */
     readonly replay: FilterReplay;
   };
@@ -69,6 +71,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   form,
   replay,
   setsMetadata,
+  requestFormatsOf,
   ...rest
 }: Definition<Desc, Field>): KnownFilter {
   const { name, perRoute, traits } = rest;
@@ -83,6 +86,9 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
   });
+  const copied = remembering((bytes: Uint8Array) =>
+    (requestFormatsOf?.(fromBinary(perRoute, bytes)) ?? []).flatMap(entriesInFormat),
+  );
   return {
     checks: [],
     nested: [],
@@ -90,6 +96,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     prepare: prepared,
     ...(form && { form: typedForm(form) }),
     ...(setsMetadata && { setsMetadata: decodingOnce(perRoute, setsMetadata) }),
+    ...(requestFormatsOf && { metadataCopiedBy: ({ value }) => copied(value) }),
     build: ({ config }) => {
       const parts = prepared(config.value);
       return {

@@ -199,6 +199,8 @@ export type Filter<Config = unknown, Settings = unknown> = {
    * after this filter.
    */
   setsMetadata?(config: Config, entry: MetadataEntry): boolean;
+  /** The entries that the filter's format strings copy into the request. A missing one becomes an empty string. */
+  metadataCopiedBy?(config: Config): readonly MetadataEntry[];
   /**
    * Matches the `RESPONSE_CODE_DETAILS` with which the filter refuses a request, so that the dashboard can name the
    * filter.

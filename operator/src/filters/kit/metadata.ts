@@ -35,6 +35,12 @@ function entriesIn(message: unknown): readonly MetadataEntry[] {
   return Object.entries(message).flatMap(([field, value]) => (field === "shadowRules" ? [] : entriesIn(value)));
 }
 
+/** The entries that the commands of a format string read. */
+export const entriesInFormat = (format: string): readonly MetadataEntry[] =>
+  [...format.matchAll(/%(DYNAMIC_METADATA|FILTER_STATE)\(([^:)]*):?([^:)]*)/g)].map(
+    ([, command, first = "", key = ""]) => (command === "FILTER_STATE" ? { key: first } : { namespace: first, key }),
+  );
+
 type Pair = { readonly metadataNamespace: string; readonly key: string };
 
 /** Whether one of the `pairs` of a filter such as `header_to_metadata` is this entry. The default namespace is the filter's name. */

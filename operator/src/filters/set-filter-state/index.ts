@@ -1,4 +1,5 @@
 import {
+  type FilterStateValue,
   FilterStateValue_SharedWithUpstream,
   FilterStateValueSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/set_filter_state/v3/value_pb";
@@ -8,11 +9,16 @@ import { checkEach, envoyFilter, otherRoute } from "../kit/index.ts";
 
 const ownFactory = "envoy.string";
 
+function formatOf({ value }: FilterStateValue): string | undefined {
+  const format = value.value?.format;
+  const text = format?.case === "textFormatSource" ? format.value.specifier.value : undefined;
+  return typeof text === "string" ? text : undefined;
+}
+
 const replay: FilterReplay = (config, request) => {
-  for (const { key, value } of unpack(SetFilterStateSchema, config).onRequestHeaders) {
-    const format = value.value?.format;
-    const text = format?.case === "textFormatSource" ? format.value.specifier.value : undefined;
-    if (typeof text === "string") request.filterState.set(key.value ?? "", formatterOf(request)(text) ?? unknownValue);
+  for (const each of unpack(SetFilterStateSchema, config).onRequestHeaders) {
+    const text = formatOf(each);
+    if (text !== undefined) request.filterState.set(each.key.value ?? "", formatterOf(request)(text) ?? unknownValue);
   }
   return {};
 };
@@ -26,6 +32,7 @@ export const setFilterState = envoyFilter({
   perRoute: SetFilterStateSchema,
   setsMetadata: ({ onRequestHeaders }, { namespace, key }) =>
     namespace === undefined && onRequestHeaders.some((each) => each.key.value === key),
+  requestFormatsOf: ({ onRequestHeaders }) => onRequestHeaders.flatMap((each) => formatOf(each) ?? []),
   checks: [
     checkEach(SetFilterStateSchema, ({ clearRouteCache, onRequestHeaders }, report) => {
       if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");

@@ -4,6 +4,7 @@ import {
   headersOf,
   isLoginServer,
   type MetadataEntry,
+  metadataCopiedBy,
   metadataReadBy,
   setsMetadata,
   traitsOf,
@@ -42,7 +43,9 @@ function firstLateReader(filters: readonly RequestFilter[]): number {
   const names = lookups.flatMap((filter) => headersOf(filter)?.writes ?? []);
   const isLate = (entry: MetadataEntry) => filters.some((each) => !canShareSlot(each) && setsMetadata(each, entry));
   const at = filters.findIndex(
-    (filter) => names.some((name) => headersOf(filter)?.reads(name)) || metadataReadBy(filter).some(isLate),
+    (filter) =>
+      names.some((name) => headersOf(filter)?.reads(name)) ||
+      [...metadataReadBy(filter), ...metadataCopiedBy(filter)].some(isLate),
   );
   return at === -1 ? Infinity : at;
 }

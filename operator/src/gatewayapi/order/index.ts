@@ -4,4 +4,4 @@ export { markEarly } from "./early.ts";
 export { type FilterLists, limitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
 export { effectOf } from "./swaps.ts";
 export { obstaclesIn, swapsIn, writtenAs } from "./written.ts";
-export { missingMetadata } from "./metadata.ts";
+export { copiedFrom, missingMetadata } from "./metadata.ts";

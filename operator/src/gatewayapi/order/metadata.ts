@@ -1,7 +1,15 @@
 // A guard that checks metadata or filter state needs the filter that writes it to run first. Otherwise a policy that
 // denies by it would admit everybody.
 import type { Filters, RequestFilter } from "../../core/ir/index.ts";
-import { type MetadataEntry, metadataReadBy, setsMetadata } from "../../filters/index.ts";
+import {
+  claimKeysOf,
+  claimsNamespace,
+  type MetadataEntry,
+  metadataCopiedBy,
+  metadataReadBy,
+  setsMetadata,
+  traitsOf,
+} from "../../filters/index.ts";
 
 /** The entries that `guard` checks, and that none of the `earlier` filters writes. */
 export const missingMetadata = (guard: RequestFilter, earlier: Filters): readonly MetadataEntry[] =>
@@ -10,3 +18,11 @@ export const missingMetadata = (guard: RequestFilter, earlier: Filters): readonl
 /** An entry that `guard` would lack if it ran after the `earlier` filters, but before `writer`. */
 export const awaitedMetadata = (guard: RequestFilter, writer: RequestFilter, earlier: Filters) =>
   missingMetadata(guard, earlier).find((entry) => setsMetadata(writer, entry));
+
+/** The entries that `reader` copies into the request, and that `writer` writes. Claims are among them. */
+export const copiedFrom = (writer: RequestFilter, reader: RequestFilter): readonly MetadataEntry[] =>
+  metadataCopiedBy(reader).filter((entry) =>
+    entry.namespace === claimsNamespace && traitsOf(writer).provides === "claims"
+      ? claimKeysOf(writer).includes(entry.key)
+      : setsMetadata(writer, entry),
+  );

@@ -15,7 +15,7 @@ import {
 } from "../../filters/index.ts";
 import type { WrittenFilter } from "../views.ts";
 import { givesClaims, settlesClaims } from "./claims.ts";
-import { awaitedMetadata } from "./metadata.ts";
+import { awaitedMetadata, copiedFrom } from "./metadata.ts";
 
 type Named = { readonly title: string; readonly filter: RequestFilter; readonly traits: Traits };
 
@@ -122,8 +122,10 @@ function effectOnHeaders(first: Named, second: Named): string | undefined {
       writer.traits.changesMessages &&
       (traits.writesMetadata ?? traits.changesMessages)) ??
     (writer.traits.writesMetadata && traits.isGuard && !traits.authenticates && isEnvoyFilter(filter));
-  if (informs(first, second)) return `it does not see what ${first.title} sets`;
-  return informs(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
+  const tells = (writer: Named, reader: Named) =>
+    copiedFrom(writer.filter, reader.filter).length > 0 || informs(writer, reader);
+  if (tells(first, second)) return `it does not see what ${first.title} sets`;
+  return tells(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
 }
 
 function effectOnBodies(first: Named, second: Named): string | undefined {

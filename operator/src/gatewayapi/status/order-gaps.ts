@@ -28,6 +28,7 @@ import {
   decidesByClaims,
   type FilterWarning,
   formatEntry,
+  metadataCopiedBy,
   isRateLimit,
   type MetadataEntry,
   needs,
@@ -36,6 +37,7 @@ import {
   traitsOf,
 } from "../../filters/index.ts";
 import {
+  copiedFrom,
   forgeableHeader,
   isRepeatable,
   lacksClaims,
@@ -140,6 +142,7 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
       return [
         ...missingInput(filter, position, route),
         ...unwrittenMetadata(filter, position, route, host),
+        ...copiedTooEarly(filter, position, route),
         ...missedCounts(filter, position, route),
         ...besideEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
         ...(isTargeting(filter) ? behindLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
@@ -239,6 +242,21 @@ function* unwrittenMetadata(guard: RequestFilter, position: Position, { origin }
     else if (!followsCode && !isBuiltIn(entry))
       yield ["missing-metadata", `${missing} no filter writes it; attach one that does, or correct the name`];
   }
+}
+
+function* copiedTooEarly(
+  filter: RequestFilter,
+  { earlier, list, index, later }: Position,
+  { origin }: Route,
+): Warnings {
+  if (metadataCopiedBy(filter).length === 0) return;
+  const written = [...earlier, ...list.slice(0, index)].flatMap((each) => copiedFrom(each, filter));
+  for (const writer of [...list.slice(index + 1), ...later])
+    for (const entry of copiedFrom(writer, filter).filter((each) => !written.includes(each)))
+      yield [
+        "missing-metadata",
+        `this filter copies ${formatEntry(entry)}, which is empty when it runs: for ${nameOf(origin)}, ${writtenAs(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
+      ];
 }
 
 function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Warnings {

@@ -14,6 +14,10 @@ const opaque = (name: string, message: string, config: object) => ({
   typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${message}`, ...config },
 });
 
+const copying = (side: string, entry: string) => ({
+  headerMutation: { [side]: { set: [{ name: "x-copy", value: `%DYNAMIC_METADATA(${entry})%` }] } },
+});
+
 const specs = {
   limit: { localRateLimit: { requests: 1 } },
   quota: { localRateLimit: { requests: 1, keys: { claims: ["sub"] } } },
@@ -28,11 +32,33 @@ const specs = {
   admins: byHeader("x-role"),
   office: { rbac: { policies: [{ name: "a", principals: [{ cidr: "192.0.2.0/24" }] }] } },
   role: { headerMutation: { request: { set: [header] } } },
+  capture: { headerToMetadata: { rules: [{ header: "x-tenant", metadataKey: "tenant" }] } },
+  constant: opaque("set_metadata", "Config", { metadata: [{ metadataNamespace: "envoy.lb", value: { tenant: "a" } }] }),
+  copy: copying("request", "envoy.lb:tenant"),
+  stranger: copying("request", "envoy.lb:other"),
+  echo: copying("response", "envoy.lb:tenant"),
+  subject: copying("request", "envoy.filters.http.jwt_authn:claims:sub"),
+  parse: opaque("json_to_metadata", "JsonToMetadata", {
+    requestRules: {
+      rules: [{ selectors: [{ key: "a" }], onPresent: { metadataNamespace: "envoy.lb", key: "tenant" } }],
+    },
+  }),
+  keep: opaque("set_filter_state", "Config", {
+    onRequestHeaders: [
+      {
+        objectKey: "tenant",
+        factoryKey: "envoy.string",
+        formatString: { textFormatSource: { inlineString: "%DYNAMIC_METADATA(envoy.lb:tenant)%" } },
+      },
+    ],
+  }),
   gzip: { compression: { algorithm: "Gzip" } },
   pages: { errorPages: { backendRef, statuses: [403] } },
   store: { cache: {} },
   whole: opaque("buffer", "BufferPerRoute", { buffer: { maxRequestBytes: 1 } }),
 };
+
+const allowed = Object.values(specs).flatMap((spec) => ("filter" in spec ? spec.filter : []));
 
 const builtIn = {
   modifier: { type: "RequestHeaderModifier", requestHeaderModifier: { set: [header] } },
@@ -70,7 +96,7 @@ function textOf(written: readonly Name[], { ordering, isListener, hasExtension, 
     JSON.stringify({ apiVersion, kind, metadata: { name, ...(kind !== "GatewayClass" && { namespace }) }, spec });
   const objects = [
     object(api, "GatewayClass", "a", { controllerName, parametersRef }),
-    object(config, "MeshConfig", "a", { extensionFilters: { ordering, allowed: [specs.whole.filter] } }, root),
+    object(config, "MeshConfig", "a", { extensionFilters: { ordering, allowed } }, root),
     object(api, "Gateway", "gw", { gatewayClassName: "a", listeners: [listener] }),
     object("v1", "Service", "app", { ports: [{ port: 80 }] }),
     object(api, "HTTPRoute", "app", {
@@ -156,6 +182,12 @@ describe("check: filters in the fixed order", () => {
     [["office", "pages"], /it also replaces the errors of HTTPFilter office$/],
     [["login", "cors"], /CORS runs before HTTPFilter login.* preflight requests skip HTTPFilter login$/],
     [["rewrite", "office"], /office runs before URLRewrite.* sees the path as the client sent it$/],
+    [["capture", "copy"], /copy runs before HTTPFilter capture.* it does not see what HTTPFilter capture sets$/],
+    [["constant", "copy"], /it does not see what HTTPFilter constant sets$/],
+    [["constant", "keep"], /it does not see what HTTPFilter constant sets$/],
+    [["token", "subject"], /it does not see what HTTPFilter token sets$/],
+    [["keep", "capture"], /so HTTPFilter keep sees what HTTPFilter capture sets$/],
+    [["capture", "stranger", "echo"], /^$/],
     [["limit", "login", "role", "admins"], /^$/],
     [["login", "limit"], /^$/],
     [["modifier", "office", "gzip"], /^$/],
@@ -241,5 +273,7 @@ describe("check: filters that are to run as written", () => {
     );
     assert.match(statusOf("HTTPRoute a/app", setup, "pages", "token"), /"Dropped Rule 0: .*AUTHZ/);
     assert.equal(findings(setup, "limit", "role", "token", "pages"), "");
+    // The copy waits for its metadata, which cannot be written early.
+    assert.equal(findings(setup, "parse", "copy", "token"), "");
   });
 });
