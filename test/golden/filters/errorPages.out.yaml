@@ -137,7 +137,7 @@ each spec:
             - name: gatewright.error_pages
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, 9fab09b2)
+                default_source_code.inline_string: (long text, 0752cba5)
                 stat_prefix: error_pages
                 clear_route_cache: false
                 filter_context:
@@ -156,7 +156,7 @@ each spec:
                   append:
                     header:
                       key: x-gatewright-details
-                      value: by %RESPONSE_CODE_DETAILS%
+                      value: "%RESPONSE_CODE% by %RESPONSE_CODE_DETAILS%"
                     append_action: OVERWRITE_IF_EXISTS_OR_ADD
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
@@ -185,8 +185,8 @@ the last spec with except:
           - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
           - (as in errorPages, 50cbbeb8)
-          - (as in errorPages, 384b1597)
-          - (as in errorPages, 48ded4b5)
+          - (as in errorPages, 3b032e02)
+          - (as in errorPages, ff8d582b)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
   virtualHost shop/web|80+host/shop.example.com:
@@ -197,6 +197,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in errorPages, 3f83892c)
+      gatewright.listener.first: (as in errorPages, 720dfcdc)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)
