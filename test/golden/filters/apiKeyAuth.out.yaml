@@ -66,8 +66,10 @@ each spec:
             - name: envoy.filters.http.header_mutation
               typed_config:
                 "@type": HeaderMutation
-                mutations.request_mutations.0:
-                  remove_on_match.key_matcher.safe_regex.regex: x[-_.]client
+                mutations.request_mutations:
+                  - remove: x-client
+                  - remove: x_client
+                  - remove: x.client
             - name: envoy.filters.http.api_key_auth
               typed_config:
                 "@type": ApiKeyAuth
@@ -195,7 +197,7 @@ the last spec with except:
                 - object_key: gatewright.skipping
                   format_string.text_format_source.inline_string: "%FILTER_STATE(gatewright.except/db06442ac97a:PLAIN)%"
                   factory_key: envoy.string
-          - (as in apiKeyAuth, e035a6fd)
+          - (as in apiKeyAuth, f339c543)
           - (as in apiKeyAuth, 99415e88)
           - (as in apiKeyAuth, f962be53)
           - name: gatewright.except/switch
@@ -242,6 +244,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in apiKeyAuth, 3b243964)
+      gatewright.listener.first: (as in apiKeyAuth, 13eaf0f5)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

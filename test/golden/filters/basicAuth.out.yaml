@@ -57,8 +57,10 @@ each spec:
             - name: envoy.filters.http.header_mutation
               typed_config:
                 "@type": HeaderMutation
-                mutations.request_mutations.0:
-                  remove_on_match.key_matcher.safe_regex.regex: x[-_.]user
+                mutations.request_mutations:
+                  - remove: x-user
+                  - remove: x_user
+                  - remove: x.user
             - (as in basicAuth, b76e137e)
             - name: envoy.filters.http.basic_auth
               typed_config:
@@ -84,7 +86,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in basicAuth, 326ff60a)
+          - (as in basicAuth, 7e2a6dbf)
           - (as in basicAuth, b76e137e)
           - (as in basicAuth, d13d34c0)
           - (as in apiKeyAuth, 1961be33)
@@ -106,6 +108,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in basicAuth, 95211270)
+      gatewright.listener.first: (as in basicAuth, 3136bf88)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

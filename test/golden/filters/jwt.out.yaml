@@ -81,7 +81,7 @@ each spec:
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
-            - (as in basicAuth, 326ff60a)
+            - (as in basicAuth, 7e2a6dbf)
             - name: gatewright.auth_scheme
               typed_config:
                 "@type": Lua
@@ -142,7 +142,7 @@ the last spec with except:
         filter_chain.filters:
           - (as in apiKeyAuth, 84904bb6)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in basicAuth, 326ff60a)
+          - (as in basicAuth, 7e2a6dbf)
           - (as in jwt, 8b53c63b)
           - (as in jwt, e465b359)
           - (as in jwt, 177d6671)
@@ -156,6 +156,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in jwt, 59ead04f)
+      gatewright.listener.first: (as in jwt, 119c1a83)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -326,8 +326,10 @@ each spec:
                       name: envoy.filters.http.header_mutation
                       typed_config:
                         "@type": HeaderMutation
-                        mutations.request_mutations.0:
-                          remove_on_match.key_matcher.safe_regex.regex: x[-_.]email
+                        mutations.request_mutations:
+                          - remove: x-email
+                          - remove: x_email
+                          - remove: x.email
             gatewright.slot.1:
               "@type": CompositePerRoute
               matcher:
@@ -505,7 +507,7 @@ each spec:
         gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
-            - (as in oidc, 15c7b164)
+            - (as in oidc, ce26e590)
             - (as in oidc, 5e42299a)
             - (as in oidc, c3ef70a2)
             - (as in oidc, ae88848d)
@@ -561,7 +563,7 @@ the last spec with except:
                 - object_key: gatewright.skipping
                   format_string.text_format_source.inline_string: "%FILTER_STATE(gatewright.except/56ad15257ca9:PLAIN)%"
                   factory_key: envoy.string
-          - (as in oidc, 15c7b164)
+          - (as in oidc, ce26e590)
           - (as in oidc, 5e42299a)
           - (as in oidc, c3ef70a2)
           - (as in oidc, ae88848d)
@@ -594,6 +596,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in oidc, 9e36cfd8)
+      gatewright.listener.first: (as in oidc, 8e9cf46d)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

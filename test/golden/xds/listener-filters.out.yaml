@@ -397,10 +397,9 @@ virtualHost:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation
                     mutations:
                       request_mutations:
-                        - remove_on_match:
-                            key_matcher:
-                              safe_regex:
-                                regex: x[-_.]user
+                        - remove: x-user
+                        - remove: x_user
+                        - remove: x.user
                 - name: envoy.filters.http.body_size_limit
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
@@ -688,10 +687,9 @@ virtualHost:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation
                 mutations:
                   request_mutations:
-                    - remove_on_match:
-                        key_matcher:
-                          safe_regex:
-                            regex: x[-_.]user
+                    - remove: x-user
+                    - remove: x_user
+                    - remove: x.user
             - name: envoy.filters.http.body_size_limit
               typed_config:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.body_size_limit.v3.BodySizeLimit

@@ -86,10 +86,9 @@ virtualHost:
                             "@type": type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutation
                             mutations:
                               request_mutations:
-                                - remove_on_match:
-                                    key_matcher:
-                                      safe_regex:
-                                        regex: x[-_.]user
+                                - remove: x-user
+                                - remove: x_user
+                                - remove: x.user
           gatewright.slot.2:
             "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.CompositePerRoute
             matcher:

@@ -1,8 +1,17 @@
 // Guards tell the backend in headers who the client is. A client must not be able to send these itself.
 import { framingHeaders } from "../../core/lib/index.ts";
 import type { NamedFilter } from "./filter.ts";
+import { removeHeader } from "./messages.ts";
 import type { IdentityHeaders } from "./prepared.ts";
 import { mutatingRequest, removeOtherSpellings, spellingsOf } from "./spellings.ts";
+
+/** A name with one separator has three spellings. Removing each is cheaper than matching all headers to a pattern. */
+function removeByName(name: string, spared: readonly string[]) {
+  const words = name.toLowerCase().split(/[-_.]/);
+  if (words.length !== 2) return undefined;
+  const spellings = ["-", "_", "."].map((separator) => words.join(separator));
+  return spellings.filter((each) => !spared.some((other) => other.toLowerCase() === each)).map(removeHeader);
+}
 
 /**
  * Builds a filter that runs before a guard, and removes what the client has sent in the headers that the guard sets. It
@@ -12,6 +21,6 @@ export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly 
   const kept = new Set(["", "authorization", "host", ...framingHeaders].map(spellingsOf));
   const requestMutations = sets
     .filter((name) => !kept.has(spellingsOf(name)))
-    .flatMap((name) => removeOtherSpellings(name, reads));
+    .flatMap((name) => removeByName(name, reads) ?? removeOtherSpellings(name, reads));
   return requestMutations.length === 0 ? [] : [mutatingRequest(requestMutations)];
 }

@@ -3,7 +3,7 @@
 // methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { mayHaveGuards } from "../../access/index.ts";
-import { buildRespond, headerByRegex, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import { buildRespond, headerByRegex, matchingText, restrictsAccess, traitsOf } from "../../filters/index.ts";
 import { answering, everyPath, type RouteInit } from "./route-init.ts";
 
 export const methodCaseRoute = "ambiguous-method";
@@ -12,8 +12,11 @@ const headers = [headerByRegex(":method", ".*[a-z].*")];
 
 const refusal = answering(methodCaseRoute, { ...everyPath, headers }, 400);
 
-/** The same refusal as a filter. */
-export const methodCaseFilter = buildRespond({ status: 400 }, headers);
+/** The same refusal as a filter. Its first test spares most requests the regex. */
+export const methodCaseFilter = buildRespond({ status: 400 }, [
+  { name: ":method", headerMatchSpecifier: matchingText("exact", "GET"), invertMatch: true },
+  ...headers,
+]);
 
 /** The routes that refuse methods in lower case. They go before the routes of the host's rules. */
 export const methodCaseRoutes = ({ filters = [], rerouting, routes }: VirtualHost): readonly RouteInit[] =>
