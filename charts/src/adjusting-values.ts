@@ -43,7 +43,7 @@ export type AdjustingValues = WorkloadValues & {
   };
   /** The values for the pods of the mesh and of the rate limit service. */
   readonly components?: { readonly [Key in keyof typeof components]?: ComponentValues };
-  /** The name of the class's defaults, such as `0.7`. Without it, a new class gets the latest, and others keep theirs. */
+  /** The name of the class's defaults, such as `0.8`. Without it, a new class gets the latest, and others keep theirs. */
   readonly defaults?: DefaultsName;
   /** The settings of the class: the `spec` of its MeshConfig. */
   readonly meshConfig?: MeshConfigSpec;

@@ -4,10 +4,10 @@ import { Chart, Testing } from "cdk8s";
 import { Exposure, Findings, Routing, RoutingDiff } from "./assertions.ts";
 import * as gw from "./index.ts";
 
-/** Only under the defaults 0.7 does a Gateway run the extension of a Service. */
+/** Only under the defaults 0.8 does a Gateway run the extension of a Service. */
 function createShop(options: gw.GatewayClassOptions, strict: boolean | "all" = true) {
   const app = Testing.app();
-  app.node.setContext("gatewright.dev/check", { defaults: "0.7", strict });
+  app.node.setContext("gatewright.dev/check", { defaults: "0.8", strict });
   const chart = new Chart(app, "shop", { namespace: "gatewright-system" });
   const className = new gw.GatewayClass(chart, "class", options);
   const web = new gw.Gateway(chart, "web", { className, listeners: { http: gw.Listener.http() } });
@@ -29,20 +29,20 @@ describe("an app's own GatewayClass, under the setting `defaults`", () => {
       ["class-defaults"],
     );
     assert.doesNotMatch(app.synthYaml(), /gatewright.dev\/defaults/);
-    assert.throws(() => createShop({}, "all").app.synthYaml(), /give it the option defaults: "0.7" \[class-defaults\]/);
+    assert.throws(() => createShop({}, "all").app.synthYaml(), /give it the option defaults: "0.8" \[class-defaults\]/);
   });
 
   it("is judged by assertions as it is written", () => {
     const { app, login, request } = createShop({});
     assert.throws(() => request().expect({ filters: [login] }), /expected the filters/);
     assert.throws(() => Exposure.of(app).expectOnlyOpen([]));
-    assert.notDeepEqual(RoutingDiff.between(app, createShop({ defaults: "0.7" }).app).kinds, []);
+    assert.notDeepEqual(RoutingDiff.between(app, createShop({ defaults: "0.8" }).app).kinds, []);
   });
 
   it("keeps the defaults that an earlier version has named", () =>
-    void RoutingDiff.between(createShop({ defaults: "0.7" }).app, createShop({}).app).expectNone());
+    void RoutingDiff.between(createShop({ defaults: "0.8" }).app, createShop({}).app).expectNone());
 
-  for (const options of [{ defaults: "0.7" }, { metadata: { name: "gatewright" } }] as const)
+  for (const options of [{ defaults: "0.8" }, { metadata: { name: "gatewright" } }] as const)
     it(`has the defaults with ${JSON.stringify(options)}`, () => {
       const { app, login, request } = createShop(options, "all");
       app.synthYaml();

@@ -41,6 +41,6 @@ describe("named defaults in an app", () => {
   it("must have a known name", () =>
     assert.throws(
       () => statusIn(siteWith({ defaults: 0.7 as never }).app),
-      /defaults must be one of \["none","0.7"\]/,
+      /defaults must be one of \["none","0.7","0.8"\]/,
     ));
 });

@@ -18,7 +18,7 @@ export type GatewayClassOptions = CommonOptions & {
    */
   readonly settings?: Target<NonNullable<inputs.GatewayClassSpec["parametersRef"]>>;
   /**
-   * The name of the set of defaults for everything that `settings` does not set. A new installation has `0.7`.
+   * The name of the set of defaults for everything that `settings` does not set. A new installation has `0.8`.
    * @default - the class keeps the name that it has, if any
    */
   readonly defaults?: DefaultsName;

@@ -77,7 +77,7 @@ function describeInstallation(): void {
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
     const settings = ["gatewayclass/gatewright", "meshconfig/default", `--namespace=${systemNamespace}`];
     const paths = "{.items[0].spec.parametersRef.name} {.items[0].metadata.annotations.gatewright\\.dev/defaults}";
-    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default 0.7");
+    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default 0.8");
     // An administrator can apply another reference and another name without a conflict.
     const other = (await classWithMesh())
       .split("---")[0]

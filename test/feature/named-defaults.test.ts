@@ -107,7 +107,7 @@ describe("named defaults", () => {
         assert.deepEqual([fieldAt(each.proxy, "deployment", "resources"), each.said], [expected, ""]);
     });
 
-  for (const name of ["0.8", "latest", "", "constructor"])
+  for (const name of ["0.9", "latest", "", "constructor"])
     it(`do not include ${JSON.stringify(name)}, which is an error of the class`, () => {
       const { proxy, said } = translated(name);
       assert.equal(proxy, undefined);

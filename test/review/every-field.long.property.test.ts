@@ -21,7 +21,7 @@ import { options } from "./support/versions.ts";
 /** The fields that change what Envoy is sent, or how it is run, but not what happens to a request. */
 const withoutEffect = [
   /^MeshConfig\.telemetry\b/,
-  /^MeshConfig\.proxy\.splitRouteTables\b/,
+  /^MeshConfig\.(proxy\.splitRouteTables|clients\.fastPath)\b/,
   /^(?:listener|rule|HTTPFilter\.rbac\.policies)\.name$/,
 ];
 

@@ -103,7 +103,7 @@ export const valuesOf = (image: string) =>
     },
     defaults: empty(
       text({ enum: ["", ...defaultsNames] }),
-      'The name of that class\'s defaults, such as "0.7". Empty: a new class gets the latest, and an existing one keeps its own',
+      'The name of that class\'s defaults, such as "0.8". Empty: a new class gets the latest, and an existing one keeps its own',
     ),
     meshConfig: empty(
       schemas.MeshConfig.properties?.["spec"] ?? free,

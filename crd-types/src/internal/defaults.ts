@@ -18,26 +18,29 @@ export const formerSettings = {
   telemetry: { accessLog: { path: "/dev/stdout" }, failureDetails: true },
 } as const satisfies MeshConfigSpec;
 
+const since07 = {
+  ...formerSettings,
+  clients: {
+    ...formerSettings.clients,
+    errorPageSkipsPrograms: true,
+    limitUnsentData: true,
+    http2: { streamWindowSize: "3Mi", connectionWindowSize: "24Mi" },
+  },
+  telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true },
+} as const satisfies MeshConfigSpec;
+
 /** A set never changes once it is released. Each of its entries needs one in `switchedOff`. */
 export const namedDefaults = {
   /** The defaults of the fields themselves, which a class without the annotation has too. */
   none: {},
-  "0.7": {
-    ...formerSettings,
-    clients: {
-      ...formerSettings.clients,
-      errorPageSkipsPrograms: true,
-      limitUnsentData: true,
-      http2: { streamWindowSize: "3Mi", connectionWindowSize: "24Mi" },
-    },
-    telemetry: { ...formerSettings.telemetry, dropIdleMetrics: true },
-  },
+  "0.7": since07,
+  "0.8": { ...since07, clients: { ...since07.clients, fastPath: true } },
 } as const satisfies Readonly<Record<string, MeshConfigSpec>>;
 
 export type DefaultsName = keyof typeof namedDefaults;
 
 /** The name that a new installation gets. */
-export const latestDefaults = "0.7" satisfies DefaultsName;
+export const latestDefaults = "0.8" satisfies DefaultsName;
 
 export const isDefaultsName = (name: unknown): name is DefaultsName =>
   typeof name === "string" && Object.hasOwn(namedDefaults, name);
@@ -55,6 +58,7 @@ export const switchedOff = {
   clients: {
     errorPage: false,
     errorPageSkipsPrograms: false,
+    fastPath: false,
     limitUnsentData: false,
     http2: { streamWindowSize: "512Ki", connectionWindowSize: "4Mi" },
   },

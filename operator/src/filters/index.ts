@@ -18,7 +18,7 @@ export { parseScript, refusesClients, scriptWarnings } from "./lua/script.ts";
 export { digestsOfUsers, passwordRemoval } from "./password-removal/index.ts";
 export { distrustingCertificates } from "./rbac/distrust.ts";
 export { type Mount, movePolicy } from "./rbac/moved-paths.ts";
-export { restoredCookiesFilter } from "./oidc/request.ts";
+export { cookiesAsideHeader, restoredCookiesFilter } from "./oidc/request.ts";
 export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";
 export {
@@ -32,5 +32,7 @@ export {
   fillTimesNear,
   isRefilledByEdits,
 } from "./local-ratelimit/index.ts";
+export { inChainForm } from "./local-ratelimit/chain-form.ts";
+export { etagsScript } from "./compressor/etags.ts";
 export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
 export { mayCreateDotSegment, rewriteCheck } from "./rewrite-check/index.ts";

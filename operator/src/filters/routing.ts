@@ -1,11 +1,15 @@
 // How the filters of a listener affect the choice of a request's route.
-import { hasValueConditions, type RequestFilter, type VirtualHost } from "../core/ir/index.ts";
+import { filtersOfHost, hasValueConditions, type RequestFilter, type VirtualHost } from "../core/ir/index.ts";
 import { isRateLimit } from "./kit/index.ts";
 import { traitsOf } from "./lookup.ts";
 
 /** Whether a request is sure to leave this filter with the same path and method. */
 export const keepsPath = (filter: RequestFilter): boolean =>
   (traitsOf(filter).isInstant ?? traitsOf(filter).keepsPath) === true;
+
+/** Whether each request of the host reaches the router with the method by which its route was selected. */
+export const keepsMethods = (host: VirtualHost): boolean =>
+  host.rerouting === undefined && host.modules === undefined && filtersOfHost(host).every(keepsPath);
 
 /**
  * Whether upgrades need different filters from ordinary requests. Envoy treats all that a client sends after an upgrade

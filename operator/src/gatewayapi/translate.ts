@@ -26,7 +26,13 @@ import type { Inputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
-import { createHttpsTables, createSmallTables, createSplitTables, type RequiredGuards } from "./routes/index.ts";
+import {
+  createFastTables,
+  createHttpsTables,
+  createSmallTables,
+  createSplitTables,
+  type RequiredGuards,
+} from "./routes/index.ts";
 import { withRouteAttributes } from "./observability/index.ts";
 import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
@@ -169,7 +175,8 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   );
   const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
   const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
-  const { splitViews, routeTables } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
+  const { splitViews, ...split } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
+  const { routeTables, chainLimits } = createFastTables(graph, { ...chains, ...split, listenerGroups });
   const smallLimitTables = createSmallTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
@@ -182,6 +189,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
       virtualHosts,
       virtualHostsOf: routes.virtualHostsOf,
       smallLimitTables,
+      chainLimits,
       clusters,
       endpoints,
       clusterUses,

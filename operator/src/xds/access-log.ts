@@ -8,7 +8,7 @@ import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { buildLogFilter, failedHandshake } from "./log-filter.ts";
+import { allOf, buildLogFilter, failedHandshake, maybeAtLogin, pastLogins } from "./log-filter.ts";
 
 const details = "response.code_details";
 
@@ -46,18 +46,31 @@ type Batching = { readonly batchBytes?: number };
 
 type Logger = Init<typeof AccessLogSchema>;
 
-export function buildAccessLog(log: AccessLog & Batching, isTraced = false): Logger {
-  const usual = [
-    defaultFormat,
-    isTraced && "%TRACE_ID%",
-    log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
-  ];
+export function buildAccessLog(log: AccessLog & Batching, isTraced = false, start = defaultFormat): Logger {
+  const usual = [start, isTraced && "%TRACE_ID%", log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%"];
   const [name, value] = loggerOf(log, log.format ?? usual.filter(Boolean).join(" "));
   return {
     name: `envoy.access_loggers.${name}`,
     configType: { case: "typedConfig", value },
     filter: buildLogFilter(log),
   };
+}
+
+/**
+ * The loggers for the requests of a chain. `safeDetails` costs as much as the rest of the line, so on the fast path a
+ * second logger leaves it out for the requests that no login can have refused.
+ */
+export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly Logger[] {
+  const careful = buildAccessLog(log, isTraced);
+  if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [careful];
+  const plain = buildAccessLog(log, isTraced, defaultFormat.replace(safeDetails, "%RESPONSE_CODE_DETAILS%"));
+  const stated = buildLogFilter(log);
+  const only = ({ name = "", configType = { case: undefined } }: Logger, filter: typeof pastLogins): Logger => ({
+    name,
+    configType,
+    filter: allOf(stated ? [filter, stated] : [filter]),
+  });
+  return [only(plain, pastLogins), only(careful, maybeAtLogin)];
 }
 
 /**

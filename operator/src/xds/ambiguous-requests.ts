@@ -9,23 +9,35 @@ import { buildRespond, escapedSlash, headerByRegex } from "../filters/index.ts";
 export const escapedDotsFilter = "gatewright.escaped-dots";
 export const methodCaseFilter = "gatewright.method-case";
 
-function refusing(name: string, header: string, regex: string) {
-  const { typedConfig = {} } = buildRespond({ status: 400 }, [headerByRegex(header, regex)]);
+function refusing(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
+  const { typedConfig = {} } = buildRespond({ status: 400 }, headers);
   return { name, configType: { case: "typedConfig", value: typedConfig } } as const;
 }
 
 const slash = `(?:/|${escapedSlash})`;
 
 /**
- * Refuses dot segments beside an escaped slash, since a backend that decodes `/a/..%2Fb` serves `/b`. Envoy has
+ * Matches dot segments beside an escaped slash, since a backend that decodes `/a/..%2Fb` serves `/b`. Envoy has
  * resolved those between plain slashes by now.
  */
-const escapedDots = refusing(escapedDotsFilter, ":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`);
+const hasEscapedDots = headerByRegex(":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`);
+const escapedDots = refusing(escapedDotsFilter, hasEscapedDots);
+
+/** A first test spares most paths the regex. Only the fast path has it, since it changes the chain. */
+const hasDot = {
+  name: ":path",
+  headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "contains", value: "." } } },
+} as const;
+const fastEscapedDots = refusing(escapedDotsFilter, hasDot, hasEscapedDots);
 
 /** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
-const methodCase = refusing(methodCaseFilter, ":method", ".*[a-z].*");
+const methodCase = refusing(methodCaseFilter, headerByRegex(":method", ".*[a-z].*"));
 
-export const refuseAmbiguous = ({ keepsEscapedSlashes }: KeptSlashes, { allowsCustomMethods }: ClientSettings) => [
-  ...(keepsEscapedSlashes ? [escapedDots] : []),
+export const refuseAmbiguous = (
+  { keepsEscapedSlashes }: KeptSlashes,
+  { allowsCustomMethods }: ClientSettings,
+  isFast = false,
+) => [
+  ...(keepsEscapedSlashes ? [isFast ? fastEscapedDots : escapedDots] : []),
   ...(allowsCustomMethods ? [methodCase] : []),
 ];

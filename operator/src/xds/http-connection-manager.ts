@@ -24,10 +24,11 @@ import {
   type ClientValidation,
   defaultIdleMs,
   type HttpConnectionManager,
+  isFastTable,
   maxHeaders,
   usualWindows,
 } from "../core/ir/index.ts";
-import { buildAccessLog } from "./access-log.ts";
+import { buildLogsOfRequests } from "./access-log.ts";
 import { refuseUnreadable } from "./client-address.ts";
 import { clientCertificateHeader } from "./client-certificate-header.ts";
 import { ageJitter } from "./connection-age.ts";
@@ -68,6 +69,7 @@ export type HttpOptions = {
 export function buildHttpConnectionManager(http: HttpConnectionManager, options: HttpOptions): Message {
   const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;
   const maxHeadersKibibytes = clients.maxHeadersKibibytes ?? maxHeaders.kibibytes;
+  const isFast = isFastTable(routeTable);
   return create(HttpConnectionManagerSchema, {
     statPrefix,
     ...(options.isHttp3 && { codecType: HttpConnectionManager_CodecType.HTTP3 }),
@@ -78,11 +80,11 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     httpFilters: [
       ...(isReceiver ? [callersEntry] : []),
       ...refuseUnreadable(clients.trustedProxies, isFromTrusted),
-      ...refuseAmbiguous(http, clients),
-      ...buildHttpFilters({ ...http, accessLog }, statPrefix),
+      ...refuseAmbiguous(http, clients, isFast),
+      ...buildHttpFilters({ ...http, accessLog, isFast }, statPrefix),
     ],
     accessLog: [
-      ...(accessLog === undefined ? [] : [buildAccessLog(accessLog, http.tracing !== undefined)]),
+      ...(accessLog === undefined ? [] : buildLogsOfRequests(accessLog, http.tracing !== undefined, isFast)),
       ...buildRequestLogs(http),
     ],
     ...(clients.errorPage && { localReplyConfig: buildErrorPage(clients.errorPageSkipsPrograms === true) }),

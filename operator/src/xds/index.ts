@@ -33,6 +33,7 @@ export type { ExtensionProblem, ExtensionSpec, ExtensionResult as ExtensionCheck
 export {
   backstopFilter,
   buildRequestFilter,
+  withFewClients,
   dotSegments,
   dotSegmentsFilter,
   filtersOfRoute,

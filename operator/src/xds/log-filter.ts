@@ -6,6 +6,7 @@ import {
 import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/filters/cel/v3/cel_pb";
 import type { AccessLog } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
+import { cookiesAsideHeader } from "../filters/index.ts";
 import { typed } from "./typed-config.ts";
 
 type Filter = Init<typeof AccessLogFilterSchema>;
@@ -73,6 +74,29 @@ export const failedHandshake: Filter = anyOf([
     "connection.transport_failure_reason != '' && !connection.transport_failure_reason.contains('system library')",
   ),
 ]);
+
+const byCookiesAside = (isPresent: boolean): Filter => ({
+  filterSpecifier: {
+    case: "headerFilter",
+    value: { header: { name: cookiesAsideHeader, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
+  },
+});
+
+const below400: Filter = {
+  filterSpecifier: {
+    case: "statusCodeFilter",
+    value: { comparison: { op: ComparisonFilter_Op.LE, value: { defaultValue: 399 } } },
+  },
+};
+
+/**
+ * Matches all requests that `oauth2` has refused. The status alone would not tell, since gRPC gets 200 and filters can
+ * change it. But such a request still has the header that is set before `oauth2` and removed after it.
+ */
+export const maybeAtLogin: Filter = anyOf([statusAtLeast(400), byCookiesAside(true)]);
+
+/** Matches all other requests. */
+export const pastLogins: Filter = allOf([below400, byCookiesAside(false)]);
 
 /** The threshold is capped, because Envoy's field has 32 bits. */
 const slowerThan = (ms: number): Filter => ({

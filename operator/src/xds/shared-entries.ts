@@ -1,14 +1,14 @@
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { type ConfigurationKey, type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { entriesWithLimits, listenerEntryName, sharedEntries } from "./filters/index.ts";
+import { entriesWithLimits, type FastPath, listenerEntryName, sharedEntries } from "./filters/index.ts";
 import { type Encoded, encodeResource } from "./resource.ts";
 
 /**
  * The ECDS resources of the entries that all filter chains have, by `useKey`. Envoy creates their filters for each
  * chain, and backstops take memory. So an entry has no backstops until a limit of the proxy needs them.
  */
-export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>) {
+export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>, fastPaths: Table<FastPath>) {
   const uses = graph.index("xds entry uses", ir.listeners, ({ proxy, filterChains }) =>
     filterChains.some(({ http }) => http) ? [...sharedEntries.keys()].map((name) => useKey(proxy, name)) : [],
   );
@@ -16,7 +16,7 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
     keysOf: [limitedHosts],
     compute: (key) => {
       const host = ir.virtualHosts.get(key);
-      return host && entriesWithLimits(host).map((name) => useKey(host.proxy, name));
+      return host && entriesWithLimits(host, fastPaths.get(host.routeTable)).map((name) => useKey(host.proxy, name));
     },
   });
   const limited = graph.index("xds limited entries", needs, (keys) => keys);

@@ -3,6 +3,7 @@ import {
   type GatewayKey,
   gatewayOf,
   type Ir,
+  isFastTable,
   parsePartName,
   parseUseKey,
   parseVirtualHostKey,
@@ -17,6 +18,7 @@ import {
 import type { Graph, Table } from "../core/lib/index.ts";
 import { type BackendSettings, buildCluster, withSettings, withWriteTimeout } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
+import { createFastPaths } from "./fast-paths.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
 import { hasLimits, type Limit } from "./filters/index.ts";
@@ -163,7 +165,8 @@ export function createXdsTables(
   // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
   const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
   const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
-  const { entries, hasListenerBackstops } = createSharedEntries(graph, ir, limitedHosts);
+  const { fastPaths, chainLimits } = createFastPaths(graph, ir);
+  const { entries, hasListenerBackstops } = createSharedEntries(graph, ir, limitedHosts, fastPaths);
   const virtualHosts = builds(
     "virtualHost",
     [ir.virtualHosts],
@@ -173,7 +176,8 @@ export function createXdsTables(
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
       const hasBackstops = host.filters !== undefined && hasListenerBackstops(host.proxy);
       const marked = withSharedLimits(host, table);
-      return { ...buildVirtualHost(marked, table.name, table.routeAttributes, hasBackstops), table };
+      const fast = fastPaths.get(host.routeTable);
+      return { ...buildVirtualHost(marked, table.name, table.routeAttributes, hasBackstops, fast), table };
     },
     (left, right) =>
       left.table.name === right.table.name &&
@@ -186,7 +190,7 @@ export function createXdsTables(
   const modulesIn = createTableModules(graph, ir);
   const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
   const needingHosts = graph.index("xds hosts by need", ir.virtualHosts, (host) =>
-    tableNeedsOf(host).map((need) => `${host.routeTable} ${need}`),
+    [false, true].flatMap((isFast) => tableNeedsOf(host, isFast).map((need) => `${host.routeTable} ${isFast} ${need}`)),
   );
   // It changes only with the first host that has a need, and with the last.
   const tableNeeds = graph.join("xds needs of tables", { keysOf: [needingHosts], compute: () => true });
@@ -198,7 +202,7 @@ export function createXdsTables(
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);
-    const needs = allTableNeeds.filter((need) => tableNeeds.get(`${key} ${need}`));
+    const needs = allTableNeeds.filter((need) => tableNeeds.get(`${key} ${isFastTable(table.name)} ${need}`));
     const encoded = withListsOfHosts(
       buildRouteTable({ ...table, needs }, hosts, limitsIn(key), modules),
       candidatesIn(key),
@@ -228,10 +232,11 @@ export function createXdsTables(
     ),
     extension: resources(
       "extension",
-      [extensionGroups, entries, blank.extension],
+      [extensionGroups, entries, chainLimits, blank.extension],
       (name, key) =>
         map(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)) ??
         entries.get(key) ??
+        chainLimits.get(key) ??
         blank.extension.get(key),
     ),
     listener: resources("listener", [listenerUses, tunnels.listener], (_, key) => {

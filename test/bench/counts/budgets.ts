@@ -7,7 +7,7 @@ import type { RequestKind } from "./requests.ts";
 /**
  * Envoy's instructions beyond those of a request to a bare listener in the same process. The margins of the first two are
  * half of what the cheapest filter costs. Those of the others allow for the C library, since their requests copy more bytes.
- * Those of the last two are half of what the cheapest script costs.
+ * Those of the last three are half of what the cheapest script costs.
  */
 export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budget>> = {
   plain: { figure: 2_700, margin: 1_400, why: "the protections of every request, and the empty entries of the chain" },
@@ -22,14 +22,19 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
   traced: { figure: 36_600, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
   tracedWithParent: { figure: 62_600, margin: 3_000, why: "the same, and two matches of traceparent" },
   recommended: {
-    figure: 218_000,
+    figure: 93_000,
     margin: 9_000,
-    why: "examples/production: TLS, a limit, basic_auth, three scripts, a log",
+    why: "examples/production: TLS, a limit in the chain, basic_auth, a log, and no script",
   },
   recommendedGuarded: {
-    figure: 225_000,
+    figure: 99_500,
     margin: 9_000,
     why: "the same, and rbac on the rule without scripts around it",
+  },
+  recommendedLoggedIn: {
+    figure: 293_500,
+    margin: 9_000,
+    why: "the first, with oidc and one claim's header in place of basic_auth",
   },
 };
 

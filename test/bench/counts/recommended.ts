@@ -1,4 +1,4 @@
-// The instructions of a request in examples/production, with and without a guard on its rule.
+// The instructions of a request in examples/production, with and without a guard on its rule, and with `oidc`.
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { connect } from "node:tls";
@@ -12,6 +12,7 @@ import { password } from "../production/requests.ts";
 import { deniedAddress } from "../production/setups.ts";
 import { patience, type startCountedGateway } from "./counted-gateway.ts";
 import { countInstructions } from "./instructions.ts";
+import { startLogin } from "./login.ts";
 
 type CountedGateway = Awaited<ReturnType<typeof startCountedGateway>>;
 
@@ -30,15 +31,29 @@ const newClass = {
   metadata: { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
 };
 
+/** Replaces the example's `basicAuth` by an `oidc` that also tells the backend who the user is. */
+function withOidc(object: KubernetesObject, issuer: string): readonly KubernetesObject[] {
+  if (object.metadata.name !== "login") return [object];
+  const claimsToHeaders = [{ claim: "sub", header: "x-user" }];
+  const oidc = { issuer, clientID: "app", clientSecretFrom: { name: "sso" }, claimsToHeaders };
+  const secret = {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "sso" },
+    stringData: { "client-secret": "secret" },
+  };
+  return [withSpec(object, { basicAuth: undefined, oidc }), secret];
+}
+
 /** The Gateway keeps the name and namespace of the one that is running, and so its Envoy. */
-function manifests(httpPort: number, httpsPort: number, backendPort: number): string {
+function manifests(httpPort: number, httpsPort: number, backendPort: number, issuer?: string): string {
   const gateway = ofExample<{ listeners: readonly { protocol: string }[] }>("Gateway", gatewayName);
   const listeners = gateway.spec.listeners.map((each) =>
     Object.assign({}, each, { port: each.protocol === "HTTPS" ? httpsPort : httpPort }),
   );
   const objects: readonly KubernetesObject[] = [
     withSpec(gateway, { listeners }),
-    ...["MeshConfig", "HTTPFilter"].flatMap(allOfExample),
+    ...["MeshConfig", "HTTPFilter"].flatMap(allOfExample).flatMap((each) => (issuer ? withOidc(each, issuer) : each)),
     ...commonObjects,
     guard,
     exampleRoute("plain", []),
@@ -51,7 +66,10 @@ function manifests(httpPort: number, httpsPort: number, backendPort: number): st
 }
 
 /** Replaces the files `class.yaml` and `all.yaml` of a Gateway, since another Envoy under Valgrind is slow to start. */
-export async function countRecommended({ folder, port: httpPort, backendPort, gateway, stopCounting }: CountedGateway) {
+export async function countRecommended(
+  { folder, port: httpPort, backendPort, gateway, stopCounting }: CountedGateway,
+  issuer: string,
+) {
   const [port, ca] = [await freePort(), wildcard.certificate];
   await stopCounting();
   await gateway.write("class.yaml", JSON.stringify(newClass));
@@ -62,11 +80,15 @@ export async function countRecommended({ folder, port: httpPort, backendPort, ga
     await eventually({ port, host, tls: { ca } }, "/headers", ({ body }) => body.includes('"x-user":"admin"'), asUser);
   assert.equal((await send({ port, host: guarded, from: deniedAddress, tls: { ca } }, "/", asUser)).status, 403);
 
-  function count(host: string): Promise<number> {
+  function count(host: string, headers: Readonly<Record<string, string>>): Promise<number> {
     const agent = Object.assign(new Agent({ keepAlive: true, maxSockets: 1 }), {
       createConnection: () => connect({ host: "127.0.0.1", port, servername: host, ca }),
     });
-    return countInstructions(folder, { port, host, headers: password }, agent);
+    return countInstructions(folder, { port, host, headers }, agent);
   }
-  return { recommended: await count(plain), recommendedGuarded: await count(guarded) };
+  const counts = { recommended: await count(plain, password), recommendedGuarded: await count(guarded, password) };
+  await stopCounting();
+  await gateway.write("all.yaml", manifests(httpPort, port, backendPort, issuer));
+  const logIn = await startLogin({ port, host: plain, tls: { ca } });
+  return { ...counts, recommendedLoggedIn: await count(plain, await logIn()) };
 }

@@ -4,11 +4,12 @@ import { createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { allowingClass, filterRef, rules, typedFilter } from "../../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
-import { type Answer, eventually } from "../../support/http-client.ts";
+import { eventually } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
+import { startLogin } from "./login.ts";
 import { countRecommended } from "./recommended.ts";
 
 export type RequestKind =
@@ -21,14 +22,8 @@ export type RequestKind =
   | "traced"
   | "tracedWithParent"
   | "recommended"
-  | "recommendedGuarded";
-
-const cookiesOf = ({ headers }: Answer) =>
-  [headers["set-cookie"] ?? []]
-    .flat()
-    .map((line) => line.replace(/;.*/, ""))
-    .filter((cookie) => !/^[^=]*=(deleted)?$/.test(cookie))
-    .join("; ");
+  | "recommendedGuarded"
+  | "recommendedLoggedIn";
 
 function manifests(port: number, backendPort: number, issuer: string): string {
   const filters = {
@@ -104,12 +99,7 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
   const answer = (host: string, path: string, status: number, headers: Record<string, string>) =>
     eventually({ port, host }, path, (got) => got.status === status, { headers, ...patience });
 
-  const start = await answer("login.test", "/", 302, { accept: "text/html" });
-  const state = /state=([^&]+)/.exec(String(start.headers["location"]))?.[1];
-  const callback = `/oauth2/login/callback?code=1&state=${state}`;
-  const logIn = async () => ({
-    cookie: cookiesOf(await answer("login.test", callback, 302, { cookie: cookiesOf(start) })),
-  });
+  const logIn = await startLogin({ port, host: "login.test" });
   const sessions = [];
   while (sessions.length < users) sessions.push(await logIn());
   for (const session of sessions) await answer("login.test", "/", 200, session);
@@ -136,5 +126,5 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
   const headers = { traceparent: `00-${"a".repeat(32)}-${"b".repeat(16)}-01` };
   const traced = { traced: await count("plain.test"), tracedWithParent: await count("plain.test", { headers }) };
   // A `commit` may lack the example's fields.
-  return { ...counts, ...traced, ...(commit === undefined && (await countRecommended(counted))) };
+  return { ...counts, ...traced, ...(commit === undefined && (await countRecommended(counted, provider.issuer))) };
 }

@@ -88,7 +88,7 @@ export function describeFullBudget(commit: string): void {
     // This is the advice of `doctor`.
     await setBudget("8Mi");
     await place.when("gateway/web", says("CostlyNamespaces", "True", "WithinBudget"));
-    await lab.kubectl(["annotate", "gatewayclass/gatewright", "gatewright.dev/defaults=0.7", "--overwrite"]);
+    await lab.kubectl(["annotate", "gatewayclass/gatewright", "gatewright.dev/defaults=0.8", "--overwrite"]);
     await allAnswer([...earlier.accepted, ...earlier.refused], "200");
   });
 }

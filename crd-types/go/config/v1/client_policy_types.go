@@ -91,6 +91,12 @@ type ClientPolicy struct {
 	// +optional
 	LimitUnsentData *bool `json:"limitUnsentData,omitempty"`
 
+	// FastPath gives the Gateway's own listeners filter chains in which the same filters take less CPU. A change drains their
+	// connections. Default: false.
+	//
+	// +optional
+	FastPath *bool `json:"fastPath,omitempty"`
+
 	// HTTP2 sets flow control and keepalive pings for clients' HTTP/2 connections.
 	//
 	// +optional

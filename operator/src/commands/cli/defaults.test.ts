@@ -64,9 +64,9 @@ describe("the commands and named defaults", function () {
   });
 
   it("refuse an unknown name", async () => {
-    assert.match(await run(site(), "check", "--defaults=0.8"), /Allowed choices are none, 0.7[^]*exit 2$/);
+    assert.match(await run(site(), "check", "--defaults=0.9"), /Allowed choices are none, 0.7, 0.8[^]*exit 2$/);
     assert.match(
-      await run(withClass("0.8"), "check"),
+      await run(withClass("0.9"), "check"),
       /:\d+: error: GatewayClass gatewright .*no defaults have[^]*exit 1$/,
     );
   });

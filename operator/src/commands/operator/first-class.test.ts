@@ -65,7 +65,7 @@ describe("createFirstClass()", () => {
   it("creates a missing class with the name of the defaults, and an empty MeshConfig", async () => {
     const { api, create, stored } = await open(named);
     await create();
-    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.7", parametersRef, {}]);
+    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.8", parametersRef, {}]);
   });
 
   it("first creates a Lease without a holder, by which other operators know the namespace", async () => {
@@ -89,14 +89,14 @@ describe("createFirstClass()", () => {
     const all = [await open({}, { known }), await open(named, { known: ofAdministrator }), await open({})];
     for (const { create } of all) await create();
     await all[2]?.bring(known);
-    for (const { stored, inEffect } of all) assert.deepEqual([...stored(), inEffect()], ["0.7", parametersRef, "0.7"]);
+    for (const { stored, inEffect } of all) assert.deepEqual([...stored(), inEffect()], ["0.8", parametersRef, "0.8"]);
   });
 
   it("keeps the name or the reference that a new class has", async () => {
     const ofValues = { ...parametersRef, name: "chart-values" };
     const metadata = { ...ofChart, annotations: { "gatewright.dev/defaults": "none" } };
     for (const [known, expected] of [
-      [{ metadata: ofChart, spec: { controllerName, parametersRef: ofValues } }, ["0.7", ofValues]],
+      [{ metadata: ofChart, spec: { controllerName, parametersRef: ofValues } }, ["0.8", ofValues]],
       [{ metadata, spec: { controllerName } }, ["none", parametersRef]],
     ] as const) {
       const { create, stored } = await open({}, { known });
@@ -110,7 +110,7 @@ describe("createFirstClass()", () => {
     const known = { metadata: ofChart, spec: { controllerName, parametersRef }, status: { conditions } };
     const { create, stored } = await open({}, { known, others: gatewayWith({ conditions, listeners: [] }) });
     await create();
-    assert.deepEqual(stored(), ["0.7", parametersRef]);
+    assert.deepEqual(stored(), ["0.8", parametersRef]);
   });
 
   it("waits for the CRD of MeshConfig, although the class is served meanwhile", async () => {
@@ -124,10 +124,10 @@ describe("createFirstClass()", () => {
       ...(api.get(path) as unknown as Class),
       status: { conditions: [{ type: "Accepted", status: "True" }] },
     });
-    assert.deepEqual([...stored(), inEffect()], ["0.7", undefined, "0.7"]);
+    assert.deepEqual([...stored(), inEffect()], ["0.8", undefined, "0.8"]);
     install();
     await wait();
-    assert.deepEqual(stored(), ["0.7", parametersRef]);
+    assert.deepEqual(stored(), ["0.8", parametersRef]);
   });
 
   it("sends nothing without a name, or for a class that has served or is another one", async () => {
@@ -160,7 +160,7 @@ describe("createFirstClass()", () => {
     const spec = { requireGuards: true };
     api.put(settingsPath, { metadata: { name: "default", namespace: "root" }, spec });
     await create();
-    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.7", parametersRef, spec]);
+    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.8", parametersRef, spec]);
   });
 
   it("does not overwrite a class that somebody has just created", async () => {
@@ -178,6 +178,6 @@ describe("createFirstClass()", () => {
     assert.equal(api.get(path), undefined);
     allow();
     await wait();
-    assert.deepEqual(stored(), ["0.7", parametersRef]);
+    assert.deepEqual(stored(), ["0.8", parametersRef]);
   });
 });

@@ -46,6 +46,8 @@ export type ClientSettings = {
   readonly buffers?: Buffers;
   /** The kernel queues little for a client that reads slowly. */
   readonly limitsUnsentData?: true;
+  /** Set if route tables get the fast path where they can. Their names then say so. */
+  readonly hasFastPath?: true;
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;

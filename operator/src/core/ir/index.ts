@@ -35,6 +35,7 @@ export {
   discoveryOf,
   isOfEarlierChain,
   listenerKey,
+  isFastTable,
   listenerName,
   parseListenerKey,
   parseRouteTableKey,
@@ -108,7 +109,7 @@ export {
   isSameRule,
 } from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
-export type { Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
+export type { ChainLimit, Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export type {
   ForwardAction,
   Mirror,

@@ -33,6 +33,9 @@ export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListen
  */
 const marks = { inline: "+list", vhds: "+host" } as const;
 
+/** Comes before the suffix if the table's hosts rely on the entries of the fast path, which other chains lack. */
+const fastMark = "+fast";
+
 /**
  * The VHDS suffix in the route table names of earlier releases, whose filter chains read filters in another form. Their
  * other tables have no suffix.
@@ -43,7 +46,10 @@ const earlierVhdsMark = "+vhds";
  * A route table's name in Envoy. Its suffix changes with the discovery mode, and with the form in which a release's
  * routes carry filters. So after either change, Envoy warms a new table before it drops the old one.
  */
-export const routeTableName = (key: string, discovery: "inline" | "vhds"): string => key + marks[discovery];
+export const routeTableName = (key: string, discovery: "inline" | "vhds", isFast = false): string =>
+  key + (isFast ? fastMark : "") + marks[discovery];
+
+export const isFastTable = (name: string | undefined): boolean => name?.includes(fastMark) === true;
 
 export const discoveryOf = (name: string): "inline" | "vhds" =>
   name.endsWith(marks.vhds) || name.endsWith(earlierVhdsMark) ? "vhds" : "inline";
@@ -52,7 +58,8 @@ export const isOfEarlierChain = (name: string): boolean =>
   !name.endsWith(marks.inline) && !name.endsWith(marks.vhds) && parsePartName(name) === undefined;
 
 export const routeTableKeyOf = (name: string): string =>
-  parsePartName(name)?.table ?? name.replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
+  parsePartName(name)?.table ??
+  name.replace(fastMark, "").replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;

@@ -27,6 +27,13 @@ export type RouteTable = {
   readonly sharedCounters?: readonly string[];
 };
 
+/** The limit of a listener that the filter chain of a fast route table holds: docs/adr/0019-limits-stand-in-the-route-table.md */
+export type ChainLimit = {
+  readonly filter: RequestFilter;
+  /** Whether hosts run this instance in place of their own. */
+  readonly isUsed: boolean;
+};
+
 export type VirtualHost = {
   readonly proxy: ConfigurationKey;
   /** Key of its route table. */

@@ -3,7 +3,7 @@ import type { Cluster, ClusterBounds, Endpoints } from "./cluster.ts";
 import type { GatewayKey } from "./configuration.ts";
 import type { Listener } from "./listener.ts";
 import type { Proxy } from "./proxy.ts";
-import type { RouteTable, VirtualHost } from "./route.ts";
+import type { ChainLimit, RouteTable, VirtualHost } from "./route.ts";
 import type { TlsCertificate } from "./secret.ts";
 
 /** The IR: the output of translation and the input of the xDS builder. `…Uses` record which configurations need which shared entries. */
@@ -20,6 +20,8 @@ export type Ir = {
   readonly virtualHostsOf: Table<ReadonlySet<string>>;
   /** The limits whose backstop remembers their clients. Keyed by route table key, a blank, and `counter`. */
   readonly smallLimitTables?: Table<true>;
+  /** Keyed by route table key. */
+  readonly chainLimits?: Table<ChainLimit>;
   /** Keyed by cluster name. */
   readonly clusters: Table<Cluster>;
   /** Keyed by cluster name; only for clusters with EDS. */

@@ -34,7 +34,7 @@ const table: Readonly<Record<string, string>> = {
     "accept_http_10 default_host_for_http_10 allow_custom_methods header_key_format ignore_http_11_upgrade",
   "config.core.v3.SchemeHeaderTransformation": "match_upstream scheme_to_overwrite",
   "extensions.filters.http.composite.v3.Composite": "matcher",
-  "extensions.filters.http.composite.v3.ExecuteFilterAction": "filter_chain",
+  "extensions.filters.http.composite.v3.ExecuteFilterAction": "filter_chain typed_config",
   "extensions.filters.http.filter_chain.v3.FilterChainConfig": "default_filter_chain",
   "extensions.filters.http.filter_chain.v3.FilterChainConfigPerRoute": "filter_chain",
   "extensions.common.matching.v3.ExtensionWithMatcher": "extension_config xds_matcher",

@@ -4,7 +4,10 @@ import {
   SourceIPInputSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { IpSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/input_matchers/ip/v3/ip_pb";
-import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
+import {
+  HttpRequestHeaderMatchInputSchema,
+  HttpResponseHeaderMatchInputSchema,
+} from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type {
   Matcher_MatcherList_Predicate,
   Matcher_MatcherList_Predicate_SinglePredicate,
@@ -37,10 +40,14 @@ function matchesSingle({ input, matcher }: Matcher_MatcherList_Predicate_SingleP
   if (matcher.case === "customMatch" && holds(SourceIPInputSchema, source))
     return isInRanges(unpack(IpSchema, matcher.value.typedConfig).cidrRanges, request.client);
   if (!("headers" in request)) throw new CannotSay("this predicate outside of HTTP");
+  // No response exists yet.
+  if (holds(HttpResponseHeaderMatchInputSchema, source)) return false;
   const pattern = matcher.case === "valueMatch" ? matcher.value.matchPattern : undefined;
   if (pattern?.case === "exact")
     return request.filterState.get(unpack(FilterStateInputSchema, source).key) === pattern.value;
+  const value = () => headerOf(request, unpack(HttpRequestHeaderMatchInputSchema, source).headerName);
+  if (pattern?.case === "prefix") return value().startsWith(pattern.value);
+  if (pattern?.case === "contains") return value().includes(pattern.value);
   if (pattern?.case !== "safeRegex") throw new CannotSay("this predicate of a matcher");
-  const { headerName } = unpack(HttpRequestHeaderMatchInputSchema, source);
-  return matchesRegex(pattern.value.regex, headerOf(request, headerName));
+  return matchesRegex(pattern.value.regex, value());
 }

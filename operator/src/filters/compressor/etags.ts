@@ -5,8 +5,10 @@ import { buildScript, luaFiles, mutatingResponse, type Prepared, writeHeader } f
 
 const source = luaFiles("compressor/etags.lua");
 
+export const etagsScript = () => buildScript("etags", source);
+
 /** A response first passes the filter that follows the compressor, which copies the backend's ETag for the script. */
 export const restoringEtags = (): Partial<Prepared> => ({
-  leaders: [buildScript("etags", source)],
+  leaders: [etagsScript()],
   followers: [mutatingResponse(writeHeader("x-gatewright-etag", "%RESP(etag)%"))],
 });

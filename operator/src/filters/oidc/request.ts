@@ -4,7 +4,7 @@ import { mutatingRequest, type NamedFilter, removeHeader, writeHeader } from "..
 import { idTokenHeader } from "./form.ts";
 
 /** `request.lua` and `answers.lua` use the same header name. */
-const aside = "x-gatewright-cookies";
+export const cookiesAsideHeader = "x-gatewright-cookies";
 
 export const restoredCookiesFilter = "gatewright.cookies";
 
@@ -23,6 +23,9 @@ const otherSpellings = idTokenHeader
 
 /** Runs after `oauth2`. It also removes forged ID tokens, which saves each request a filter. */
 export function restoreCookies(): NamedFilter {
-  const restore = [removeHeader("cookie"), writeHeader("cookie", `%REQ(${aside})%`)];
-  return mutatingRequest([...restore, ...[aside, ...otherSpellings].map(removeHeader)], restoredCookiesFilter);
+  const restore = [removeHeader("cookie"), writeHeader("cookie", `%REQ(${cookiesAsideHeader})%`)];
+  return mutatingRequest(
+    [...restore, ...[cookiesAsideHeader, ...otherSpellings].map(removeHeader)],
+    restoredCookiesFilter,
+  );
 }

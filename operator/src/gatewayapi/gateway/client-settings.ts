@@ -71,6 +71,7 @@ export function clientSettings(
     ...diagnostics(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
     ...(pathPolicy?.case === "Insensitive" && { ignoresPathCase: true }),
+    ...(policy.fastPath && { hasFastPath: true }),
     ...(policy.tls && { tls: policy.tls }),
     ...(Object.keys(defaults).length > 0 && { routeDefaults: translateRouteDefaults(defaults) }),
   };

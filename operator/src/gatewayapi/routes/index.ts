@@ -44,3 +44,4 @@ export { mergedStandIns, standInsOf } from "./rules/stand-ins.ts";
 export { causeAt, closedAction, closedStatus, closeRoute } from "./close.ts";
 export { identitiesOf, replacesHeader } from "./guards/identity-headers.ts";
 export { withFittedExceptions } from "./guards/exceptions.ts";
+export { createFastTables } from "./hosts/fast-tables.ts";

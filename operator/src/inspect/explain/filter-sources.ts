@@ -1,14 +1,16 @@
-import type { Any } from "@bufbuild/protobuf/wkt";
+import { create } from "@bufbuild/protobuf";
+import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { type Cause, parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
 import {
   contextOf,
   finalScriptNames,
   hostWideAnswer,
+  inChainForm,
   markOf,
   pickerHeaderFilter,
   respond,
 } from "../../filters/index.ts";
-import { buildRequestFilter } from "../../xds/index.ts";
+import { buildRequestFilter, withFewClients } from "../../xds/index.ts";
 import { describeServer } from "./backends.ts";
 import {
   displayName,
@@ -50,6 +52,12 @@ function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;
 }
 
+/** The configurations in which Envoy can get a filter. A limit may have a small table of clients, or be in the chain. */
+function formsOf(filter: RequestFilter): readonly (Any | undefined)[] {
+  const own = buildRequestFilter(filter).map(({ typedConfig }) => create(AnySchema, typedConfig));
+  return filter.counter === undefined ? own : [...own, ...own.map(withFewClients), inChainForm(filter)];
+}
+
 /** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
 export function traceFilters(
   context: ExplainContext,
@@ -57,12 +65,10 @@ export function traceFilters(
   filters: readonly RequestFilter[],
   holder: ObjectFieldRef,
 ): FilterSources {
-  const built = filters.flatMap((filter) =>
-    buildRequestFilter(filter).map(({ typedConfig }) => ({ filter, config: typedConfig })),
-  );
+  const built = filters.flatMap((filter) => formsOf(filter).map((config) => ({ filter, config })));
   const find = ({ typeUrl, value }: Any) =>
     built
-      .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value ?? []).equals(value))
+      .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value).equals(value))
       .map(({ filter }) => filter);
   const objectOf = (filter: RequestFilter | undefined): ObjectFieldRef =>
     filter?.origin ? originToRef(filter.origin) : holder;

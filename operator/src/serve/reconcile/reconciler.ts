@@ -19,6 +19,7 @@ import { createCrashFeed } from "./crashed-plugins.ts";
 import { createStopFeed } from "./stopped-scripts.ts";
 import { createTables } from "./tables.ts";
 import { createTime } from "./time.ts";
+import { keepLeavingLimits } from "./leaving-limits.ts";
 import { createTransitions } from "./transitions.ts";
 import { followUnservedRules } from "./unserved-rules.ts";
 
@@ -52,6 +53,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       [`TrafficExtension ${key}`, quarantineKeyIn(`TrafficExtension ${key}`, proxy)].some((each) =>
         rejections.all.objects.get(each),
       ),
+    clock,
+    enqueue,
+  });
+  const leavingLimits = keepLeavingLimits(tables, {
+    barrier: publisher?.barrier,
+    isHeld: transitions.isHeld,
     clock,
     enqueue,
   });
@@ -117,6 +124,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       await settle();
     }
     if (transitions.sync()) await settle();
+    if (leavingLimits.sync()) await settle();
     if (removedTables.sync()) await settle();
     while (moveTime()) await settle();
     if (noteUnserved()) await settle();
@@ -135,6 +143,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     await feedBack();
     const { wanted, proxies } = publications.publish();
     transitions.published();
+    leavingLimits.published();
     enrolmentSteps.published();
     overtaking.published();
     sequence++;
@@ -208,6 +217,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       stopFallbacks?.();
       for (const feed of [moduleFeed, providerFeed, databaseFeed, ...statisticsFeeds]) feed?.close();
       transitions.close();
+      leavingLimits.close();
       enrolmentSteps.close();
       answers.close();
       time.close();

@@ -1,6 +1,7 @@
 import { createTranslation } from "../../gatewayapi/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { createXdsTables } from "../../xds/index.ts";
+import { createServedLimits } from "./leaving-limits.ts";
 import type { ReconcilerOptions } from "./reconciler-types.ts";
 import type { Sources } from "./sources.ts";
 import { createServedListeners } from "./transitions.ts";
@@ -29,6 +30,7 @@ export function createTables(graph: Graph, sources: Sources, time: Table<number>
   });
   const { ir } = translation;
   const { served, overlapping } = createServedListeners(graph, ir.listeners);
-  const xds = createXdsTables(graph, { ...ir, listeners: served }, options.needsHost, options.settings);
-  return { translation, ir, xds, overlapping };
+  const { chainLimits, leavingLimits } = createServedLimits(graph, ir);
+  const xds = createXdsTables(graph, { ...ir, listeners: served, chainLimits }, options.needsHost, options.settings);
+  return { translation, ir, xds, overlapping, leavingLimits };
 }

@@ -14,6 +14,8 @@ export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
 export type ChainSettings = HttpConnectionManager & {
   readonly hasExactName?: boolean;
+  /** Whether the chain serves a fast route table. */
+  readonly isFast?: boolean;
   readonly accessLog?: AccessLog | undefined;
 };
 

@@ -13,9 +13,18 @@ import {
   type Way,
   wayOf,
 } from "../../core/ir/index.ts";
-import { gateName, keepsPath, markOf, maxExceptedSettings, mayReroute, type NamedFilter } from "../../filters/index.ts";
+import {
+  gateName,
+  keepsMethods,
+  keepsPath,
+  markOf,
+  maxExceptedSettings,
+  mayReroute,
+  type NamedFilter,
+} from "../../filters/index.ts";
 import { merged } from "./chain.ts";
 import { lockingSteps, needsLocks, recheckOf } from "./exceptions.ts";
+import type { FastPath } from "./fast-path.ts";
 import { type Layout, ownEntries } from "./layout.ts";
 import { listenerLayout, needsBuffer } from "./listener-layout.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
@@ -27,7 +36,7 @@ import { backendFiltersOf, hasOwnEntry, stepsOf } from "./steps.ts";
  * Puts the filters of routes into lists. It uses slots instead if a request may
  * change its route, or if some requests skip a filter. `hasBackstops` says whether the entry for listeners has any.
  */
-export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
+export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: FastPath): Layout {
   // A request also changes its route when it leaves the temporary one that gives a listener's filter its buffer.
   const reroutes = mayReroute(host) || (host.filters ?? []).some(needsBuffer);
   const needsSlots = (steps: readonly FilterStep[]) =>
@@ -35,7 +44,7 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
   const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
   const { filters: ofHost = [] } = host;
   const stepsOfShare = sharesOf(host, reroutes);
-  const layoutOf = (filters: readonly RequestFilter[]) => listenerLayout({ filters, reroutes, hasBackstops });
+  const layoutOf = (filters: readonly RequestFilter[]) => listenerLayout({ filters, reroutes, hasBackstops, fast });
   const { placed, excess: hostExcess, ...temporaryRoutes } = layoutOf(ofHost);
   return {
     listener: (filters) => (filters === ofHost ? placed : layoutOf(filters).placed),
@@ -55,6 +64,7 @@ export function currentLayout(host: VirtualHost, hasBackstops = true): Layout {
       const [excess] = shares.flatMap((steps) => excessOf(steps, needsSlots(steps)) ?? []);
       return excess && `the rule, a backendRef and its Service together have ${excess}`;
     },
+    retriesByMethod: fast !== undefined && keepsMethods(host),
     reroutes,
   };
 }

@@ -3,11 +3,12 @@ export { dotSegments, dotSegmentsFilter } from "./dot-segments.ts";
 export { locks, matchesExceptions, reroutingFilter } from "./exceptions.ts";
 export { buildRespond, formatFilterState, maxPageBytes, setFilterState } from "../../filters/index.ts";
 export type { NamedFilter } from "../../filters/index.ts";
-export { type Limit, tableLimits, withSmallTable } from "./limits.ts";
+export { idleLimit, type Limit, tableLimits, withFewClients, withSmallTable } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilter } from "./backstop.ts";
 export { currentLayout } from "./current-layout.ts";
+export { chainLimitName, type FastPath } from "./fast-path.ts";
 export { filteredMark } from "./listener-layout.ts";
 export { hasLimits, type Layout, limitsOf } from "./layout.ts";
 export {

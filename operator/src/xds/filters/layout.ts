@@ -31,6 +31,8 @@ export type Layout = {
   readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => Placed;
   /** Why Envoy cannot run all filters of the route, which then returns 500. */
   readonly excess?: (route: Route, first: readonly NamedFilter[]) => string | undefined;
+  /** Set if a route's match can decide which methods it retries. */
+  readonly retriesByMethod?: boolean;
   /** Whether a request may get another route before its filters run. */
   readonly reroutes: boolean;
 };

@@ -44,15 +44,25 @@ export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
  * The limit with a small table of clients. Only this instance changes: a limit's configuration names its buckets in the
  * backstop, which must keep their counts when the table changes its size.
  */
-export const withSmallTable = remembering((limit: Limit): Limit => ({ ...limit, action: shrunk(limit.action) }));
+export const withSmallTable = remembering(
+  (limit: Limit): Limit => ({ ...limit, action: withFewClients(limit.action) }),
+);
 
-function shrunk(config: Any): Any {
+/** The same for the configuration of a limit, or of its slot. */
+export function withFewClients(config: Any): Any {
   const limit = anyUnpack(config, LocalRateLimitSchema);
   if (limit) return packAny(LocalRateLimitSchema, { ...limit, maxDynamicDescriptors: backstopBuckets.smallTable });
   const inSlot = anyUnpack(config, ExecuteFilterActionSchema);
-  for (const filter of inSlot?.filterChain?.typedConfig ?? []) filter.typedConfig &&= shrunk(filter.typedConfig);
+  for (const filter of inSlot?.filterChain?.typedConfig ?? [])
+    filter.typedConfig &&= withFewClients(filter.typedConfig);
   return inSlot ? packAny(ExecuteFilterActionSchema, inSlot) : config;
 }
+
+/** A limit that lacks `filterEnabled`, and so is off. Envoy demands a bucket anyway. */
+export const idleLimit = packAny(LocalRateLimitSchema, {
+  statPrefix: "backstop",
+  tokenBucket: { maxTokens: 1, fillInterval: { seconds: 1n } },
+});
 
 const isInList = ({ place, counter }: Limit): boolean => place === nameInList(counter);
 

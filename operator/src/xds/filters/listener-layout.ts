@@ -6,6 +6,7 @@ import { packAny } from "../../core/proto/index.ts";
 import { extensionGate, isOf, type NamedFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
 import { doNothing, merged, type Placed } from "./chain.ts";
 import { onCountingRoute } from "./counting-route.ts";
+import { type FastPath, takeFastPath } from "./fast-path.ts";
 import { chooseRoute, corsOfListener, type Layout } from "./layout.ts";
 import { readingFlags } from "./route-flags.ts";
 import { alwaysFit, excessOf, inFirstGates, inListsOfListener } from "./sections.ts";
@@ -13,7 +14,12 @@ import type { FilterStep } from "./step.ts";
 import { stepsOfListener } from "./steps.ts";
 
 /** All that the result depends on. */
-type Input = { readonly filters: readonly RequestFilter[]; readonly reroutes: boolean; readonly hasBackstops: boolean };
+type Input = {
+  readonly filters: readonly RequestFilter[];
+  readonly reroutes: boolean;
+  readonly hasBackstops: boolean;
+  readonly fast: FastPath | undefined;
+};
 
 type ListenerLayout = Pick<Layout, "forUpgrades" | "countingCluster"> & {
   readonly placed: Placed;
@@ -35,23 +41,25 @@ export function listenerLayout(input: Input): ListenerLayout {
   return layout;
 }
 
-function layOut({ filters, reroutes, hasBackstops }: Input): ListenerLayout {
+function layOut({ filters: all, reroutes, hasBackstops, fast }: Input): ListenerLayout {
+  const { filters, inEntries, withoutScripts } = takeFastPath(all, fast);
   const counting = reroutes ? countingLimits(filters) : [];
   const countingCluster = counting[0]?.servers?.[0]?.cluster;
   const gates = filters.filter(isFirstGate);
   const steps = stepsOfListener(
     filters.filter((filter) => !isFirstGate(filter)),
-    (own, filter) => (counting.includes(filter) ? onCountingRoute(own) : own),
+    (own, filter) => (counting.includes(filter) ? onCountingRoute(own) : withoutScripts(own, filter)),
   );
   const place = (own: readonly FilterStep[], marks: readonly FilterStep[]) =>
     inListsOfListener(reroutes ? choosingRoute(own, marks) : [...own, ...marks], hasBackstops);
   return {
     placed: merged(
+      inEntries,
       inFirstGates(stepsOfListener(gates)),
       corsOfListener(filters),
-      place(steps, markIfBuffered(filters)),
+      filters.length === 0 && all.length > 0 && !reroutes ? merged() : place(steps, markIfBuffered(filters)),
     ),
-    excess: filters.length > alwaysFit ? excessOf(stepsOfListener(filters), false) : undefined,
+    excess: all.length > alwaysFit ? excessOf(stepsOfListener(all), false) : undefined,
     ...(countingCluster !== undefined && { countingCluster }),
     ...(filters.some(treatsUpgradesApart) && {
       forUpgrades: merged(

@@ -1,6 +1,7 @@
 import type { ChainBuilder, ChainSettings, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";
+import { fastEntries } from "./fast-path.ts";
 import { routerEntry } from "./router.ts";
 import { earlyEntry, listenerEntry, routeEntries } from "./sections.ts";
 import { stageEntry } from "./stages.ts";
@@ -10,6 +11,7 @@ import { tableEntries, tableEntry } from "./table-lists.ts";
 const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: string }[] = [
   { build: dotSegmentsEntry, reason: "all later filters see the path that the backend will serve" },
   { build: stageEntry("authn"), reason: "extensions prepare the credentials that any later filter checks" },
+  { build: fastEntries, reason: "they stand for the first filters of a listener" },
   { build: tableEntry(tableEntries.beforeListener), reason: "it runs the start of a listener's filters" },
   { build: listenerEntry, reason: "a route is chosen after them, and all that follows goes by the route" },
   { build: tableEntry(tableEntries.afterListener), reason: "it runs the end of a listener's filters" },

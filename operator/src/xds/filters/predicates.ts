@@ -5,7 +5,10 @@ import {
   SourceIPInputSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { IpSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/input_matchers/ip/v3/ip_pb";
-import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
+import {
+  HttpRequestHeaderMatchInputSchema,
+  HttpResponseHeaderMatchInputSchema,
+} from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type {
   Matcher_MatcherList_Predicate_SinglePredicateSchema,
   Matcher_MatcherList_PredicateSchema,
@@ -27,12 +30,24 @@ const single = (name: string, typedConfig: Any, matcher: NonNullable<Single["mat
   matchType: { case: "singlePredicate", value: { input: { name, typedConfig }, matcher } },
 });
 
+const matching = (regex: string): NonNullable<Single["matcher"]> => ({
+  case: "valueMatch",
+  value: { matchPattern: { case: "safeRegex", value: { engineType: { case: "googleRe2", value: {} }, regex } } },
+});
+
 /** Whether the whole value of a request header matches the regex. */
 export const headerMatches = (headerName: string, regex: string, inputName = "header"): Predicate =>
-  single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), {
+  single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), matching(regex));
+
+/** Whether a request header starts with the text, or contains it. */
+export const headerHas = (headerName: string, how: "prefix" | "contains", value: string): Predicate =>
+  single("header", packAny(HttpRequestHeaderMatchInputSchema, { headerName }), {
     case: "valueMatch",
-    value: { matchPattern: { case: "safeRegex", value: { engineType: { case: "googleRe2", value: {} }, regex } } },
+    value: { matchPattern: { case: how, value } },
   });
+
+export const responseHas = (headerName: string): Predicate =>
+  single("header", packAny(HttpResponseHeaderMatchInputSchema, { headerName }), matching("(?s).*"));
 
 const equalTo = (value: string) => ({ case: "valueMatch", value: { matchPattern: { case: "exact", value } } }) as const;
 

@@ -20,6 +20,7 @@ import {
   type Placed,
   switchedOn,
 } from "./chain.ts";
+import { type FastPath, isInChain } from "./fast-path.ts";
 import { isLimit } from "./layout.ts";
 import { nameInList } from "./limits.ts";
 import { list } from "./lists.ts";
@@ -104,8 +105,8 @@ export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
 ]);
 
 /** The names of the entries whose backstops the host needs. */
-export const entriesWithLimits = ({ filters = [], routes }: VirtualHost): readonly string[] => [
-  ...(filters.some(isLimit) ? [listenerSection.last.name] : []),
+export const entriesWithLimits = ({ filters = [], routes }: VirtualHost, fast?: FastPath): readonly string[] => [
+  ...(filters.some((filter) => isLimit(filter) && !isInChain(filter, fast)) ? [listenerSection.last.name] : []),
   ...(routes.some((route) => filtersOfRoute(route).some(isLimit)) ? [routeSection.last.name] : []),
 ];
 

@@ -20,9 +20,9 @@ import { buildMatch, buildPreflightMatch, matchViolations, withoutAskedHeaders }
 import { pinFilters, pinnedRoutes } from "./pin.ts";
 import { buildRedirect, locationEdits } from "./redirect.ts";
 import { sessionRoutes } from "./session.ts";
-import { routerSettings } from "./tries.ts";
+import { hasPlainRetry, routerSettings } from "./tries.ts";
 import { upgradeRoutes } from "./upgrades.ts";
-import { uploadRoutes } from "./uploads.ts";
+import { dividedByMethod, uploadRoutes } from "./uploads.ts";
 import { answering, type RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
@@ -32,7 +32,12 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
   const own = { ...layout.route(route, first).configs, ...buildOverrides(route) };
   const request = requestEdit(changesByBackend(route.action) ? undefined : splitHost(route.requestHeaders).rest);
   const response = headerEdit(route.responseHeaders);
-  const { requestHeadersToAdd = [], requestHeadersToRemove = [], ...settings } = routerSettings(route.action);
+  const isByMethod = layout.retriesByMethod === true && hasPlainRetry(route);
+  const {
+    requestHeadersToAdd = [],
+    requestHeadersToRemove = [],
+    ...settings
+  } = routerSettings(route.action, isByMethod);
   const built = withBufferOfRule(route, {
     ...settings,
     name: route.name,
@@ -54,7 +59,7 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
     ...upgradeRoutes(built, route, layout, first),
     ...sessionRoutes(built, route, ofShare),
     built,
-  ].flatMap((each) => [...uploadRoutes(each, route), each]);
+  ].flatMap((each) => (isByMethod ? dividedByMethod(each) : [...uploadRoutes(each, route), each]));
   if (cors === undefined) return served;
   const isLocal = route.action.kind !== "forward" && !isStandIn(route.action);
   const needsOwn = isLocal || needsPreflightRoute(route);

@@ -1,9 +1,9 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import type { ForwardAction, RouteAction, VirtualHost } from "../../core/ir/index.ts";
+import type { ForwardAction, Route, RouteAction, VirtualHost } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
-import { failoverBufferBytes, routeBufferBytes } from "../../filters/index.ts";
+import { failoverBufferBytes, keepsMethods, routeBufferBytes } from "../../filters/index.ts";
 import { withStandbys } from "../failover.ts";
 import { alsoIfUnreached, statedRetryPolicy } from "../retry-policy.ts";
 import type { HeaderOptionInit } from "./headers.ts";
@@ -39,14 +39,30 @@ export type TableNeed = keyof typeof tableHeaders;
 
 export const allTableNeeds: readonly TableNeed[] = ["retry", "backendTimeout"];
 
-const needsOf = (action: RouteAction): readonly TableNeed[] =>
+const needsOf = (action: RouteAction, isByMethod: boolean): readonly TableNeed[] =>
   action.kind === "forward"
-    ? allTableNeeds.filter((need) => (need === "retry" ? action.retry?.attempts : action.backendTimeoutMs))
+    ? allTableNeeds.filter((need) =>
+        need === "retry" ? !isByMethod && action.retry?.attempts : action.backendTimeoutMs,
+      )
     : [];
 
-export const tableNeedsOf = ({ routes }: VirtualHost): readonly TableNeed[] => [
-  ...new Set(routes.flatMap(({ action }) => needsOf(action))),
-];
+export function tableNeedsOf(host: VirtualHost, isFast = false): readonly TableNeed[] {
+  const mayDivide = isFast && keepsMethods(host);
+  return [...new Set(host.routes.flatMap((route) => needsOf(route.action, mayDivide && hasPlainRetry(route))))];
+}
+
+/**
+ * Whether a route retries an unsafe method only if no endpoint has seen the request, and states no pause. On the fast
+ * path, such a route is divided by method (`uploads.ts`), and so needs no expression in its table.
+ */
+export const hasPlainRetry = ({ origin, action, cors }: Route): boolean =>
+  origin.kind === "HTTPRoute" &&
+  cors === undefined &&
+  action.kind === "forward" &&
+  Boolean(action.retry?.attempts) &&
+  action.retry?.statusCodes.length === 0 &&
+  action.retry.backoffMs === undefined &&
+  action.backends.every(({ members, receiver }) => !members && !receiver);
 
 export const headersOfTable = (needs: readonly TableNeed[]): readonly HeaderOptionInit[] =>
   allTableNeeds.filter((need) => needs.includes(need)).map((need) => tableHeaders[need]);
@@ -74,12 +90,13 @@ export function retries({
  */
 export function routerSettings(
   action: RouteAction,
+  isByMethod = false,
 ): Pick<RouteInit, "requestHeadersToAdd" | "requestHeadersToRemove" | "requestBodyBufferLimit"> {
   if (action.kind !== "forward") return {};
   const { backends, backendTimeoutMs, requestTimeoutMs } = action;
   const headers = { retry: retryMark, backendTimeout: { key: durationHeader, value: String(backendTimeoutMs) } };
   return {
-    requestHeadersToAdd: needsOf(action).map((need) => ({ header: headers[need] })),
+    requestHeadersToAdd: needsOf(action, isByMethod).map((need) => ({ header: headers[need] })),
     // With a `per_try_timeout`, Envoy would send this header to the backend, even if the request has no timeout.
     requestHeadersToRemove: backendTimeoutMs && !requestTimeoutMs ? ["x-envoy-expected-rq-timeout-ms"] : [],
     requestBodyBufferLimit: BigInt(backends.some(({ members }) => members) ? failoverBufferBytes : routeBufferBytes),

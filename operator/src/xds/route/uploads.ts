@@ -2,6 +2,7 @@
 // no setting that stops it from reading. So a body that may not fit takes a copy of its route, which retries at once.
 import { create } from "@bufbuild/protobuf";
 import {
+  type RetryPolicy,
   RetryPolicySchema,
   type RouteMatch,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -35,11 +36,38 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
     return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes
       ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }]
       : [];
-  const { retryBackOff } = create(RetryPolicySchema, atOnce);
-  const immediate = { ...create(RetryPolicySchema, retryPolicy), retryBackOff };
-  return [{ ...copy, action: { case: "route", value: { ...built.action.value, retryPolicy: immediate } } }];
+  return [withPolicy(copy, { retryBackOff: noPause })];
 }
 
-/** Whether a route is such a copy. It differs from the next route only in its pauses or its buffer. */
-export const isForUploads = (match: RouteMatch | undefined): boolean =>
-  match?.headers.at(-1)?.headerMatchSpecifier.case === "rangeMatch";
+const noPause = create(RetryPolicySchema, atOnce).retryBackOff;
+
+function withPolicy(built: RouteInit, change: Partial<RetryPolicy>): RouteInit {
+  if (built.action?.case !== "route") return built;
+  const retryPolicy = { ...create(RetryPolicySchema, built.action.value.retryPolicy), ...change };
+  return { ...built, action: { case: "route", value: { ...built.action.value, retryPolicy } } };
+}
+
+/** Matches the methods that are not safe: https://www.rfc-editor.org/rfc/rfc9110#section-9.2.1 */
+const isUnsafe = ["GET", "HEAD", "OPTIONS", "TRACE"].map((method) => ({
+  name: ":method",
+  headerMatchSpecifier: matchingText("exact", method),
+  invertMatch: true,
+}));
+
+/**
+ * Gives the copy all unsafe methods, and not only uploads. The route itself can then retry after a reset, without the
+ * table's expression for that. A third route, on which small bodies keep their pause, would make each edit dearer.
+ */
+export function dividedByMethod(built: RouteInit): readonly RouteInit[] {
+  const retryOn = built.action?.case === "route" ? built.action.value.retryPolicy?.retryOn : undefined;
+  if (!retryOn) return [built];
+  const copy = { ...built, match: { ...built.match, headers: [...(built.match?.headers ?? []), ...isUnsafe] } };
+  return [withPolicy(copy, { retryBackOff: noPause }), withPolicy(built, { retryOn: `${retryOn},reset` })];
+}
+
+/** Whether a route is such a copy. It differs from the next route only in its retries or its buffer. */
+export function isForUploads(match: RouteMatch | undefined): boolean {
+  const { name, invertMatch, headerMatchSpecifier: test } = match?.headers.at(-1) ?? {};
+  const isLastMethod = test?.case === "stringMatch" && test.value.matchPattern.value === "TRACE";
+  return test?.case === "rangeMatch" || (name === ":method" && invertMatch === true && isLastMethod);
+}

@@ -5,6 +5,7 @@ import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/ind
 import {
   canShareLists,
   currentLayout,
+  type FastPath,
   type Layout,
   routeFlagsOf,
   shareFilters,
@@ -35,8 +36,9 @@ export function buildVirtualHost(
   tableName: string,
   routeAttributes: readonly string[] = [],
   hasBackstops = true,
+  fast?: FastPath,
 ): HostBuild {
-  const layout = currentLayout(host, hasBackstops);
+  const layout = currentLayout(host, hasBackstops, fast);
   const { message, problems } = layOutHost(host, tableName, layout, routeAttributes);
   shareFilters(message);
   // An early extension can move a request to another host, which would not disable the check of this host's shared

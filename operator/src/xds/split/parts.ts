@@ -109,7 +109,7 @@ export function createTableParts(
       if (table === undefined) return undefined;
       const keys = hostsOf(name);
       const own = keys.flatMap((key) => hosts.get(key) ?? []);
-      const needs = keys.flatMap((key) => ir.virtualHosts.get(key) ?? []).flatMap(tableNeedsOf);
+      const needs = keys.flatMap((key) => ir.virtualHosts.get(key) ?? []).flatMap((host) => tableNeedsOf(host));
       return withModuleFacts(
         assemble({ ...table, name, needs }, source, own, limitsInPart(keys.flatMap(limitsOfHost), table)),
         modulesIn(source),

@@ -1,9 +1,7 @@
 // A limit that spans the parts of a table counts only in its backstop: docs/adr/0129-split-route-tables.md
-import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { RequestFilter, RouteTable, VirtualHost } from "../../core/ir/index.ts";
 import { remembering } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
-import type { Limit } from "../filters/index.ts";
+import { idleLimit, type Limit } from "../filters/index.ts";
 
 const spanning = remembering((filter: RequestFilter): RequestFilter => ({ ...filter, spansParts: true }));
 
@@ -14,12 +12,6 @@ export function withSharedLimits(host: VirtualHost, { sharedCounters }: RouteTab
   return { ...host, filters: host.filters.map(mark) };
 }
 
-/** It lacks `filterEnabled`, and so is off. Envoy demands a bucket anyway. */
-const idle = packAny(LocalRateLimitSchema, {
-  statPrefix: "backstop",
-  tokenBucket: { maxTokens: 1, fillInterval: { seconds: 1n } },
-});
-
 /** Switches a part's own instances of shared limits off. They would spend tokens on requests that the backstop refuses. */
 export const limitsInPart = (limits: readonly Limit[], { sharedCounters = [] }: RouteTable): readonly Limit[] =>
-  limits.map((limit) => (sharedCounters.includes(limit.counter) ? { ...limit, action: idle } : limit));
+  limits.map((limit) => (sharedCounters.includes(limit.counter) ? { ...limit, action: idleLimit } : limit));

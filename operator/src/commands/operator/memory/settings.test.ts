@@ -172,7 +172,7 @@ describe("the settings of a class", () => {
 
   for (const [what, objects] of [
     ["its annotation is removed", [gatewayClass("default"), closed]],
-    ["it gets an unknown name", [namedClass("0.8", "default"), closed]],
+    ["it gets an unknown name", [namedClass("0.9", "default"), closed]],
     ["its annotation and its MeshConfig are removed", [gatewayClass("default")]],
   ] as const)
     it(`keep the name of their defaults through a restart if ${what}`, async () => {
@@ -195,7 +195,7 @@ describe("the settings of a class", () => {
 
   it("follow their MeshConfig while the name of the defaults is unknown", async () => {
     const { see, mode, says } = await start([namedClass("0.7", "default"), meshConfig({})]);
-    await see(namedClass("0.8", "default"), closed);
+    await see(namedClass("0.9", "default"), closed);
     assert.equal(mode(), "closed");
     assert.match(says(), /InvalidParameters.*no defaults have the name.*keep their last valid/);
   });

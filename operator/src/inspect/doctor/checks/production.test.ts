@@ -154,7 +154,7 @@ describe("the doctor's checklist for production", () => {
 
 describe("the doctor, about named defaults", () => {
   const spec = { controllerName, parametersRef: { name: "default" } };
-  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": "0.7" } };
+  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": "0.8" } };
   const named = {
     gatewayclasses: list({ metadata, spec }),
     "system/meshconfigs/default": { spec: { requireGuards: true } },
@@ -162,7 +162,7 @@ describe("the doctor, about named defaults", () => {
 
   it("tells an older class what the name would add, and not what it states", async () => {
     const said = await diagnose({}, false, checkDefaults);
-    assert.match(said, /^ok GatewayClass ours .*0.7, which would add extensionFilters.ordering: "AsWritten", /);
+    assert.match(said, /^ok GatewayClass ours .*0.8, which would add extensionFilters.ordering: "AsWritten", /);
     assert.doesNotMatch(said, /escapedSlashes/);
     assert.equal(await diagnose(named, false, checkDefaults), "");
   });

@@ -220,7 +220,8 @@ function filtersOfSlot(own: Any, perRoute: Any | undefined, run: ChainRun): read
     (perRoute ? unpack(CompositePerRouteSchema, perRoute) : unpack(CompositeSchema, own)).matcher,
     run,
   );
-  return (action && unpack(ExecuteFilterActionSchema, action).filterChain?.typedConfig) ?? [];
+  const executed = action && unpack(ExecuteFilterActionSchema, action);
+  return executed?.filterChain?.typedConfig ?? [executed?.typedConfig ?? []].flat();
 }
 
 const unwrap = (config: Any): { readonly disabled: boolean; readonly config?: Any | undefined } =>

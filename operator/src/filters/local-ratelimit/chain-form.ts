@@ -1,0 +1,66 @@
+// A limit as a single filter, for an entry of the chain: docs/adr/0019-limits-stand-in-the-route-table.md
+import type { Any } from "@bufbuild/protobuf/wkt";
+import {
+  type LocalRateLimit,
+  LocalRateLimitSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { remembering } from "../../core/lib/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
+import { backstopBuckets } from "./backstop-buckets.ts";
+import { type Counting, digestOf } from "./counting.ts";
+import { anyClient, endless } from "./form.ts";
+import { countingIn } from "./index.ts";
+
+type Keys = Pick<Init<typeof LocalRateLimitSchema>, "rateLimits" | "descriptors">;
+
+/** With these prefix lengths, the mapped IPv4 addresses and those behind NAT64 each fill a reserved network. */
+const prefixLengths = { least: 32, most: 80 };
+
+/**
+ * Counts by the client's network, without the script. Envoy's mask would make one client of all IPv4 addresses that are
+ * mapped to IPv6 or behind NAT64. So their two networks have no limit, and each address in them has its own. Matching
+ * address ranges would be simpler, but Envoy warns that its API for them is work in progress.
+ */
+function byNetwork({ rateLimits: [only, ...more], descriptors: [descriptor] }: LocalRateLimit): Keys | undefined {
+  const [last, others] = [only?.actions.at(-1)?.actionSpecifier, only?.actions.slice(0, -1) ?? []];
+  const bits = Number(/^network=(\d+)$/.exec((last && digestOf(last)) ?? "")?.[1]);
+  const onlyExempt = others.every(
+    ({ actionSpecifier: each }) => each.case === "remoteAddressMatch" && each.value.descriptorValue === anyClient,
+  );
+  const { tokenBucket, entries = [] } = descriptor ?? {};
+  if (!(bits >= prefixLengths.least && bits <= prefixLengths.most && onlyExempt && tokenBucket) || more.length > 0)
+    return undefined;
+  const value = { v4PrefixMaskLen: 32, v6PrefixMaskLen: bits };
+  const actions = [...others, { actionSpecifier: { case: "maskedRemoteAddress", value } } as const];
+  const ofNetwork = (network = "") => [
+    ...entries.slice(0, -1).map(({ key }) => ({ key, value: anyClient })),
+    { key: "masked_remote_address", value: network },
+  ];
+  return {
+    rateLimits: [{ actions }, { actions: [...actions, { actionSpecifier: { case: "remoteAddress", value: {} } }] }],
+    descriptors: [
+      { entries: ofNetwork(), tokenBucket },
+      ...[`::/${bits}`, `64:ff9b::/${bits}`].flatMap((network) => [
+        { entries: ofNetwork(network), tokenBucket: { ...endless, fillInterval: { seconds: 1n } } },
+        { entries: [...ofNetwork(network), { key: "remote_address" }], tokenBucket },
+      ]),
+    ],
+  };
+}
+
+const formsOf = remembering(({ config, mode, keys }: Counting): readonly Any[] => {
+  const needsScript = config.rateLimits.some(({ actions }) => actions.some((each) => digestOf(each.actionSpecifier)));
+  const ownKeys = needsScript ? byNetwork(config) : {};
+  if (ownKeys === undefined || mode !== "enforce" || config.enableXRatelimitHeaders) return [];
+  const { $typeName: _, ...fields } = config;
+  // No backstop remembers the clients for it.
+  const maxDynamicDescriptors = Math.max(config.maxDynamicDescriptors ?? 0, backstopBuckets.perPool);
+  return [packAny(LocalRateLimitSchema, { ...fields, ...ownKeys, ...(keys !== "none" && { maxDynamicDescriptors }) })];
+});
+
+/** Undefined unless the filter is an enforced limit that counts all requests together, or by their client's address. */
+export function inChainForm(filter: RequestFilter): Any | undefined {
+  const counting = countingIn(filter);
+  return counting && formsOf(counting)[0];
+}

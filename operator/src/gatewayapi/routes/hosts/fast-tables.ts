@@ -1,0 +1,62 @@
+// Decides which route tables get the fast path, and which limit their filter chain holds. Neither may depend on routes
+// or ListenerSets: the first drains connections, and the second refills the limit.
+// docs/adr/0019-limits-stand-in-the-route-table.md
+import {
+  type ChainLimit,
+  gatewayOf,
+  isFastTable,
+  parseRouteTableKey,
+  type RequestFilter,
+  type RouteTable,
+  routeTableName,
+} from "../../../core/ir/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { inChainForm } from "../../../filters/index.ts";
+import { parentKey } from "../../listener-parents.ts";
+import type { GatewaySide } from "../../views.ts";
+import { type ChainSources, secondChainOf } from "./split-tables.ts";
+
+type Sources = ChainSources & Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable> };
+
+/** Both results are by the key of a route table. */
+export function createFastTables(
+  graph: Graph,
+  sources: Sources,
+): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
+  const { proxies, listenerGroups } = sources;
+  const asking = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });
+  const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
+  const ownListenersOf = (table: string) =>
+    listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
+    [];
+
+  const routeTables = graph.map("routeTablesWithFastPath", {
+    from: sources.routeTables,
+    compute: (table, key): RouteTable => {
+      // The parts of a split table have the same names for every chain, so they cannot rely on entries that some lack.
+      if (!asking.get(gatewayAt(key)) || table.keyModuleFolder !== undefined) return table;
+      // ListenerSets can bring thousands of HTTPS listeners, and the entries take memory in each chain.
+      if (parseRouteTableKey(key).httpsListener !== undefined && ownListenersOf(key).length === 0) return table;
+      return { ...table, name: routeTableName(key, table.discovery, true) };
+    },
+  });
+
+  const chainLimits = graph.map("chainLimits", {
+    from: routeTables,
+    compute: ({ name }, key): ChainLimit | undefined => {
+      if (!isFastTable(name)) return undefined;
+      const lists = ownListenersOf(key).map(({ filters = [] }) => filters);
+      // HTTP listeners share a chain. If their own limits competed for it, a new one would refill another.
+      const isOfChain = ({ counter = "" }: RequestFilter) =>
+        parseRouteTableKey(key).httpsListener !== undefined ||
+        counter.endsWith(` for ${parentKey("Gateway", gatewayAt(key))}`);
+      // The chain also holds a limit that hosts cannot use, so that most edits that move one change only the hosts.
+      const filter = lists.flat().find((each) => isOfChain(each) && inChainForm(each));
+      if (filter === undefined) return undefined;
+      const isFirst = lists.every((list) => list.findLastIndex(({ counter }) => counter === filter.counter) <= 0);
+      // Each chain has an instance of its own, so two chains would allow twice the rate.
+      return { filter, isUsed: isFirst && !filter.except && secondChainOf(key, sources) === undefined };
+    },
+  });
+  return { routeTables, chainLimits };
+}

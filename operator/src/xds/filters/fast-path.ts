@@ -1,0 +1,125 @@
+// The chain of a fast route table has disabled entries that run the first filters of a listener at less cost than a list
+// can. A host switches an entry on, and leaves the filter out of its list, so both change at the same moment.
+//
+// - The limit outlives route tables, and so needs no backstop: docs/adr/0019-limits-stand-in-the-route-table.md
+// - A script runs only for the requests that it would change. That takes a matcher, which Envoy rejects in a list.
+import {
+  CompositeSchema,
+  ExecuteFilterActionSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
+import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
+import type { RequestFilter } from "../../core/ir/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { packAny } from "../../core/proto/index.ts";
+import {
+  buildFilter,
+  etagsScript,
+  headersOf,
+  type NamedFilter,
+  normalizeSchemes,
+  traitsOf,
+} from "../../filters/index.ts";
+import { type ChainBuilder, disabledEntry, discoveredEntry, type Placed, switchedOn } from "./chain.ts";
+import { action, anyOf, headerHas, not, type Predicate, responseHas, when } from "./predicates.ts";
+import type { FilterStep } from "./step.ts";
+
+/** The name of a chain's entry for a limit, and the `counter` of the limit that hosts leave to it. */
+export type FastPath = { readonly limitEntry: string; readonly counter: string | undefined };
+
+/** The name of the entry and of its ECDS resource. Each chain has its own, so that no edit refills another's limit. */
+export const chainLimitName = (routeTable: string): string =>
+  `gatewright.chain-limit/${routeTable.slice(routeTable.indexOf("|") + 1)}`;
+
+export const isInChain = ({ counter }: RequestFilter, fast: FastPath | undefined): boolean =>
+  counter !== undefined && counter === fast?.counter;
+
+type LazyScript = {
+  readonly entry: string;
+  readonly script: NamedFilter;
+  /** The requests for which the script may do something. */
+  readonly isNeeded: Predicate;
+  /** The script cannot run ahead of a filter that reads or writes one of these. */
+  readonly headers: readonly string[];
+};
+
+function ofScheme(scheme: string): readonly LazyScript[] {
+  const header = "authorization";
+  const startsWith = (text: string) => headerHas(header, "prefix", `${scheme} ${text}`);
+  const isNeeded = anyOf([not(startsWith("")), startsWith(" "), startsWith("\t")]);
+  const entry = `gatewright.scheme/${scheme}`;
+  return normalizeSchemes([{ header, scheme }]).map((script) => ({ entry, script, isNeeded, headers: [header] }));
+}
+
+function ofEtags(): LazyScript {
+  const isMarked = ["if-none-match", "if-match", "if"].map((header) => headerHas(header, "contains", "-gwz"));
+  return {
+    entry: "gatewright.etags/marked",
+    script: etagsScript(),
+    isNeeded: anyOf([...isMarked, responseHas("x-gatewright-etag")]),
+    headers: ["if-none-match", "if-match", "etag"],
+  };
+}
+
+/** Built at their first use, since that reads files. */
+let scripts: readonly LazyScript[] | undefined;
+const lazyScripts = () => (scripts ??= [...ofScheme("Basic"), ...ofScheme("Bearer"), ofEtags()]);
+
+function entryOf({ entry, script, isNeeded }: LazyScript) {
+  const run = action("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
+  return disabledEntry(entry, packAny(CompositeSchema, { matcher: when(isNeeded, run) }));
+}
+
+export const fastEntries: ChainBuilder = ({ isFast, routeTable }) =>
+  isFast
+    ? [
+        { ...discoveredEntry(chainLimitName(routeTable), LocalRateLimitSchema), disabled: true },
+        ...lazyScripts().map(entryOf),
+      ]
+    : [];
+
+/** Whether the filter is known to do the same if the script runs before it. */
+function ignores(filter: RequestFilter, { headers }: LazyScript): boolean {
+  const [traits, use] = [traitsOf(filter), headersOf(filter)];
+  const checksLocally = traits.authenticates && (traits.isInstant || traits.provides === "claims");
+  if (use === undefined || !(traits.keepsHeaders || checksLocally)) return false;
+  return !headers.some((header) => use.reads(header) || use.writes.includes(header));
+}
+
+/** The filter whose script the entry can run, if any. */
+function ownerOf(lazy: LazyScript, filters: readonly RequestFilter[]): RequestFilter | undefined {
+  for (const filter of filters) {
+    const built = buildFilter(filter);
+    if (built.filters.some((each) => deepEqual(each, lazy.script)))
+      return (filter.except ?? built.before) ? undefined : filter;
+    if (!ignores(filter, lazy)) return undefined;
+  }
+  return undefined;
+}
+
+type Divided = {
+  /** The filters that remain for the lists. */
+  readonly filters: readonly RequestFilter[];
+  readonly inEntries: Placed;
+  /** The steps of a filter without the scripts that entries run for it. */
+  readonly withoutScripts: (steps: readonly FilterStep[], filter: RequestFilter) => readonly FilterStep[];
+};
+
+/** Divides the filters of a listener between the entries of the fast path and the lists. */
+export function takeFastPath(all: readonly RequestFilter[], fast: FastPath | undefined): Divided {
+  const filters = all.filter((filter) => !isInChain(filter, fast));
+  const taken = (fast ? lazyScripts() : [])
+    .map((lazy) => ({ lazy, owner: ownerOf(lazy, filters) }))
+    .filter(({ owner }) => owner !== undefined);
+  const entries = [
+    ...(fast && filters.length < all.length ? [fast.limitEntry] : []),
+    ...taken.map(({ lazy }) => lazy.entry),
+  ];
+  const isTaken = (each: NamedFilter, filter: RequestFilter) =>
+    taken.some(({ lazy, owner }) => owner === filter && deepEqual(each, lazy.script));
+  return {
+    filters,
+    inEntries: { configs: Object.fromEntries(entries.map((name) => [name, switchedOn])), limits: [] },
+    withoutScripts: (steps, filter) =>
+      steps.map((step) => ({ ...step, filters: step.filters.filter((each) => !isTaken(each, filter)) })),
+  };
+}

@@ -1,0 +1,121 @@
+// A Gateway with the filters of examples/production, whose class and settings a test can change.
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { providerDocument } from "../../bench/filtered-hosts.ts";
+import { makeCertificate } from "../../support/certificates.ts";
+import { freePort } from "../../support/free-port.ts";
+import { eventually } from "../../support/http-client.ts";
+import { startHttpServer } from "../../support/http-server.ts";
+import { makeSigningKey } from "../../support/key-provider.ts";
+import { manifestText } from "../../support/manifest.ts";
+import { typedFilter } from "./filters.ts";
+import { joinDocuments, service } from "./manifests.ts";
+import { startStandalone } from "./standalone.ts";
+
+const [api, ours] = ["gateway.networking.k8s.io/v1", "config.aether.io/v1"];
+
+export const certificate = makeCertificate({ dnsNames: ["*.app.test", "set.test"] });
+export const credentials = Buffer.from("admin:secret").toString("base64");
+export const ofGateway = [{ kind: "Gateway", name: "gw" }];
+export const backendRefs = [{ name: "app", port: 80 }];
+
+export const loginFilter = typedFilter("login", {
+  targetRefs: ofGateway,
+  basicAuth: { usersFrom: { name: "users" }, forwardUserHeader: "x-user", forwardPassword: false },
+});
+
+export const route = (name: string, hostname: string, rules: readonly object[], parent: object = { name: "gw" }) =>
+  manifestText(api, "HTTPRoute", name, { spec: { parentRefs: [parent], hostnames: [hostname], rules } });
+
+export type Ports = { readonly http: number; readonly https: number };
+
+export const newPorts = async (): Promise<Ports> => ({ http: await freePort(), https: await freePort() });
+
+const listenersAt = ({ http, https }: Ports, hostname: string) => [
+  { name: "http", port: http, protocol: "HTTP", hostname },
+  { name: "https", port: https, protocol: "HTTPS", hostname, tls: { certificateRefs: [{ name: "tls" }] } },
+];
+
+/** The class, and the Gateway for `*.app.test` with a ListenerSet for `set.test`. */
+export function gatewayWith(defaults: string, ports: Ports, settings: object): string {
+  const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "gw" } };
+  const allowedListeners = { namespaces: { from: "All" } };
+  const listeners = listenersAt(ports, "*.app.test");
+  return joinDocuments(
+    JSON.stringify({
+      apiVersion: api,
+      kind: "GatewayClass",
+      metadata: { name: "gatewright", annotations: { "gatewright.dev/defaults": defaults } },
+      spec: { controllerName: "gatewright.dev/gateway-controller" },
+    }),
+    manifestText(ours, "MeshConfig", "gw", { spec: settings }),
+    manifestText(api, "Gateway", "gw", {
+      spec: { gatewayClassName: "gatewright", infrastructure, allowedListeners, listeners },
+    }),
+    manifestText(api, "ListenerSet", "set", {
+      spec: { parentRef: { name: "gw" }, listeners: listenersAt(ports, "set.test") },
+    }),
+    route("set", "set.test", [{ backendRefs }], { kind: "ListenerSet", name: "set" }),
+  );
+}
+
+/** It reports the request's headers in `x-seen`, and returns the status and ETag that the request asks for. */
+async function startBackend() {
+  const reset = new Set<string>();
+  return await startHttpServer(({ headers: { "x-request-id": id, ...headers }, socket, url }, response) => {
+    if (url === "/reset" && !reset.has(String(id))) {
+      reset.add(String(id));
+      return void socket.destroy();
+    }
+    const { "x-status": status = 200, "x-etag": etag } = headers;
+    const seen = JSON.stringify(Object.entries(headers).toSorted(([left], [right]) => left.localeCompare(right)));
+    response.writeHead(Number(status), {
+      "content-type": "text/plain",
+      "x-seen": seen,
+      ...(etag && { etag: String(etag) }),
+    });
+    return void response.end("text ".repeat(200));
+  });
+}
+
+async function startProvider() {
+  const { jwk } = makeSigningKey("one", "RS256");
+  const server = await startHttpServer((_, response) => response.end(JSON.stringify(providerDocument(issuer, [jwk]))));
+  const issuer: string = `http://127.0.0.1:${server.port}`;
+  return { issuer, close: server.close };
+}
+
+/** The HTTPFilter `sso` is there for rules. */
+export async function startFastGateway(started: AsyncDisposableStack) {
+  const [backend, provider, adminPort] = [await startBackend(), await startProvider(), await freePort()];
+  const folder = await mkdtemp(join(tmpdir(), "gatewright-fast-"));
+  started.defer(() => rm(folder, { recursive: true }));
+  started.defer(backend.close);
+  started.defer(provider.close);
+  const log = join(folder, "access.log");
+  const common = joinDocuments(
+    service("app", [backend]),
+    manifestText("v1", "Secret", "tls", {
+      type: "kubernetes.io/tls",
+      stringData: { "tls.crt": certificate.certificate, "tls.key": certificate.privateKey },
+    }),
+    manifestText("v1", "Secret", "users", {
+      stringData: { ".htpasswd": "admin:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=", "client-secret": "secret" },
+    }),
+    typedFilter("sso", { oidc: { issuer: provider.issuer, clientID: "app", clientSecretFrom: { name: "users" } } }),
+  );
+  const gateway = await startStandalone({
+    files: { "common.yaml": common, "all.yaml": gatewayWith("0.7", await newPorts(), {}) },
+    args: ["--access-log", log, "--admin-port", String(adminPort)],
+  });
+  started.defer(gateway.close);
+  const admin = { port: adminPort, host: "localhost" };
+  await eventually(admin, "/ready", ({ status }) => status === 200, { withinMs: 240_000 });
+  return {
+    gateway,
+    admin,
+    apply: (...documents: readonly string[]) => gateway.write("all.yaml", joinDocuments(...documents)),
+    logLines: async () => (await readFile(log, "utf8")).split("\n"),
+  };
+}
