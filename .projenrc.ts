@@ -398,7 +398,8 @@ new JsonFile(project, "package.json", {
       "test:cluster":
         "bash test/support/system-packages.sh && npm run --silent generate && GATEWRIGHT_LAB=1 node --conditions=source test/runner/main.ts --labs-only",
       "test:apps": "bash test/support/system-packages.sh && mocha test/apps/quick.test.ts test/apps/others.ts",
-      "test:controllers": "bash test/support/system-packages.sh && npm run --silent generate && mocha 'test/controllers/*.ts'",
+      "test:controllers":
+        "bash test/support/system-packages.sh && npm run --silent generate && mocha 'test/controllers/*.ts'",
       "test:gitops": "mocha test/gitops/health.ts test/gitops/syncs.ts",
       "test:hydra": "mocha test/providers/hydra.ts",
       "test:keycloak": "mocha test/providers/keycloak.ts",
