@@ -32,7 +32,7 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
     why: "the same, and rbac on the rule without scripts around it",
   },
   recommendedLoggedIn: {
-    figure: 293_500,
+    figure: 280_000,
     margin: 9_000,
     why: "the first, with oidc and one claim's header in place of basic_auth",
   },

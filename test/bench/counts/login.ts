@@ -8,6 +8,12 @@ const cookiesOf = ({ headers }: Answer) =>
     .filter((cookie) => !/^[^=]*=(deleted)?$/.test(cookie))
     .join("; ");
 
+/** The first hundred logged-in requests or so cost more, by an amount that differs between runs. Call it while nothing is counted. */
+export async function warmUpSession(target: Target, headers: Readonly<Record<string, string>>): Promise<void> {
+  for (let sent = 0; sent < 200; sent++)
+    await eventually(target, "/", ({ status }) => status === 200, { headers, ...patience });
+}
+
 /** Waits for the HTTPFilter `login`. Returns a function that logs a new user in, and gives the headers of that session. */
 export async function startLogin(target: Target): Promise<() => Promise<{ readonly cookie: string }>> {
   const redirected = (path: string, headers: Record<string, string>) =>

@@ -12,7 +12,7 @@ import { password } from "../production/requests.ts";
 import { deniedAddress } from "../production/setups.ts";
 import { patience, type startCountedGateway } from "./counted-gateway.ts";
 import { countInstructions } from "./instructions.ts";
-import { startLogin } from "./login.ts";
+import { startLogin, warmUpSession } from "./login.ts";
 
 type CountedGateway = Awaited<ReturnType<typeof startCountedGateway>>;
 
@@ -89,6 +89,9 @@ export async function countRecommended(
   const counts = { recommended: await count(plain, password), recommendedGuarded: await count(guarded, password) };
   await stopCounting();
   await gateway.write("all.yaml", manifests(httpPort, port, backendPort, issuer));
-  const logIn = await startLogin({ port, host: plain, tls: { ca } });
-  return { ...counts, recommendedLoggedIn: await count(plain, await logIn()) };
+  const target = { port, host: plain, tls: { ca } };
+  const logIn = await startLogin(target);
+  const session = await logIn();
+  await warmUpSession(target, session);
+  return { ...counts, recommendedLoggedIn: await count(plain, session) };
 }

@@ -9,7 +9,7 @@ import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
-import { startLogin } from "./login.ts";
+import { startLogin, warmUpSession } from "./login.ts";
 import { countRecommended } from "./recommended.ts";
 
 export type RequestKind =
@@ -112,9 +112,8 @@ export async function countRequests(commit?: string, users = 1): Promise<Readonl
     behindListener: await count("listener.test"),
     withToken: await count("token.test", { headers: bearer }),
   };
-  // The first hundred logged-in requests or so cost up to 3,500 instructions more, by an amount that differs between runs.
   await stopCounting();
-  for (let sent = 0; sent < 200; sent++) await answer("login.test", "/", 200, sessions[0] ?? {});
+  await warmUpSession({ port, host: "login.test" }, sessions[0] ?? {});
   const counts = {
     ...withoutLogin,
     ...(users > 1 && { [`loggedIn, ${users} users`]: await count("login.test", { headers: sessions }) }),
