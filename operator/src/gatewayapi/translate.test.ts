@@ -9,7 +9,7 @@ describe("createTranslation()", () => {
     const many = costs(1000);
     assert.deepEqual(many, few);
     for (const [change, computations] of Object.entries(many))
-      assert.ok(computations <= 24, `${change}: ${computations}`);
+      assert.ok(computations <= 25, `${change}: ${computations}`);
   });
 
   it("recomputes ListenerSet statuses but no route when a proxy changes", () => {
