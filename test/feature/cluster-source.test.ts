@@ -128,7 +128,7 @@ function describeReading(): void {
     // The regular probe must not be what finds the CRDs.
     const observer = observe({ ...lab.environment, PROBE_MS: "3600000" });
     await isSynced(observer);
-    assert.match(last(observer, "reachable")?.version ?? "", /^v1\.37/);
+    assert.match(last(observer, "reachable")?.version ?? "", /^v1\.38/);
     const core: readonly StoredKind[] = [
       "ClusterTrustBundle",
       "ConfigMap",

@@ -90,7 +90,7 @@ const etcd = ({ folder }: ComponentSettings): readonly string[] => [
   "--log-level=warn",
 ];
 
-// Enabled by default in Kubernetes 1.37. Its projection into volumes depends on it.
+// Enabled by default since Kubernetes 1.37. Its projection into volumes depends on it.
 const featureGates = ({ clusterTrustBundle }: ComponentSettings): readonly string[] =>
   clusterTrustBundle ? [] : ["--feature-gates=ClusterTrustBundle=false,ClusterTrustBundleProjection=false"];
 

@@ -32,7 +32,6 @@ import {
   proxyRulesExist,
   startInit,
 } from "./network.ts";
-import { nextKubernetes } from "./next-kubernetes.ts";
 import { fetchKubernetes, type OtherKubernetes } from "./other-kubernetes.ts";
 import { makePki } from "./pki.ts";
 import { formatProblems, preflight } from "./preflight.ts";
@@ -241,7 +240,7 @@ export function openLab({ name = "lab", report = () => undefined }: LabOptions =
       startedMs: Date.now(),
       programs,
       ...(kubernetes !== undefined && { kubernetes }),
-      clusterTrustBundle: options.clusterTrustBundle ?? (kubernetes === undefined || kubernetes === nextKubernetes),
+      clusterTrustBundle: options.clusterTrustBundle ?? kubernetes === undefined,
       ...(options.maxGraceSeconds !== undefined && { maxGraceSeconds: options.maxGraceSeconds }),
       components: {},
     });

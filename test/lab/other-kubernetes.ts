@@ -1,20 +1,19 @@
-// Other releases of Kubernetes. Older ones come from conda-forge, since compiling each would take a quarter of an hour.
+// Older releases of Kubernetes. They come from conda-forge, since compiling each would take a quarter of an hour.
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { withLock } from "../../codegen/src/run/lock.ts";
 import { defaultCacheFolder } from "./build.ts";
 import { LabError, messageOf } from "./lab-error.ts";
-import { buildNextKubernetes, nextKubernetes } from "./next-kubernetes.ts";
 import { kubernetesServers, type LabPrograms } from "./programs.ts";
 import { mustRun } from "./run-command.ts";
 
 /** The version of conda-forge's package `kubernetes-server` for each release. */
 const olderKubernetes = { "1.30": "1.30.3", "1.31": "1.31.4", "1.32": "1.32.3" } as const;
 
-export type OtherKubernetes = keyof typeof olderKubernetes | typeof nextKubernetes;
+export type OtherKubernetes = keyof typeof olderKubernetes;
 
-export const otherKubernetes = [...Object.keys(olderKubernetes), nextKubernetes];
+export const otherKubernetes = Object.keys(olderKubernetes);
 
 export const isOtherKubernetes = (text: string): text is OtherKubernetes => otherKubernetes.includes(text);
 
@@ -23,7 +22,6 @@ export async function fetchKubernetes(
   release: OtherKubernetes,
   report: (line: string) => void,
 ): Promise<Partial<LabPrograms>> {
-  if (release === nextKubernetes) return await buildNextKubernetes(report);
   const version = olderKubernetes[release];
   const folder = path.join(defaultCacheFolder(), "kubernetes-server", version);
   await mkdir(path.dirname(folder), { recursive: true });

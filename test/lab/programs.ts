@@ -20,25 +20,22 @@ export type GoProgram = {
 
 const folder = (name: string) => path.join(import.meta.dirname, name);
 
-// Go 1.26 is what Kubernetes 1.37 and etcd 3.7 are made with: https://github.com/kubernetes/kubernetes/blob/v1.37.3/.go-version
+// Go 1.26 is what etcd 3.7 and Helm 4.3 are made with.
 const go126 = { GOTOOLCHAIN: "go1.26.8", GOWORK: "off" };
 
 // Without these a server says that it is v0.0.0, and kubectl refuses to compare versions.
-export const kubernetesVersion = { gitVersion: "v1.37.3", gitMajor: "1", gitMinor: "37" };
+export const kubernetesVersion = { gitVersion: "v1.38.0-rc.0", gitMajor: "1", gitMinor: "38" };
 
-export function kubernetesFlags(version: typeof kubernetesVersion): readonly string[] {
-  const settings = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((module) =>
-    Object.entries(version).map(([name, value]) => `-X ${module}.${name}=${value}`),
-  );
-  return [`-ldflags=-s -w ${settings.join(" ")}`];
-}
+const versionFlags = ["k8s.io/component-base/version", "k8s.io/client-go/pkg/version"].flatMap((module) =>
+  Object.entries(kubernetesVersion).map(([name, value]) => `-X ${module}.${name}=${value}`),
+);
 
 const kubernetes = <Name extends string>(name: Name, coldMinutes: number) => ({
   name,
   module: folder("kubernetes"),
   package: `k8s.io/kubernetes/cmd/${name}`,
-  flags: kubernetesFlags(kubernetesVersion),
-  environment: go126,
+  flags: [`-ldflags=-s -w ${versionFlags.join(" ")}`],
+  environment: goEnvironment,
   coldMinutes,
 });
 

@@ -47,7 +47,7 @@ func Node(name string, address netip.Addr, now time.Time) *corev1.Node {
 			DaemonEndpoints: corev1.NodeDaemonEndpoints{KubeletEndpoint: corev1.DaemonEndpoint{Port: kubelet.Port}},
 			// Whoever looks shall see that these are no containers.
 			NodeInfo: corev1.NodeSystemInfo{
-				KubeletVersion: "v1.37.3-lab", OperatingSystem: "linux", Architecture: runtime.GOARCH, ContainerRuntimeVersion: "process://1",
+				KubeletVersion: "v1.38.0-lab", OperatingSystem: "linux", Architecture: runtime.GOARCH, ContainerRuntimeVersion: "process://1",
 			},
 			Conditions: []corev1.NodeCondition{
 				condition(corev1.NodeReady, corev1.ConditionTrue, "KubeletReady"),
