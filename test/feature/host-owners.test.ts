@@ -254,6 +254,34 @@ describe("hostOwners", () => {
     assert.deepEqual(state(), { staysWhole: false, isSmall: true });
   });
 
+  for (const [title, spec, usedLimits] of [
+    ["the fast path", { clients: { fastPath: true } }, ["80", "8444"]],
+    [
+      "tables that can be split",
+      { clients: { fastPath: true }, proxy: { splitRouteTables: { minHosts: 2 } } },
+      ["8444"],
+    ],
+  ] as const)
+    it(`lets no foreign wildcard move a listener's limit or replace its filter chain, with ${title}`, () => {
+      const { apply, ir } = openWorld([shop]);
+      const https = { protocol: "HTTPS", port: 8443 } as const;
+      const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "gw" }];
+      apply([
+        ...sharedGateway([listeners[0], https, { ...https, port: 8444, hostname: host }], [shop]),
+        { ...settingsWith(undefined, platform), spec },
+        teamFilter(`${platform}/limit`, { targetRefs, localRateLimit: { requests: 10, per: "1s", perClient: {} } }),
+      ]);
+      const tables = [...ir.routeTables.keys()].toSorted();
+      const state = () => ({
+        chains: tables.map((key) => [ir.routeTables.get(key)?.name, ir.routeTables.get(key)?.keyModuleFolder]),
+        usedLimits: tables.filter((key) => ir.chainLimits?.get(key)?.isUsed).map((key) => key.split("|")[1]),
+      });
+      const before = state();
+      apply([teamListeners("blog/wide", [{ ...https, hostname: "*.test" }])]);
+      assert.deepEqual(state(), before);
+      assert.deepEqual(before.usedLimits, usedLimits);
+    });
+
   // HOST_OWNERS=1000 counts with 1,000 entries and 10,000 routes.
   describe("the work for an edit", function () {
     this.timeout(300_000);

@@ -610,7 +610,18 @@ const remembering = (maxDynamicDescriptors: number, action: object = { remoteAdd
 };
 const [byAddress, byHeader] = [{ perClient: { ipv6PrefixLength: 64 } }, { keys: { headers: ["x-key"] } }];
 
+const onFastPath = (fastPath: boolean, ...limits: readonly object[]) =>
+  limited({ memory: "256Mi" }, { fastPath }) +
+  limits.map((limit, index) => onGateway(`outer${index}`, limitOf(limit))).join("") +
+  shop(rule("/", "app"));
+
 describeRule("memory-limit", {
+  "a limit by address on the fast path": [onFastPath(true, byAddress)],
+  "two limits of a Gateway that share a pool": [onFastPath(false, byAddress, { ...byAddress, requests: 20 })],
+  "the same on the fast path, where the first has its own": [
+    onFastPath(true, byAddress, { ...byAddress, requests: 20 }),
+    /279 MiB/,
+  ],
   "a limit by address in little memory": [
     countedOn([80], "128Mi", byAddress),
     /remembers can need .* 173 MiB, but Envoy has 128/,

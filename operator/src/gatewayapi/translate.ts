@@ -176,7 +176,12 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
   const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
   const { splitViews, ...split } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
-  const { routeTables, chainLimits } = createFastTables(graph, { ...chains, ...split, listenerGroups });
+  const { routeTables, chainLimits } = createFastTables(graph, {
+    ...chains,
+    ...split,
+    listenerGroups,
+    shares: side.shares,
+  });
   const smallLimitTables = createSmallTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
@@ -209,6 +214,7 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
           inFlight,
           splitViews,
           smallLimitTables,
+          chainLimits,
         },
         served,
       ),

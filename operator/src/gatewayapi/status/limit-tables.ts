@@ -26,13 +26,19 @@ type Described = Omit<LimitTable, "bytes"> & {
   readonly smallKey?: string;
   /** Set if each filter chain of this route table has a copy. */
   readonly inChainsOf?: string;
+  /** Set for a limit of a listener, which the fast path may move into the chain. */
+  readonly ofListener?: { readonly routeTable: string; readonly counter: string | undefined };
 };
 
 /** A limit has a table of its own, and shares the pools of a backstop: docs/adr/0019-limits-stand-in-the-route-table.md */
 function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, backstop }: LimitUse): Described[] {
   const { clients, rawClients } = clientsIn(filter);
   if (clients === 0) return [];
-  const owner = { gateway: gatewayOf(proxy), filter: keyOfOrigin(filter.origin) };
+  const owner = {
+    gateway: gatewayOf(proxy),
+    filter: keyOfOrigin(filter.origin),
+    ...(route === undefined && { ofListener: { routeTable, counter: filter.counter } }),
+  };
   const counting = countingIn(filter);
   const isChosen = counting?.keys !== "given";
   const smallKey = `${routeTable} ${filter.counter}`;
@@ -50,14 +56,22 @@ function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, bac
 
 /** Returns a function that gives the tables of a Gateway, by its key. */
 export function createLimitTables(graph: Graph, sources: StatusSources): (gateway: string) => readonly LimitTable[] {
-  const { virtualHosts, clientSettings, smallLimitTables } = sources;
+  const { virtualHosts, clientSettings, smallLimitTables, chainLimits } = sources;
+  function isInChain({ ofListener }: Described): boolean {
+    const limit = ofListener && chainLimits?.get(ofListener.routeTable);
+    return limit?.isUsed === true && limit.filter.counter === ofListener?.counter;
+  }
   const described = graph.index("hostsOfDescribedTables", virtualHosts, (host) =>
     limitUsesOf(host).flatMap((use) => describe(host, use).map((table) => JSON.stringify(table))),
   );
   const tables: Table<LimitTable & Pick<Described, "gateway">> = graph.map("limitTables", {
     from: described,
     compute: (_, key) => {
-      const { gateway, filter, name, clients, rawClients, smallKey, inChainsOf }: Described = JSON.parse(key);
+      const table: Described = JSON.parse(key);
+      const { gateway, filter, name, clients, rawClients, smallKey, inChainsOf } = table;
+      // There, a limit has one table as large as a pool, and shares none with other limits.
+      if (isInChain(table))
+        return { gateway, filter, name: "given chain", bytes: backstopBuckets.perPool * memoryCosts.limitedClient };
       const count = smallKey && smallLimitTables?.get(smallKey) ? backstopBuckets.smallTable : clients;
       const copies = inChainsOf && secondChainOf(inChainsOf, sources) ? 2 : 1;
       // Envoy keeps each key twice: in the table, and in the list that orders it by last use.

@@ -1,4 +1,4 @@
-import type { ClientSettings, Cluster, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
+import type { ChainLimit, ClientSettings, Cluster, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { BackendReports } from "../backends/index.ts";
 import type { Budgets } from "../budgets/index.ts";
@@ -44,6 +44,8 @@ export type StatusSources = {
   readonly splitViews?: Table<SplitView>;
   readonly httpsTables?: HttpsTables;
   readonly smallLimitTables?: Table<true>;
+  /** Keyed by the key of a route table. */
+  readonly chainLimits?: Table<ChainLimit>;
   readonly mesh: Table<MeshView>;
   readonly xmeshes: Table<XMeshView>;
   readonly overlapsOf: OverlapsOf;

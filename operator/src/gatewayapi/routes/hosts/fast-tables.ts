@@ -12,23 +12,30 @@ import {
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { inChainForm } from "../../../filters/index.ts";
+import { anyHost, type HostShares, isWildcard } from "../../attach/index.ts";
 import { parentKey } from "../../listener-parents.ts";
 import type { GatewaySide } from "../../views.ts";
 import { type ChainSources, secondChainOf } from "./split-tables.ts";
 
-type Sources = ChainSources & Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable> };
+type Sources = ChainSources &
+  Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable>; readonly shares: HostShares };
 
 /** Both results are by the key of a route table. */
 export function createFastTables(
   graph: Graph,
   sources: Sources,
 ): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
-  const { proxies, listenerGroups } = sources;
+  const { proxies, listenerGroups, shares } = sources;
   const asking = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });
   const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
   const ownListenersOf = (table: string) =>
     listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
     [];
+  /** Whether a ListenerSet can cause a second chain at any time, which keeps an owned host from its wildcard. */
+  const mayGetCopy = (table: string) =>
+    parseRouteTableKey(table).httpsListener !== undefined &&
+    shares.hasOwners(gatewayAt(table)) &&
+    ownListenersOf(table).some(({ hostname = anyHost }) => isWildcard(hostname));
 
   const routeTables = graph.map("routeTablesWithFastPath", {
     from: sources.routeTables,
@@ -55,7 +62,8 @@ export function createFastTables(
       if (filter === undefined) return undefined;
       const isFirst = lists.every((list) => list.findLastIndex(({ counter }) => counter === filter.counter) <= 0);
       // Each chain has an instance of its own, so two chains would allow twice the rate.
-      return { filter, isUsed: isFirst && !filter.except && secondChainOf(key, sources) === undefined };
+      const hasOneChain = !mayGetCopy(key) && secondChainOf(key, sources) === undefined;
+      return { filter, isUsed: isFirst && !filter.except && hasOneChain };
     },
   });
   return { routeTables, chainLimits };

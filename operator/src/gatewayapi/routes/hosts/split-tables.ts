@@ -34,6 +34,7 @@ type Sources = ChainSources &
 
 /** What the HTTPS listeners say of a route table. */
 export type HttpsTables = {
+  /** Whether its listener has an exact hostname. Copies do not count, since other namespaces can cause them. */
   readonly isOfOneHost: (table: string) => boolean;
   /** Whether its listener keeps a host from another team's wildcard, by a filter chain for that host. */
   readonly hasCopy: (table: string) => boolean;
@@ -44,7 +45,7 @@ export function createHttpsTables(graph: Graph, listenerGroups: GatewaySide["lis
     listeners.flatMap(({ protocol, hostname = "*", routeTable, isCopy, programmable }) =>
       protocol === HTTPSProtocolType && routeTable !== undefined
         ? [
-            ...(isInEveryPart(hostname) ? [] : [`host ${routeTable}`]),
+            ...(isInEveryPart(hostname) || isCopy ? [] : [`host ${routeTable}`]),
             ...(isCopy && programmable ? [`copy ${routeTable}`] : []),
           ]
         : [],
