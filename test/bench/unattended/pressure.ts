@@ -69,23 +69,22 @@ const crowds: Readonly<Record<string, Crowd>> = {
 /** Returns the peaks of the kernel's buffers, and of their sum with Envoy's resident memory. */
 async function watchMemory({ pid, socketMiB, tellCgroup }: Production, goesOn: () => boolean) {
   let [sockets, sumPeak, socketPeak] = [0, 0, 0];
-  // Listing the sockets starts a process, which stalls the crowd. So that is rare while they hold nothing.
-  async function watchSockets(): Promise<void> {
-    for (; goesOn(); await sleep(sockets < 1 ? 250 : 20)) {
-      const { clients, backend } = await socketMiB();
-      sockets = clients + backend;
-      socketPeak = Math.max(socketPeak, sockets);
-    }
+  async function repeat(pauseMs: () => number, look: () => Promise<void>): Promise<void> {
+    for (; goesOn(); await sleep(pauseMs())) await look();
   }
-  // The heap can grow by over 100 MiB during one listing of the sockets, so it has its own loop.
-  async function watchHeap(): Promise<void> {
-    for (; goesOn(); await sleep(5)) {
-      const sum = sockets + (await memory(pid)).residentMiB;
-      await tellCgroup(sum);
-      sumPeak = Math.max(sumPeak, sum);
-    }
+  async function lookAtSockets(): Promise<void> {
+    const { clients, backend } = await socketMiB();
+    sockets = clients + backend;
+    socketPeak = Math.max(socketPeak, sockets);
   }
-  await Promise.all([watchSockets(), watchHeap()]);
+  async function lookAtHeap(): Promise<void> {
+    const sum = sockets + (await memory(pid)).residentMiB;
+    await tellCgroup(sum);
+    sumPeak = Math.max(sumPeak, sum);
+  }
+  // Listing the sockets starts a process, which stalls the crowd. So that is rare while they hold nothing. The heap can
+  // grow by over 100 MiB during one listing, so it does not wait for them.
+  await Promise.all([repeat(() => (sockets < 1 ? 250 : 20), lookAtSockets), repeat(() => 5, lookAtHeap)]);
   return { sumPeakMiB: Math.round(sumPeak), socketPeakMiB: Math.round(socketPeak) };
 }
 

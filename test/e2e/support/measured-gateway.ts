@@ -5,6 +5,7 @@ import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { latestDefaults } from "@gatewright/crd-types/internal";
 import { until } from "../../lab/testing/until.ts";
 import { type ControlPlane, type DataPlaneOptions, startControlPlane, startDataPlane } from "./control-plane.ts";
 
@@ -19,7 +20,7 @@ export type MeasuredGateway = {
 export const classWithDefaults = (settings: object = {}): string => `
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
-metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "0.7"}}
+metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "${latestDefaults}"}}
 spec:
   controllerName: gatewright.dev/gateway-controller
   parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}
