@@ -137,7 +137,7 @@ const addon = <Name extends string>(name: Name) => ({
   package: `./${name}`,
   own: true as const,
   flags: ["-ldflags=-s -w"],
-  environment: go126,
+  environment: goEnvironment,
   coldMinutes: 4,
 });
 
