@@ -57,16 +57,19 @@ export function describeQuiet(lab: () => FaultLab): void {
 
   it("writes nothing and sends nothing while nothing happens", async () => {
     const before = await rest();
-    const [pushes, writes, { methods }] = [await sent(), await written(), await lab().command()];
+    const [pushes, writes] = [await sent(), await written()];
+    const startMs = performance.now();
+    const { methods } = await lab().command();
     await idle();
     assert.deepEqual(await versions(), before);
     assert.equal(await sent(), pushes);
     assert.equal(await written(), writes);
     const { methods: later } = await lab().command();
-    // The Lease alone, by PUT.
+    // The Leases alone, by PUT. On a busy machine the readings above add seconds, in which the renewals go on.
+    const seconds = (performance.now() - startMs) / 1000;
     for (const method of ["POST", "PATCH", "DELETE"]) assert.equal(later[method], methods[method], method);
     const renewals = (later["PUT"] ?? 0) - (methods["PUT"] ?? 0);
-    assert.ok(renewals > 10 && renewals < 60, `${renewals} renewals`);
+    assert.ok(renewals > 10 && renewals < seconds, `${renewals} renewals in ${seconds} s`);
   });
 
   it("writes nothing and resends nothing when all operators restart", async () => {
