@@ -24,8 +24,8 @@ export const environment: Readonly<Record<string, string>> = {
   // The cache is in /tmp, which is usually a writable mount, while the root file system may be read-only.
   GATEWRIGHT_CACHE: "/tmp/gatewright",
   // `--max-semi-space-size` (in MiB) keeps V8's young generation small. By default it grows with the available
-  // memory, up to 128 MiB, and all of it stays resident. 16 would take about 30 MiB more, and save a fifth of the CPU of a
-  // start with 10,000 routes.
+  // memory, up to 128 MiB, and all of it stays resident. With 10,000 routes, the value 16 would save a fifth of the
+  // start's CPU, and take about 30 MiB more.
   // The second flag lets the heap take 80 % of the container's limit. By default V8 gives up at half of it.
   NODE_OPTIONS: "--max-semi-space-size=4 --max-old-space-size-percentage=80",
 };

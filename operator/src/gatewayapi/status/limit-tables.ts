@@ -69,7 +69,7 @@ export function createLimitTables(graph: Graph, sources: StatusSources): (gatewa
     compute: (_, key) => {
       const table: Described = JSON.parse(key);
       const { gateway, filter, name, clients, rawClients, smallKey, inChainsOf } = table;
-      // There, a limit has one table as large as a pool, and shares none with other limits.
+      // A limit in the chain has one table as large as a pool, and does not share it with other limits.
       if (isInChain(table))
         return { gateway, filter, name: "given chain", bytes: backstopBuckets.perPool * memoryCosts.limitedClient };
       const count = smallKey && smallLimitTables?.get(smallKey) ? backstopBuckets.smallTable : clients;

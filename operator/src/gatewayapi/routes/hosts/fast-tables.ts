@@ -31,7 +31,7 @@ export function createFastTables(
   const ownListenersOf = (table: string) =>
     listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
     [];
-  /** Whether a ListenerSet can cause a second chain at any time, which keeps an owned host from its wildcard. */
+  /** Whether another team's wildcard listener could give the table a second chain, for a host that has an owner. */
   const mayGetCopy = (table: string) =>
     parseRouteTableKey(table).httpsListener !== undefined &&
     shares.hasOwners(gatewayAt(table)) &&
