@@ -57,7 +57,7 @@ function describeGuides(): void {
     ["go", "filter.go", 'return stream.Respond(403, "who are you?\\n")', 'panic("no")'],
     ["rust", "src/lib.rs", 'return Status::Respond(403, "who are you?\\n".into())', 'panic!("no")'],
   ] as const)
-    it(`a panic in ${language} answers 500`, async () => {
+    it(`a panic in ${language} returns 500`, async () => {
       if (language === "rust") needProgram("cargo");
       shell(`gatewright module init panic-${language} --language ${language}`);
       await edit(`panic-${language}/${file}`, from, to);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { pause } from "../../operator/src/core/lib/index.ts";
+import { sleep } from "../../operator/src/core/lib/index.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { type ExtendedGateway, startExtendedGateway } from "../e2e/support/extensions.ts";
 import { addresses } from "../lab/index.ts";
@@ -221,7 +221,7 @@ function describeFailures(): void {
         const polling = { goesOn: before !== undefined };
         const stop = () => void (polling.goesOn = false);
         said.then(stop, stop);
-        while (polling.goesOn) await site.greeting("/").then(() => pause(200));
+        while (polling.goesOn) await site.greeting("/").then(() => sleep(200));
         const message = await said;
         const seconds = (performance.now() - startMs) / 1000;
         await greets(site, "good");

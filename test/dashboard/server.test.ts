@@ -80,7 +80,7 @@ describe("the dashboard's server in standalone mode", function () {
     "a WebSocket": [405, { headers: { connection: "upgrade", upgrade: "websocket" } }],
   };
   for (const [what, [status, options]] of Object.entries(refusals))
-    it(`answers ${status} to ${what}`, async () => {
+    it(`returns ${status} to ${what}`, async () => {
       for (const path of [
         "/api/stream",
         "/x/../api/envoys",

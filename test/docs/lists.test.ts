@@ -51,10 +51,10 @@ function reasonsIn(sources: string): string[] {
   return [
     ...found(assigned.join("\n"), /"([A-Z]\w+)"/g),
     ...found(sources, new RegExp(String.raw`\b(?:${takeReasonFirst})\(\s*"([A-Z]\w+)"`, "g")),
-    ...found(sources, /\b(?:isTrue|repeats)\(\s*[\w"]+,\s*"(\w+)"/g),
+    ...found(sources, /\b(?:trueCondition|summaryCondition)\(\s*[\w"]+,\s*"(\w+)"/g),
     ...found(sources, /\b([A-Z]\w*Reason[A-Z]\w+)/g).map((name) => apiConstants.get(name) ?? name),
     ...[...sources.matchAll(/^(?:export )?const (\w+) = "([A-Z]\w+)";/gm)].flatMap(([, name = "", value = ""]) =>
-      new RegExp(String.raw`(?:reason(?::| ===) (?:.* : )?|isNot\(|repeats\("\w+", )${name}\b`).test(sources)
+      new RegExp(String.raw`(?:reason(?::| ===) (?:.* : )?|isNot\(|summaryCondition\("\w+", )${name}\b`).test(sources)
         ? value
         : [],
     ),

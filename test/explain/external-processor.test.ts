@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { allowingClass } from "../e2e/support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
@@ -41,7 +41,7 @@ describe("externalProcessor", () => {
   it("is validated by the webhook", () => {
     const fieldsOf = (more: object) =>
       parseManifests(filter(more)).flatMap((object) =>
-        validate(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
+        validateChange(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
           ({ field }) => field,
         ),
       );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
 import { run } from "./support/command.ts";
@@ -42,7 +42,7 @@ describe("an HTTPFilter on a Gateway", () => {
   it("is admitted by the webhook, unless its form is only for rules", () => {
     const problemsOf = (spec: object) =>
       parseManifests(guard(spec)).flatMap((object) => {
-        const { problems, warnings } = validate(toChange(object), {
+        const { problems, warnings } = validateChange(toChange(object), {
           rootNamespace: "",
           otherRoots: [],
           chainFilters: [],

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
@@ -57,7 +57,7 @@ describe("an HTTPFilter with oidc", () => {
 
   it("is invalid without a client ID, even where no schema has checked that", () => {
     const change = toChange({ ...parseManifests(login())[0]!, spec: { oidc: { issuer: oidc.issuer } } });
-    const { problems } = validate(change, { rootNamespace: "", otherRoots: [], chainFilters: [] });
+    const { problems } = validateChange(change, { rootNamespace: "", otherRoots: [], chainFilters: [] });
     assert.deepEqual(
       problems.map(({ field }) => field),
       ["spec.oidc.clientID"],
@@ -105,7 +105,7 @@ describe("an HTTPFilter with oidc", () => {
   it("is validated by the webhook", () => {
     const fieldsWrongIn = (more: object) =>
       parseManifests(login(more)).flatMap((object) =>
-        validate(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
+        validateChange(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems.map(
           ({ field }) => field,
         ),
       );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
 import { run } from "./support/command.ts";
@@ -32,7 +32,8 @@ describe("a globalRateLimit", () => {
     const problemsOf = (more: object) =>
       parseManifests(limit(more))
         .flatMap(
-          (object) => validate(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems,
+          (object) =>
+            validateChange(toChange(object), { rootNamespace: "", otherRoots: [], chainFilters: [] }).problems,
         )
         .map(({ message }) => message);
     assert.deepEqual(problemsOf({}), []);

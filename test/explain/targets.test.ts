@@ -1,7 +1,7 @@
 // What `explain`, `check` and the webhook say of routes as targets, of selectors and of exceptions.
 import assert from "node:assert/strict";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { parseManifests, toChange } from "../support/translation.ts";
@@ -30,7 +30,7 @@ async function check(spec: object): Promise<string> {
 function webhook(spec: object) {
   const [filter] = parseManifests(manifest("HTTPFilter", "team-a/guard", spec));
   assert.ok(filter);
-  return validate(toChange(filter), { rootNamespace: "gatewright-system", otherRoots: [], chainFilters: [] });
+  return validateChange(toChange(filter), { rootNamespace: "gatewright-system", otherRoots: [], chainFilters: [] });
 }
 
 describe("an HTTPFilter that targets a route", () => {

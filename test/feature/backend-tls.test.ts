@@ -144,7 +144,7 @@ describe("BackendTLSPolicy, with real traffic", function () {
   });
 
   for (const [name, { status }] of Object.entries(cases))
-    it(`answers ${status} for ${name}`, async () => {
+    it(`returns ${status} for ${name}`, async () => {
       const answer = await send({ port: gateway.portOf(80), host: `${name}.test` }, "/");
       assert.equal(answer.status, status, answer.body);
       if (status === 200) assert.equal(answer.body, name === "san" ? "sni.example.com" : "backend.example.com");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
-import { validate } from "../../operator/src/serve/admission/validators.ts";
+import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { checkExtension, createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { filterRef, headerCredential, route, secret, servicePolicy } from "../e2e/support/backend-gateway.ts";
 import { allowingClass } from "../e2e/support/filters.ts";
@@ -165,7 +165,9 @@ describe("check of standbys and credentials", () => {
 describe("the webhook and backendCredential", () => {
   const problemsOf = (filter: object) =>
     parseManifests(asYaml([filter]))
-      .flatMap((object) => validate(toChange(object), { rootNamespace, otherRoots: [], chainFilters: [] }).problems)
+      .flatMap(
+        (object) => validateChange(toChange(object), { rootNamespace, otherRoots: [], chainFilters: [] }).problems,
+      )
       .map(({ field, message }) => `${field}: ${message}`)
       .join();
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { configurationOf, nodesConfiguration, parseUseKey } from "../../operator/src/core/ir/index.ts";
 import { createTranslation, type MeshNodes } from "../../operator/src/gatewayapi/index.ts";
-import { checkExtension, createXdsTables, resourceTypes } from "../../operator/src/xds/index.ts";
+import { checkExtension, createXdsTables, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import type { StatusCondition } from "../support/translation-dump.ts";
 import { admit, controllerName, createWorld, rootNamespace as namespace } from "../support/translation.ts";
@@ -154,7 +154,7 @@ function open(world: World) {
     ...(world.envoy === "ready" ? [configurationOf(`${namespace}/gw`)] : []),
     ...(world.mesh !== "off" && world.mesh.kind === "some" ? [nodesConfiguration] : []),
   ];
-  const applying = resourceTypes.flatMap((type) =>
+  const applying = xdsResourceTypes.flatMap((type) =>
     [...opened.xds[type].keys()]
       .filter((key) => Buffer.from(opened.xds[type].get(key)?.body ?? []).includes(mark))
       .map((key) => parseUseKey(key).proxy),

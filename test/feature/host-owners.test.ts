@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { createTranslation, validateMeshConfig } from "../../operator/src/gatewayapi/index.ts";
-import { createMemory } from "../../operator/src/serve/reconcile/memory.ts";
+import { createLastKnownGoodStore } from "../../operator/src/serve/reconcile/last-known-good.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import {
   basicsOf,
@@ -30,7 +30,7 @@ const basics = [platform, "shop", "blog", "pay"].flatMap((team) => basicsOf(team
 
 function openWorld(ofClass: readonly HostOwner[] | undefined, ofGateway?: readonly HostOwner[]) {
   const world = createWorld((graph, inputs) => {
-    const memory = createMemory(graph);
+    const memory = createLastKnownGoodStore(graph);
     const translation = createTranslation(graph, { ...inputs, checkExtension, memory: memory.table });
     return { ...translation, remember: memory.follow(inputs.store, translation) };
   });

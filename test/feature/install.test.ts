@@ -11,7 +11,7 @@ import {
 } from "@gatewright/charts";
 import { kinds } from "@gatewright/crd-types";
 import { Testing } from "cdk8s";
-import { configurationName, service } from "../../operator/src/serve/admission/index.ts";
+import { configurationName, webhookService } from "../../operator/src/serve/admission/index.ts";
 import type { DesiredStatus } from "../../operator/src/gatewayapi/index.ts";
 import { infraKinds } from "../../operator/src/cluster/infra/index.ts";
 import { storedKinds } from "../../operator/src/core/store/index.ts";
@@ -159,7 +159,7 @@ describe("the installer", () => {
       ofWebhooks.map(({ resourceNames }) => resourceNames),
       [[name]],
     );
-    const { name: serviceName, port, portName } = service;
+    const { name: serviceName, port, portName } = webhookService;
     const found = synth(Operator, options).find(({ kind }) => kind === "Service");
     assert.equal(found?.metadata.name, serviceName);
     assert.ok(found.spec?.ports?.some((each) => each.name === portName && each.port === port));

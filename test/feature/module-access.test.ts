@@ -7,12 +7,12 @@ import { createManualClock } from "../../operator/src/serve/ads/testing/manual-c
 import { until } from "../../operator/src/serve/ads/testing/until.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import {
+  assignmentsMethod,
   cachePath,
   createDelivery,
-  encodeReport,
+  encodeAgentReport,
   getFromMirror,
   type OperatorAccess,
-  assignmentsMethod,
 } from "../../operator/src/serve/delivery/index.ts";
 import { isReplicaCertificate } from "../../operator/src/cluster/identity/index.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
@@ -88,7 +88,7 @@ describe("Access to the operator's modules", function () {
     const client = connectToOperator(await accessOf(certificate), answer.resolve);
     client
       .open(assignmentsMethod, (message) => answer.resolve(message.toString()))
-      .write(encodeReport({ nodeId: "pod", nodeCluster, envoyVersion: "1.40", failures: [] }));
+      .write(encodeAgentReport({ nodeId: "pod", nodeCluster, envoyVersion: "1.40", failures: [] }));
     return answer.promise.finally(client.close);
   }
 

@@ -4,13 +4,13 @@ import { X509Certificate } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import { createAuthority, validityFrom } from "../../operator/src/cluster/identity/index.ts";
-import { tellLeavingPorts } from "../../operator/src/commands/operator/leaving-events.ts";
+import { reportLeavingPorts } from "../../operator/src/commands/operator/leaving-events.ts";
 import { type EnrolmentStep, filtersOfRoute, type NodeReport } from "../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { createIssuedKeys } from "../../operator/src/mesh/keys/index.ts";
 import type { OwnSecrets } from "../../operator/src/serve/ads/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
-import { checkExtension, resourceTypes, staticConfig } from "../../operator/src/xds/index.ts";
+import { checkExtension, staticConfig, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
 import {
@@ -98,7 +98,7 @@ describe("a ServicePolicy with mtls", () => {
     );
 
   const versions = () =>
-    resourceTypes.flatMap((type) =>
+    xdsResourceTypes.flatMap((type) =>
       [...reconciler.xds[type].keys()]
         .toSorted()
         .map((key) => `${type} ${key} ${reconciler.xds[type].get(key)?.version}`),
@@ -507,7 +507,7 @@ describe("a ServicePolicy with mtls", () => {
       await start(slice("cart"), enrol("cart"));
       const told: string[] = [];
       reconciler.onRound(
-        tellLeavingPorts(reconciler, {
+        reportLeavingPorts(reconciler, {
           tell: ({ key }, { reason, note }) => note.includes("port 80") && told.push(`${key} ${reason}`),
         }),
       );

@@ -27,9 +27,9 @@ import {
   type NodeAuthorizer,
 } from "../../operator/src/mesh/node-identity/kubernetes/index.ts";
 import { type AdsServer, createAdsServer } from "../../operator/src/serve/ads/index.ts";
-import { traits } from "../../operator/src/serve/ads/resource-types.ts";
+import { typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
 import { createManualClock } from "../../operator/src/serve/ads/testing/index.ts";
-import { decodeResponse, encodeRequest, Wire } from "../../operator/src/serve/ads/testing/wire.ts";
+import { decodeWireResponse, encodeRequest, Wire } from "../../operator/src/serve/ads/testing/wire.ts";
 import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { adsIdentityFiles, buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
 import { until } from "../lab/testing/until.ts";
@@ -211,7 +211,7 @@ describe("a node's identity", function () {
     const security = credentials.createSsl(authorities, pair, pair, { checkServerIdentity: () => undefined });
     const [given, denied]: [string[], string[]] = [[], []];
     const request = {
-      typeUrl: traits.secret.typeUrl,
+      typeUrl: typeTraits.secret.typeUrl,
       subscribe: [],
       unsubscribe: [],
       initialVersions: new Map(),
@@ -219,7 +219,7 @@ describe("a node's identity", function () {
       error: undefined,
     };
     const onData = (bytes: Buffer) => {
-      const { resources, removed, nonce } = decodeResponse("delta", bytes);
+      const { resources, removed, nonce } = decodeWireResponse("delta", bytes);
       given.push(...resources.map(({ name }) => name));
       denied.push(...removed);
       wire.call.write(encodeRequest({ ...request, nonce }, undefined));

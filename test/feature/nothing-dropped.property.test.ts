@@ -5,7 +5,7 @@ import { formatPath, type Path, validate } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
-import { resourceTypes } from "../../operator/src/xds/index.ts";
+import { xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { eventsForStatusChange } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { isFields } from "../../operator/src/core/lib/index.ts";
@@ -235,7 +235,7 @@ describe("Each field of the API", () => {
         if (readObjects(object).problems.length > 0) return undefined;
         cluster.write(object);
         const text = JSON.stringify([
-          resourceTypes.map((type) => dumpTable(cluster.xds[type], ({ version }) => version)),
+          xdsResourceTypes.map((type) => dumpTable(cluster.xds[type], ({ version }) => version)),
           dumpTable(cluster.statuses, ({ status }) => status),
           dumpTable(cluster.mesh),
           cluster.databaseOrders && dumpTable(cluster.databaseOrders),

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createAdsServer } from "../../operator/src/compat/ads.ts";
 import { createReconciler, type Publisher } from "../../operator/src/compat/reconcile.ts";
-import { type Amendment, type EnvoyLocation, silentLogger } from "../../operator/src/core/lib/index.ts";
+import { type EnvoyLocation, type ResourceSuffix, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { makeResource } from "../../operator/src/serve/ads/testing/content.ts";
 import { FakeEnvoy } from "../../operator/src/serve/ads/testing/fake-envoy.ts";
 import { set } from "../../operator/src/serve/ads/testing/scripted.ts";
@@ -23,7 +23,7 @@ endpoints: [{ addresses: [10.1.0.9], nodeName: one, zone: east, targetRef: { nam
 describe("the released ways to adapt a resource", () => {
   it("tell a program's own publisher the locations and amendments, even if it is frozen", async () => {
     const locations = new Map<string, EnvoyLocation | undefined>();
-    const amended = new Map<string, readonly Amendment[]>();
+    const amended = new Map<string, readonly ResourceSuffix[]>();
     const nothing = () => undefined;
     const reconciler = createReconciler({
       logger: silentLogger,

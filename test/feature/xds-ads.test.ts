@@ -278,7 +278,7 @@ describe("xDS over ADS, with real traffic", function () {
     client.destroy();
   });
 
-  it("answers 503 while a backend has no addresses, and serves as soon as it has some", async () => {
+  it("returns 503 while a backend has no addresses, and serves as soon as it has some", async () => {
     const without = base.endpoints.map((entry) =>
       entry.cluster === "team-a/one|80" ? { ...entry, addresses: [] } : entry,
     );

@@ -265,7 +265,7 @@ describe("xDS, with real traffic", function () {
     assert.equal((await get("/v1")).echo?.headers["x-forwarded-host"], undefined);
   });
 
-  it("answers 500 for the share of backends that fail, and shares the rest evenly", async () => {
+  it("returns 500 for the share of backends that fail, and shares the rest evenly", async () => {
     const counts = new Map<string, number>();
     const total = 600;
     for (let batch = 0; batch < total / 20; batch++) {
@@ -284,7 +284,7 @@ describe("xDS, with real traffic", function () {
     assert.ok(isNear(counts.get("two"), 0.25), `two: ${counts.get("two")}`);
   });
 
-  it("answers 500 where a cluster is not there", async () => {
+  it("returns 500 where a cluster is not there", async () => {
     assert.equal((await get("/missing-cluster")).status, 500);
   });
 

@@ -7,7 +7,7 @@ import { Sensitive } from "../../operator/src/core/lib/index.ts";
 import { typedFormFields } from "../../operator/src/filters/index.ts";
 import { builtInFields } from "../../operator/src/gatewayapi/filters/built-in.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
-import { checkExtension, createXdsTables, dumpByType, resourceTypes } from "../../operator/src/xds/index.ts";
+import { checkExtension, createXdsTables, dumpByType, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { sharedEntries } from "../../operator/src/xds/filters/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { checkGolden, checkOrphans, goldenCases, parseDocuments } from "../support/golden.ts";
@@ -51,7 +51,7 @@ function translate(objects: readonly object[], ...specs: readonly object[]) {
     .toSorted()
     .flatMap((key) => [...conditionsIn(statuses.get(key) ?? assert.fail())])
     .map(([place, { type, status, reason, message }]) => [`${place} ${type}`, `${status} ${reason} ${message}`.trim()]);
-  const resources = resourceTypes.flatMap((type) =>
+  const resources = xdsResourceTypes.flatMap((type) =>
     dumpByType(tables, "shop/web", type).map(({ name, ...rest }) => [
       `${type} ${(name ?? rest["cluster_name"]) as string}`,
       // xds.test.ts pins the content of these large entries.

@@ -7,8 +7,8 @@ import {
   createXdsTables,
   dumpByType,
   type ResourceType,
-  resourceTypes,
   staticConfig,
+  xdsResourceTypes,
   type XdsTables,
 } from "../../operator/src/xds/index.ts";
 import { sharedEntries } from "../../operator/src/xds/filters/index.ts";
@@ -60,7 +60,7 @@ describe("golden: xds", function () {
 
   for (const { name, input } of cases) {
     it(name, () => {
-      const { show = resourceTypes, ir } = input;
+      const { show = xdsResourceTypes, ir } = input;
       // The write timeout is a socket option that other systems lack.
       if (process.platform !== "linux" && JSON.stringify(ir).includes('"writeTimeoutMs"')) skipWithout("Linux");
       const tables = build(ir);

@@ -711,7 +711,7 @@ describe("diff, for other spellings of a request", () => {
     ]);
   });
 
-  it("tells of the 400 of a rewrite", () => {
+  it("reports the 400 of a rewrite", () => {
     const later = guardedBy({ pathRewrite: { pattern: "^/img(.*)", replacement: "/thumbs/$1" } });
     assert.match(JSON.stringify(diffOf(site(rule("/")), later)), /400 if the new path has a dot segment/);
   });

@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
-import { covers } from "../../operator/src/gatewayapi/index.ts";
-import { deriveChanges, holds, type ListenerHost } from "../../operator/src/inspect/request-classes/index.ts";
+import { coversHostname } from "../../operator/src/gatewayapi/index.ts";
+import { deriveChanges, holdsForSample, type ListenerHost } from "../../operator/src/inspect/request-classes/index.ts";
 import { diff, type DiffChange } from "../../operator/src/inspect/review/index.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
@@ -78,7 +78,8 @@ async function send(commands: readonly string[], port: number): Promise<readonly
 }
 
 const isAt = ({ host, hosts }: ListenerHost, name: string): boolean =>
-  covers(host, name) && ![...hosts].some((other) => other !== host && covers(host, other) && covers(other, name));
+  coversHostname(host, name) &&
+  ![...hosts].some((other) => other !== host && coversHostname(host, other) && coversHostname(other, name));
 
 const sampleOf = ({ host, domain, path, method, headers, query, from }: Request) =>
   new Map<string, readonly string[]>([
@@ -92,7 +93,7 @@ const sampleOf = ({ host, domain, path, method, headers, query, from }: Request)
 /** Whether the printed URL of a class has the request. */
 function isPrinted({ url, pathType }: DiffChange, request: Request): boolean {
   const [, host = "", path = ""] = /^http:\/\/([^:]+):\d+(.*)$/.exec(url) ?? [];
-  if (!covers(host, `${request.host}.${request.domain}`)) return false;
+  if (!coversHostname(host, `${request.host}.${request.domain}`)) return false;
   if (pathType === "RegularExpression") return new RegExp(`^/?(?:${path.slice(1)})$`).test(request.path);
   return path === request.path || (pathType === "PathPrefix" && request.path.startsWith(path.replace(/\/?$/, "/")));
 }
@@ -179,7 +180,7 @@ describe(`diff against a real Envoy (seed ${seed})`, function () {
     const isReported = (request: Request) =>
       classes.some(
         ({ listenerHost, when }) =>
-          isAt(listenerHost, `${request.host}.${request.domain}`) && holds(when, sampleOf(request)),
+          isAt(listenerHost, `${request.host}.${request.domain}`) && holdsForSample(when, sampleOf(request)),
       ) &&
       (request.path.includes(";") || changes.some((change) => isPrinted(change, request)));
     const pairOf = (text: string) => pairs[Number(/\bp(\d+)\.io/.exec(text)?.[1])];

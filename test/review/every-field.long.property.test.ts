@@ -10,7 +10,7 @@ import {
   sourceFromInputs,
   translateVersions,
 } from "../../operator/src/inspect/review/index.ts";
-import { resourceTypes } from "../../operator/src/xds/index.ts";
+import { xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { allFeatures, diceOf, featuresOf } from "../e2e/support/features.ts";
 import { randomFrom } from "../e2e/support/tenant-objects.ts";
@@ -142,7 +142,7 @@ function* editsOf(value: unknown, other: unknown, field: string): Generator<Edit
 }
 
 const sentIn = ({ configuration: { xds } }: ReviewVersion) =>
-  resourceTypes.flatMap((type) => [...xds[type].keys()].toSorted().map((key) => [key, xds[type].get(key)?.version]));
+  xdsResourceTypes.flatMap((type) => [...xds[type].keys()].toSorted().map((key) => [key, xds[type].get(key)?.version]));
 
 const sourceOf = (values: readonly object[]) =>
   sourceFromInputs([{ name: "a", values: JSON.parse(JSON.stringify(values)) }]);

@@ -11,9 +11,9 @@ import {
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
-import { perType, type ResourceType, traits } from "../../operator/src/serve/ads/resource-types.ts";
-import { methodPaths } from "../../operator/src/serve/ads/service.ts";
-import { decodeResponse } from "../../operator/src/serve/ads/testing/wire.ts";
+import { perType, type ResourceType, typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
+import { methodPaths } from "../../operator/src/serve/ads/request.ts";
+import { decodeWireResponse } from "../../operator/src/serve/ads/testing/wire.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
 import type { Network } from "./network.ts";
 import { call, type Replica } from "./ports.ts";
@@ -89,8 +89,8 @@ export class SimulatedEnvoy {
   }
 
   #receive(message: Buffer): void {
-    const { type, nonce, resources, removed } = decodeResponse("delta", message);
-    const { wildcard, typeUrl } = traits[type];
+    const { type, nonce, resources, removed } = decodeWireResponse("delta", message);
+    const { wildcard, typeUrl } = typeTraits[type];
     // Envoy keeps a resource of another type until nothing refers to it.
     if (wildcard) for (const name of removed) this.#held[type].delete(name);
     for (const { name, version, body } of resources) {
@@ -108,7 +108,7 @@ export class SimulatedEnvoy {
       (each) => each.references,
     );
     for (const type of asked) {
-      const { wildcard, typeUrl } = traits[type];
+      const { wildcard, typeUrl } = typeTraits[type];
       if (type === "virtualHost" && this.#held.route.size === 0) continue;
       const wanted = new Set(references.flatMap(([of, name]) => (of === type ? [name] : [])));
       const before = this.#subscribed.get(type);

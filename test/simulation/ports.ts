@@ -5,15 +5,15 @@ import type { Http2Session } from "node:http2";
 import type { PeerCertificate } from "node:tls";
 import type * as kubernetes from "../../operator/src/cluster/kubernetes/connect.ts";
 import type * as peers from "../../operator/src/commands/operator/peer-view.ts";
-import { viewMethod } from "../../operator/src/commands/operator/view-service.ts";
+import { viewMethod } from "../../operator/src/commands/operator/peer-view.ts";
 import type * as endpoints from "../../operator/src/core/telemetry/endpoints.ts";
-import type { HealthCheck } from "../../operator/src/core/telemetry/health.ts";
-import type { Call } from "../../operator/src/serve/ads/grpc/call.ts";
+import type { ReadinessCheck } from "../../operator/src/core/telemetry/health.ts";
+import type { GrpcCall } from "../../operator/src/serve/ads/grpc/call.ts";
 import type { TlsCredentials } from "../../operator/src/serve/ads/grpc/credentials.ts";
 import { unframeMessage } from "../../operator/src/serve/ads/grpc/framing.ts";
 import { keepAlive, silenceOf } from "../../operator/src/serve/ads/grpc/keepalive.ts";
 import type * as grpc from "../../operator/src/serve/ads/grpc/server.ts";
-import { type Status, status } from "../../operator/src/serve/ads/grpc/status.ts";
+import { grpcStatus, type GrpcStatus } from "../../operator/src/serve/ads/grpc/status.ts";
 import type { SimulatedApiServer } from "./api-server.ts";
 import type { Network } from "./network.ts";
 import { after, currentHost, type Host, now } from "./time.ts";
@@ -27,7 +27,7 @@ export type Replica = Host & {
     readonly choose: () => Replica | undefined;
   };
   certificate?: Promise<PeerCertificate>;
-  checks?: readonly HealthCheck[];
+  checks?: readonly ReadinessCheck[];
   grpc?: grpc.GrpcServerOptions;
   credentials?: TlsCredentials | undefined;
 };
@@ -65,7 +65,7 @@ export const askPeer: typeof peers.askPeer = async (_, identity) => {
   if (server === undefined) return false;
   const { promise, resolve } = Promise.withResolvers<boolean>();
   after(3_000, () => resolve(false));
-  const onEnd = (code?: Status) => resolve(code === status.ok);
+  const onEnd = (code?: GrpcStatus) => resolve(code === grpcStatus.ok);
   const caller = { host, certificate, patienceMs: pingMs, onMessage: () => undefined, onEnd };
   call(host.cluster.network, caller, server, viewMethod)(Buffer.of());
   return await promise;
@@ -80,7 +80,7 @@ export type Caller = {
   readonly patienceMs: number;
   readonly onMessage: (message: Buffer) => void;
   /** Gets the status with which the server has ended the call, if it has. */
-  readonly onEnd: (code?: Status) => void;
+  readonly onEnd: (code?: GrpcStatus) => void;
 };
 
 const pingMs = 5_000;
@@ -97,13 +97,13 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
     handlers = undefined;
     ended?.onEnd(reason);
   };
-  const endAtCaller = (code?: Status) => {
+  const endAtCaller = (code?: GrpcStatus) => {
     if (isOver) return;
     isOver = true;
     up.send(() => endAtServer("the connection was reset"));
     caller.onEnd(code);
   };
-  const end = (reason: string, code?: Status) => {
+  const end = (reason: string, code?: GrpcStatus) => {
     endAtServer(reason);
     down.send(() => endAtCaller(code));
   };
@@ -122,7 +122,7 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
     ping: (onAnswer: (error: null) => void) => down.send(() => up.send(() => onAnswer(null))),
     destroy: () => end("no answer to a ping"),
   } as unknown as Http2Session;
-  const atServer: Call = {
+  const atServer: GrpcCall = {
     peer: () => ({ address: `${caller.host.address}:40000`, certificate: caller.certificate }),
     send: (framed, onTaken) => {
       if (handlers === undefined) return;

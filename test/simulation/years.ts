@@ -2,7 +2,7 @@
 // has issued is valid.
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
-import { certificatesIn } from "../../operator/src/core/lib/index.ts";
+import { splitCertificates } from "../../operator/src/core/lib/index.ts";
 import { Cluster, workload } from "./cluster.ts";
 import { systemNamespace } from "./objects.ts";
 import { step } from "./plan.ts";
@@ -141,6 +141,6 @@ function isAccepted(pem: string, bundle: string): boolean {
   const isValid = ({ validFromDate: from, validToDate: to }: X509Certificate) =>
     from.getTime() <= Date.now() && Date.now() < to.getTime();
   const leaf = new X509Certificate(pem);
-  const roots = certificatesIn(bundle).map((each) => new X509Certificate(each));
+  const roots = splitCertificates(bundle).map((each) => new X509Certificate(each));
   return isValid(leaf) && roots.some((root) => isValid(root) && leaf.checkIssued(root));
 }

@@ -2,7 +2,7 @@
 import { mock } from "node:test";
 import { RE2JS } from "re2js";
 import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
-import { checkExtension, createXdsTables, resourceTypes, type XdsTables } from "../../operator/src/xds/index.ts";
+import { checkExtension, createXdsTables, xdsResourceTypes, type XdsTables } from "../../operator/src/xds/index.ts";
 import { manifest } from "./manifest.ts";
 import { openCaseWith } from "./translation-case.ts";
 import { controllerName, type Manifest, rootNamespace, type World } from "./translation.ts";
@@ -61,7 +61,7 @@ export const openPipeline = (documents: readonly unknown[]): World<Translation &
   });
 
 export const bytesIn = (xds: XdsTables): number =>
-  resourceTypes
+  xdsResourceTypes
     .flatMap((type) => [...xds[type].keys()].map((key) => xds[type].get(key)?.body.length ?? 0))
     .reduce((sum, bytes) => sum + bytes, 0);
 

@@ -1,7 +1,7 @@
 // Finds out which fields of a MeshConfig a Gateway may set, by asking the code that decides it.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Path } from "@gatewright/crd-types/schema";
-import { ungrantedFields } from "../../operator/src/gatewayapi/gateway/host-access.ts";
+import { fieldsNeedingHostAccess } from "../../operator/src/gatewayapi/gateway/host-access.ts";
 import { deploymentOf } from "../../operator/src/gatewayapi/gateway/parameters.ts";
 import { classFieldsOf } from "../../operator/src/gatewayapi/mesh-config.ts";
 import { leavesOf, schemaAt, valuesOf } from "./fields.ts";
@@ -25,7 +25,9 @@ export function gatewaySettingsTable(): string {
   const ofClass = new Set(configs.flatMap(classFieldsOf));
   const all = Object.keys(schemaAt("MeshConfig", ["spec"]).properties ?? {}).map((name) => `spec.${name}`);
   const ungranted = (proxy: object) =>
-    configs.flatMap((config) => ungrantedFields(deploymentOf(config), "shop", { spec: { proxy } } as MeshConfig));
+    configs.flatMap((config) =>
+      fieldsNeedingHostAccess(deploymentOf(config), "shop", { spec: { proxy } } as MeshConfig),
+    );
   const always = ungranted({});
   const withRights = ungranted({ volumes: [] }).filter((field) => !always.includes(field));
   return `| a Gateway's own MeshConfig | fields |

@@ -1,7 +1,7 @@
 // One object of each kind that we translate, all in effect, read as the operator reads them from a cluster.
 import assert from "node:assert/strict";
 import { readClusterObject } from "../../operator/src/cluster/source/kubernetes/index.ts";
-import { type Change, isStoredKind, keyOf } from "../../operator/src/core/store/index.ts";
+import { type Change, isStoredKind, storeKeyOf } from "../../operator/src/core/store/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { explain, parseQuestion, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
@@ -151,7 +151,7 @@ spec:
 ${["app", "guarded", "pay", "tuned"].map((name) => service(name)).join("")}${service("far", "other")}${service("app", "gatewright-system")}
 `) as readonly Manifest[];
 
-export const nameOf = (object: Manifest): string => `${object.kind} ${keyOf(object)}`;
+export const nameOf = (object: Manifest): string => `${object.kind} ${storeKeyOf(object)}`;
 
 export function healthy(name: string): Manifest {
   const object = healthyObjects.find((each) => nameOf(each) === name);

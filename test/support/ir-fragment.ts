@@ -18,8 +18,8 @@ import {
   virtualHostKey,
 } from "../../operator/src/core/ir/index.ts";
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
-import { clusterNamesOf, serversAskedBy } from "../../operator/src/gatewayapi/routes/index.ts";
-import { deepEqual, type Graph, isFields, Sensitive, type Source } from "../../operator/src/core/lib/index.ts";
+import { clusterNamesOf, serversCalledBy } from "../../operator/src/gatewayapi/routes/index.ts";
+import { deepEqual, type Graph, isFields, Sensitive, type SourceTable } from "../../operator/src/core/lib/index.ts";
 import { protoRegistry } from "../../operator/src/core/proto/index.ts";
 
 /** The IR as plain lists, from which keys and uses are derived. */
@@ -85,7 +85,7 @@ export function createIrSources(graph: Graph): { readonly ir: Ir; readonly apply
   return { ir, apply };
 }
 
-function replace<V>(source: Source<V>, values: readonly V[] | undefined, keyOf: (value: V) => string): void {
+function replace<V>(source: SourceTable<V>, values: readonly V[] | undefined, keyOf: (value: V) => string): void {
   const wanted = new Map(values?.map((value) => [keyOf(value), value]));
   for (const key of Array.from(source.keys())) if (!wanted.has(key)) source.set(key, undefined);
   for (const [key, value] of wanted) source.set(key, value);
@@ -93,7 +93,7 @@ function replace<V>(source: Source<V>, values: readonly V[] | undefined, keyOf: 
 
 const clustersOf = ({ routes, filters = [] }: VirtualHost): readonly string[] => [
   ...routes.flatMap(clusterNamesOf),
-  ...serversAskedBy(filters),
+  ...serversCalledBy(filters),
 ];
 
 /** Converts a fragment from YAML, where private keys are plain strings and extension configurations are JSON with `@type`. */

@@ -7,7 +7,7 @@ import { type ClassFilters, createFilters } from "../../operator/src/gatewayapi/
 import type { MeshView } from "../../operator/src/gatewayapi/mesh/index.ts";
 import { createBackendTls } from "../../operator/src/gatewayapi/policies/index.ts";
 import { createGrants } from "../../operator/src/gatewayapi/refs/index.ts";
-import type { ExtensionCheck, Inputs, Rejection } from "../../operator/src/gatewayapi/inputs.ts";
+import type { ExtensionCheck, RejectedConfig, TranslationInputs } from "../../operator/src/gatewayapi/inputs.ts";
 import { createRouteObjects } from "../../operator/src/gatewayapi/route-objects.ts";
 import { createAuthorities } from "../../operator/src/gatewayapi/trust/index.ts";
 import { createRouteSide } from "../../operator/src/gatewayapi/translate-routes.ts";
@@ -89,8 +89,8 @@ export function createRouteFixture() {
   const attachments = graph.source<AttachmentView>("attachments");
   const reservedHosts = graph.source<ReadonlySet<string>>("reservedHosts");
   const misdirectedHosts = graph.source<ReadonlySet<string>>("misdirectedHosts");
-  const quarantine = graph.source<Rejection>("quarantine");
-  const inputs: Inputs = {
+  const quarantine = graph.source<RejectedConfig>("quarantine");
+  const inputs: TranslationInputs = {
     store,
     quarantine,
     checkExtension,

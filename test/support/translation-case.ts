@@ -1,8 +1,8 @@
 import type {
   Placement,
   ProxyState,
-  Rejection,
-  Settings,
+  RejectedConfig,
+  TranslationSettings,
   Unavailability,
 } from "../../operator/src/gatewayapi/inputs.ts";
 import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
@@ -11,7 +11,7 @@ import { admit, createWorld, type Manifest, placed, type World } from "./transla
 
 /** The options of a golden case, in a document of `kind: Case`. */
 export type CaseOptions = {
-  readonly settings?: Partial<Settings>;
+  readonly settings?: Partial<TranslationSettings>;
   /** Secrets whose certificates are made on the spot, and where they are served from. */
   readonly certificates?: readonly CaseCertificate[];
   /** Objects with certificates of authorities, made on the spot: `ConfigMap namespace/name`, `ClusterTrustBundle name`. */
@@ -27,9 +27,9 @@ export type CaseOptions = {
   /** By Gateway key; ready unless given. */
   readonly states?: Readonly<Record<string, ProxyState>>;
   /** By listener key. */
-  readonly refusedListeners?: Readonly<Record<string, Rejection>>;
+  readonly refusedListeners?: Readonly<Record<string, RejectedConfig>>;
   /** By quarantine key. */
-  readonly quarantine?: Readonly<Record<string, Rejection>>;
+  readonly quarantine?: Readonly<Record<string, RejectedConfig>>;
 };
 
 type CaseCertificate = {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
-import type { Placement, ProxyState, Rejection, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
+import type { Placement, ProxyState, RejectedConfig, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
 import type { Translation } from "../../operator/src/gatewayapi/index.ts";
-import type { Source } from "../../operator/src/core/lib/index.ts";
+import type { SourceTable } from "../../operator/src/core/lib/index.ts";
 import { makeCertificate } from "./certificates.ts";
 import {
   bundleRef,
@@ -21,7 +21,7 @@ export type Edit =
   | { readonly of: "object"; readonly kind: string; readonly key: string; readonly value: Manifest | undefined }
   | { readonly of: "placements"; readonly key: string; readonly value: Placement | undefined }
   | { readonly of: "proxyStates"; readonly key: string; readonly value: ProxyState | undefined }
-  | { readonly of: "refusedListeners" | "quarantine"; readonly key: string; readonly value: Rejection | undefined }
+  | { readonly of: "refusedListeners" | "quarantine"; readonly key: string; readonly value: RejectedConfig | undefined }
   | { readonly of: "unavailable"; readonly key: string; readonly value: Unavailability | undefined }
   | { readonly of: "clock"; readonly key: "now"; readonly value: number };
 
@@ -35,7 +35,7 @@ export function make(world: World<Translation>, edits: Iterable<Edit>): void {
 }
 
 function makeOne(world: World<Translation>, edit: Edit): void {
-  const set = <V>(source: Source<V>, value: V | undefined) => source.set(edit.key, value);
+  const set = <V>(source: SourceTable<V>, value: V | undefined) => source.set(edit.key, value);
   switch (edit.of) {
     case "object":
       return world.put(edit.kind, edit.key, edit.value);

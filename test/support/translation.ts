@@ -1,17 +1,22 @@
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { type ExtensionCheck, type Inputs, type Placement, proxyKeyOf } from "../../operator/src/gatewayapi/index.ts";
-import type { ProxyState, Rejection, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
-import { createGraph, deepEqual, type Graph, type Source } from "../../operator/src/core/lib/index.ts";
+import {
+  type ExtensionCheck,
+  type Placement,
+  proxyKeyOf,
+  type TranslationInputs,
+} from "../../operator/src/gatewayapi/index.ts";
+import type { ProxyState, RejectedConfig, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
+import { createGraph, deepEqual, type Graph, type SourceTable } from "../../operator/src/core/lib/index.ts";
 import { overlaySchemaOf } from "../../operator/src/cluster/source/checks/index.ts";
 import {
   type Change,
   createStore,
   isStoredKind,
-  keyOf,
   storedKindOf,
   storedKinds,
+  storeKeyOf,
 } from "../../operator/src/core/store/index.ts";
 import { parseDocuments } from "./golden.ts";
 
@@ -30,14 +35,14 @@ export type Manifest = {
 
 export type World<T> = T & {
   readonly graph: Graph;
-  readonly inputs: Inputs;
-  readonly placements: Source<Placement>;
-  readonly proxyStates: Source<ProxyState>;
-  readonly refusedListeners: Source<Rejection>;
-  readonly quarantine: Source<Rejection>;
-  readonly clock: Source<number>;
+  readonly inputs: TranslationInputs;
+  readonly placements: SourceTable<Placement>;
+  readonly proxyStates: SourceTable<ProxyState>;
+  readonly refusedListeners: SourceTable<RejectedConfig>;
+  readonly quarantine: SourceTable<RejectedConfig>;
+  readonly clock: SourceTable<number>;
   /** By kind. */
-  readonly unavailable: Source<Unavailability>;
+  readonly unavailable: SourceTable<Unavailability>;
   /** Stores the objects of a YAML text, or given ones, and settles. */
   readonly apply: (objects: string | readonly Manifest[]) => void;
   /** Stores or deletes an object without settling. */
@@ -59,16 +64,16 @@ export const checkExtension: ExtensionCheck = ({ filter, typedConfig }) =>
 
 /** The inputs of translation as sources of a graph, and on them whatever `build` makes. */
 export function createWorld<T extends object>(
-  build: (graph: Graph, inputs: Inputs) => T,
-  settings: Partial<Inputs["settings"]> = {},
+  build: (graph: Graph, inputs: TranslationInputs) => T,
+  settings: Partial<TranslationInputs["settings"]> = {},
 ): World<T> {
   const graph = createGraph();
   const store = createStore(graph);
   const sources = {
     placements: graph.source<Placement>("placements"),
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
-    refusedListeners: graph.source<Rejection>("refusedListeners", deepEqual),
-    quarantine: graph.source<Rejection>("quarantine", deepEqual),
+    refusedListeners: graph.source<RejectedConfig>("refusedListeners", deepEqual),
+    quarantine: graph.source<RejectedConfig>("quarantine", deepEqual),
     clock: graph.source<number>("clock"),
     unavailable: graph.source<Unavailability>("unavailable", deepEqual),
   };
@@ -122,7 +127,7 @@ export function admit(document: unknown): Manifest {
   const problems = [...unknownFields(schema, defaulted), ...validate(schema, defaulted)];
   if (problems.length > 0)
     throw new Error(
-      `${object.kind} ${keyOf(object)}: ${problems.map((problem) => JSON.stringify(problem)).join("; ")}`,
+      `${object.kind} ${storeKeyOf(object)}: ${problems.map((problem) => JSON.stringify(problem)).join("; ")}`,
     );
   return asManifest(defaulted);
 }
@@ -140,7 +145,7 @@ const isManifest = (value: unknown): value is Manifest =>
 
 export const toChange = (object: Manifest): Change => {
   if (storedKindOf(object.apiVersion, object.kind) === undefined) throw new Error(`no kind ${object.kind} here`);
-  return changeOf(object.kind, keyOf(object), object);
+  return changeOf(object.kind, storeKeyOf(object), object);
 };
 
 export function changeOf(kind: string, key: string, object: Manifest | undefined): Change {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createAdsServer } from "../../operator/src/serve/ads/index.ts";
 import { parseUseKey, type ConfigurationKey } from "../../operator/src/core/ir/index.ts";
 import { createGraph, silentLogger } from "../../operator/src/core/lib/index.ts";
-import { buildBootstrap, createXdsTables, resourceTypes } from "../../operator/src/xds/index.ts";
+import { buildBootstrap, createXdsTables, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { createIrSources, type IrFragment } from "./ir-fragment.ts";
 import { type RunningEnvoy, runEnvoy } from "./running-envoy.ts";
 
@@ -31,7 +31,7 @@ export async function openXdsWorld(proxy: ConfigurationKey, fragment: IrFragment
   const graph = createGraph();
   const { ir, apply } = createIrSources(graph);
   const tables = createXdsTables(graph, ir);
-  const watches = resourceTypes.map((type) => [type, tables[type].watch()] as const);
+  const watches = xdsResourceTypes.map((type) => [type, tables[type].watch()] as const);
   const publish = (next: IrFragment) => {
     apply(next);
     graph.settle();

@@ -1,13 +1,14 @@
 // An exception must expose only what it names. So it is ignored on a rule that could rewrite an exempt request to
 // something that the filter guards: docs/adr/0120-exceptions.md
 import {
-  backendsOf,
+  appliesToRule,
   coversHost,
   destinationsOf,
   type FilterException,
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
-  holdsFor,
-  isStandIn,
+  isSubstituteResponse,
   listsOfBackend,
   mapRouteFilters,
   namespaceOfDestination,
@@ -17,16 +18,15 @@ import {
   type PathMatch,
   type RequestFilter,
   type Route,
-  sequenceOf,
+  routeBackendsOf,
   type VirtualHost,
-  waysOf,
 } from "../core/ir/index.ts";
 import { deepEqual } from "../core/lib/index.ts";
 import {
   anyMethodBut,
   choosesClients,
-  gatesAnswer,
-  headersOf,
+  gatesDirectResponse,
+  headerUseOf,
   isUnambiguousPath,
   normalName,
   overridingHeaders,
@@ -34,37 +34,45 @@ import {
   traitsOf,
   unambiguousPath,
 } from "../filters/index.ts";
-import { allPaths, coversPaths, lower, overlap, takesAll, withoutSlash } from "./rules/paths.ts";
-import { reachOf } from "./rewrites/reach.ts";
+import {
+  allPaths,
+  coversPaths,
+  lowerCaseMatch,
+  matchesAllRequests,
+  pathsOverlap,
+  withoutSlash,
+} from "./rules/paths.ts";
+import { rewriteReachOf } from "./rewrites/reach.ts";
 import { createBypassFinder, maxBypasses } from "./rewrites/bypasses.ts";
 import { excludedRequestsOf } from "./rewrites/routes.ts";
-import { type Rules, rulesOf, sharesBackend } from "./rules/rules.ts";
-import { pathMatches, staysWithin, withoutOverride } from "./planned-route.ts";
+import { type HostRules, hostRulesOf, sharesBackend } from "./rules/rules.ts";
+import { pathMatches, pathStaysWithin, withoutOverride } from "./planned-route.ts";
 
 /** `beside` returns the routes that share a backend with this one, including those that currently fail closed. */
 type LazyRules = { readonly host: VirtualHost; readonly beside: (route: Route) => readonly Route[] };
 
 /** Returns a test for whether an exception, if applied to a route of this host, would expose more than it names. */
 export function createExceptionLimits(host: VirtualHost) {
-  let rules: Rules | undefined;
+  let rules: HostRules | undefined;
   function beside(route: Route): readonly Route[] {
     const own = { route, destinations: destinationsOf(route) ?? [] };
-    return (rules ??= rulesOf(host)).all.flatMap((each) =>
-      !isFixed(each.route) && sharesBackend(own, each) ? each.route : [],
+    return (rules ??= hostRulesOf(host)).all.flatMap((each) =>
+      !isFixedResponse(each.route) && sharesBackend(own, each) ? each.route : [],
     );
   }
   return (entry: FilterException, filter: RequestFilter, route: Route): boolean =>
-    leadsToGuarded(entry, filter, route, { host, beside }) || leavesItsRoute(entry, filter, route, { host, beside });
+    rewritesToGuarded(entry, filter, route, { host, beside }) ||
+    reachesGuardedRule(entry, filter, route, { host, beside });
 }
 
 /**
  * The extra conditions that a request must meet to use an exception, because a backend may interpret the request
  * differently.
  */
-export function extraTestsOf({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
-  const keepsOut = traitsOf(filter).isGuard ?? gatesAnswer(filter);
-  const overrides = methods && keepsOut ? withoutOverride(anyMethodBut(methods)) : [];
-  const paths = unless && !isByRoute ? [pathMatches(unambiguousPath)] : path ? [staysWithin(path)] : [];
+export function exceptionHeaderTests({ methods, path, unless, isByRoute }: FilterException, filter: RequestFilter) {
+  const excludes = traitsOf(filter).isGuard ?? gatesDirectResponse(filter);
+  const overrides = methods && excludes ? withoutOverride(anyMethodBut(methods)) : [];
+  const paths = unless && !isByRoute ? [pathMatches(unambiguousPath)] : path ? [pathStaysWithin(path)] : [];
   return {
     ofMethod: { tests: overrides, cause: "an override header names another method" },
     ofPath: { tests: paths, cause: "the backend may interpret the path differently" },
@@ -76,7 +84,7 @@ export function extraTestsOf({ methods, path, unless, isByRoute }: FilterExcepti
  */
 export function withNarrowedExceptions(host: VirtualHost): VirtualHost {
   if (!host.routes.some(pathChangeOf)) return host;
-  const rules = rulesOf(host);
+  const rules = hostRulesOf(host);
   const bypassesOf = createBypassFinder(rules);
   const found = rules.all.map((own) =>
     bypassesOf(own).flatMap((bypass) =>
@@ -90,7 +98,7 @@ export function withNarrowedExceptions(host: VirtualHost): VirtualHost {
       const { routes: _routes, unless: _unless, isByRoute: _isByRoute, ...stated } = entry;
       // An exception that also applies to the guarded rule exposes nothing new there.
       const detours = own.flatMap(({ guard, each }) =>
-        holdsFor(entry, each.rule) && !guard.except.some((one) => deepEqual(one, stated)) ? each : [],
+        appliesToRule(entry, each.rule) && !guard.except.some((one) => deepEqual(one, stated)) ? each : [],
       );
       return detours.length > 0 ? { ...entry, detours, ...(isOfListener && { isByRoute: true }) } : entry;
     });
@@ -108,13 +116,17 @@ export function withNarrowedExceptions(host: VirtualHost): VirtualHost {
   };
 }
 
-const isFixed = ({ action }: Route): boolean => action.kind !== "forward" && !isStandIn(action);
+const isFixedResponse = ({ action }: Route): boolean => action.kind !== "forward" && !isSubstituteResponse(action);
 
 /**
  * Whether a namespace may decide about what a filter guards on a rule: it must own either the filter or all backends of
  * the rule.
  */
-export function ownsGuarded(namespace: string, filter: RequestFilter, { action }: Pick<Route, "action">): boolean {
+export function ownsFilterOrBackends(
+  namespace: string,
+  filter: RequestFilter,
+  { action }: Pick<Route, "action">,
+): boolean {
   if (namespace === filter.origin?.namespace || action.kind !== "forward") return true;
   const others = [
     ...action.backends.flatMap(({ members = [] }) => members),
@@ -124,7 +136,7 @@ export function ownsGuarded(namespace: string, filter: RequestFilter, { action }
 }
 
 const isOfService = (filter: RequestFilter, route: Route): boolean =>
-  backendsOf(route)
+  routeBackendsOf(route)
     .map(({ filters }) => listsOfBackend(filters))
     .some((lists) =>
       [...lists.serviceChecks, ...lists.serviceChanges].some((each) => deepEqual(each.origin, filter.origin)),
@@ -132,28 +144,30 @@ const isOfService = (filter: RequestFilter, route: Route): boolean =>
 
 /** The routes that may get a request that matches the exception. */
 export function routesReachedBy({ path }: FilterException, { routes }: Pick<VirtualHost, "routes">): readonly Route[] {
-  const end = routes.findIndex(({ match }) => takesAll(match, path));
-  return routes.slice(0, end + 1 || undefined).filter(({ match }) => overlap(path && lower(path), lower(match.path)));
+  const end = routes.findIndex(({ match }) => matchesAllRequests(match, path));
+  return routes
+    .slice(0, end + 1 || undefined)
+    .filter(({ match }) => pathsOverlap(path && lowerCaseMatch(path), lowerCaseMatch(match.path)));
 }
 
 /** Whether a rule rewrites the host or path of an exempt request to one that the filter is meant to guard. */
-function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
+function rewritesToGuarded(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   const { action, origin, match } = route;
   if (action.kind !== "forward") return false;
   const { hostnames, path } = entry;
   const change = action.rewrite?.path;
   const guardsService = isOfService(filter, route);
   // Whoever owns the filter or the backends may decide which of their paths are public.
-  const isOwnerIn = (namespace: string) => ownsGuarded(namespace, filter, route);
+  const isOwnerIn = (namespace: string) => ownsFilterOrBackends(namespace, filter, route);
   const isOwner = isOwnerIn(origin.namespace);
 
   const overriding = overridingHeadersOf([entry]);
-  if (!isOwner && maySet(route, overriding)) return true;
+  if (!isOwner && maySetHeaders(route, overriding)) return true;
   const ofListener = rules.host.filters ?? [];
   // The filters of a ListenerSet follow those of its Gateway.
   const later = ofListener.includes(filter) ? ofListener.slice(ofListener.indexOf(filter) + 1) : [];
   const isForeign = ({ origin: own }: RequestFilter) => own !== undefined && !isOwnerIn(own.namespace);
-  if (later.some((each) => isForeign(each) && mayWrite(each, overriding))) return true;
+  if (later.some((each) => isForeign(each) && mayWriteHeaders(each, overriding))) return true;
 
   const newHosts = action.backends.flatMap(({ hostRewrite }) => hostRewrite ?? action.rewrite?.host ?? []);
   const leavesHosts = newHosts.some(
@@ -162,9 +176,11 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
   if (leavesHosts && (guardsService || !isOwner)) return true;
   if (path === undefined || change === undefined) return false;
 
-  const open = (filter.except ?? []).filter((other) => isAsWide(other, entry)).map((other) => other.path ?? allPaths);
+  const open = (filter.except ?? [])
+    .filter((other) => coversException(other, entry))
+    .map((other) => other.path ?? allPaths);
   const isOpen = (paths: PathMatch) => open.some((each) => coversPaths(each, paths));
-  if (isOpen(rewritten(path, match.path, change))) return false;
+  if (isOpen(rewriteExceptedPaths(path, match.path, change))) return false;
   if (!isOwner) return true;
   // The exception names a subset of the rule's paths, and a prefix rewrite keeps that subset separate from the rest.
   if (!coversPaths(path, match.path)) return change.kind !== "prefix";
@@ -175,32 +191,34 @@ function leadsToGuarded(entry: FilterException, filter: RequestFilter, route: Ro
  * Whether a rule of a route that is exempt by name can reach the paths of a guarded rule, in a way that we cannot guard
  * selectively.
  */
-function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
+function reachesGuardedRule(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
   const [own, change, isOwner] = [
     route.match.path,
     pathChangeOf(route),
-    ownsGuarded(route.origin.namespace, filter, route),
+    ownsFilterOrBackends(route.origin.namespace, filter, route),
   ];
   const asksForAny =
     filtersOfRoute(route).some((each) => traitsOf(each).rewritesPath) ||
-    (!isOwner && maySet(route, overridingHeaders.path));
+    (!isOwner && maySetHeaders(route, overridingHeaders.path));
   if (!asksForAny && change === undefined) return false;
   const isExcepted = (origin: Origin, paths: PathMatch) =>
     filter.except?.some(
       ({ routes, ...other }) =>
-        isAsWide(other, entry) &&
-        holdsFor(routes ? { routes } : {}, origin) &&
+        coversException(other, entry) &&
+        appliesToRule(routes ? { routes } : {}, origin) &&
         coversPaths(other.path ?? allPaths, paths),
     );
   const hasFilter = (other: Route) =>
-    isStandIn(other.action) ||
-    waysOf(rules.host, other).some((way) => sequenceOf(way).some(({ origin }) => deepEqual(origin, filter.origin)));
+    isSubstituteResponse(other.action) ||
+    filterPathsOf(rules.host, other).some((path) =>
+      filtersInOrder(path).some(({ origin }) => deepEqual(origin, filter.origin)),
+    );
   const beside = rules.beside(route);
   const guarded = beside.filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
   if (asksForAny || change === undefined) return guarded.length > 0;
-  const result = rewritten(own, own, change);
-  if (filter.except?.some((other) => other.path && isAsWide(other, entry) && coversPaths(other.path, result)))
+  const result = rewriteExceptedPaths(own, own, change);
+  if (filter.except?.some((other) => other.path && coversException(other, entry) && coversPaths(other.path, result)))
     return false;
   // Another team's rule for another backend can shadow a guarded rule, but does not expose its paths.
   const sharing = new Set(beside);
@@ -212,7 +230,7 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
   );
   const reaches = guarded
     .filter((other) => pathChangeOf(other) ?? reached.has(other))
-    .map((other) => ({ ...reachOf(route, other), isPlain: other.match.method === undefined }))
+    .map((other) => ({ ...rewriteReachOf(route, other), isPlain: other.match.method === undefined }))
     .filter(({ kind }) => kind !== "none");
   // Another team's route must not expose any part of a guarded Service.
   if (reaches.length > (isOwner || !isOfService(filter, route) ? maxBypasses : 0)) return true;
@@ -220,31 +238,31 @@ function leavesItsRoute(entry: FilterException, filter: RequestFilter, route: Ro
 }
 
 /** Whether a route's author can make it set one of these request headers. */
-function maySet(route: Route, headers: readonly string[]): boolean {
-  const modifiers = [route, ...backendsOf(route)].flatMap(({ requestHeaders }) => requestHeaders ?? []);
+function maySetHeaders(route: Route, headers: readonly string[]): boolean {
+  const modifiers = [route, ...routeBackendsOf(route)].flatMap(({ requestHeaders }) => requestHeaders ?? []);
   const own = filtersOfRoute(route).filter(
     ({ origin }) => (origin ?? route.origin).namespace === route.origin.namespace,
   );
   return (
     modifiers.flatMap(({ set, add }) => [...set, ...add]).some(({ name }) => headers.includes(normalName(name))) ||
-    own.some((filter) => mayWrite(filter, headers))
+    own.some((filter) => mayWriteHeaders(filter, headers))
   );
 }
 
 /** Whether a filter names one of these headers, or has a script or a server that may set any. */
-const mayWrite = (filter: RequestFilter, headers: readonly string[]): boolean =>
+const mayWriteHeaders = (filter: RequestFilter, headers: readonly string[]): boolean =>
   headers.length > 0 &&
-  ((traitsOf(filter).changesAnyHeader ?? headersOf(filter)?.writesUnnamed) === true ||
-    (headersOf(filter)?.writes ?? []).some((name) => headers.includes(normalName(name))));
+  ((traitsOf(filter).changesAnyHeader ?? headerUseOf(filter)?.writesUnnamed) === true ||
+    (headerUseOf(filter)?.writes ?? []).some((name) => headers.includes(normalName(name))));
 
 /** Whether `other` matches all the hosts, methods, clients and routes that `entry` matches. */
-const isAsWide = (other: FilterException, entry: FilterException): boolean =>
+const coversException = (other: FilterException, entry: FilterException): boolean =>
   (["hostnames", "methods", "clients", "routes"] as const).every(
     (field) => other[field] === undefined || deepEqual(other[field], entry[field]),
   );
 
 /** The paths that a backend may get for those `excepted` paths that a rule has `matched`. */
-function rewritten(excepted: PathMatch, matched: PathMatch, change: PathChange): PathMatch {
+function rewriteExceptedPaths(excepted: PathMatch, matched: PathMatch, change: PathChange): PathMatch {
   // Envoy does not normalize a rewritten path, so a backend may read `/public/..` as `/`.
   if (change.kind === "regex" || !isUnambiguousPath(change.value)) return allPaths;
   if (change.kind === "fullPath") return { kind: "exact", value: change.value };

@@ -33,28 +33,28 @@
 // docs/reference/protections.md describes the same for users.
 export {
   createExceptionLimits,
-  extraTestsOf,
-  ownsGuarded,
+  exceptionHeaderTests,
+  ownsFilterOrBackends,
   routesReachedBy,
   withNarrowedExceptions,
 } from "./exceptions.ts";
-export { asksServer, reasonOfRemoval } from "./override-headers.ts";
+export { asksServer, headerRemovalReason } from "./override-headers.ts";
 export { planRoutes } from "./plan/plan.ts";
 export { type PlannedRoute, refusals } from "./planned-route.ts";
-export { type Bypass, createBypassFinder } from "./rewrites/bypasses.ts";
+export { createBypassFinder, type RewriteBypass } from "./rewrites/bypasses.ts";
 export { pathsAtBackend, pathsLeadingTo } from "./rewrites/paths.ts";
-export { warnOfRewrite } from "./rewrites/policy-warning.ts";
+export { warnOfRewrittenPath } from "./rewrites/policy-warning.ts";
 export { routesServedOn } from "./rewrites/routes.ts";
 export {
-  checksAs,
+  checksRewrittenPath,
   guardsOfUnroutedPaths,
   mayDecideByPath,
-  unseenRewritesOf,
+  uncheckedRewritesOf,
   withAskedRewrites,
-} from "./rewrites/unseen.ts";
+} from "./rewrites/unchecked-paths.ts";
 export { lostGuards, mayHaveGuards, onlyChanges } from "./rules/guards.ts";
-export { coversPaths, overlap, startOf, takesAll, takesPath } from "./rules/paths.ts";
-export { isClosedBy, type Rule, type Rules, rulesOf, sharesBackend } from "./rules/rules.ts";
+export { commonPathPrefix, coversPaths, matchesAllRequests, matchesPath, pathsOverlap } from "./rules/paths.ts";
+export { type HostRule, type HostRules, hostRulesOf, isClosedBy, sharesBackend } from "./rules/rules.ts";
 export * from "./verdict/assumptions.ts";
 export * from "./verdict/effects.ts";
 export * from "./verdict/verdict.ts";

@@ -1,17 +1,17 @@
 // Some frameworks take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`. Legitimate clients
 // send the method override, so we keep it, and the request must pass the guards of both methods. We remove the path
 // override wherever it could bypass a guard.
-import { holds, type Test } from "../core/conditions/index.ts";
+import { holdsForSample, type PartTest } from "../core/conditions/index.ts";
 import {
-  backendsOf,
   type FilterException,
-  type Filters,
+  type FilterList,
+  filterPathOf,
   filtersOfRoute,
   isSkippedOnRule,
   namespaceOfDestination,
   type RequestFilter,
   type Route,
-  wayOf,
+  routeBackendsOf,
 } from "../core/ir/index.ts";
 import { escapeRegex } from "../core/lib/index.ts";
 import {
@@ -19,9 +19,9 @@ import {
   choosesClients,
   externalAuth,
   fitsEnvoy,
-  gatesAnswer,
-  headersOf,
-  isOf,
+  gatesDirectResponse,
+  headerUseOf,
+  isFilterOf,
   lua,
   normalName,
   overridingHeaders,
@@ -32,28 +32,28 @@ import {
 } from "../filters/index.ts";
 import { plainEffectsOf } from "./verdict/effects.ts";
 import type { MethodTest } from "./verdict/rbac.ts";
-import { takesAll, withoutSlash } from "./rules/paths.ts";
-import { admitsOthers, guardOf, type Guards } from "./rules/guards.ts";
-import { type Exemption, newHostOf, type Rule, type Rules, sharesBackend } from "./rules/rules.ts";
-import { pathIsIn, pathMatches, requiring, type PlannedRoute, withQuery } from "./planned-route.ts";
+import { matchesAllRequests, withoutSlash } from "./rules/paths.ts";
+import { admitsMoreClients, guardOf, type RouteGuards } from "./rules/guards.ts";
+import { type Exemption, type HostRule, type HostRules, newHostOf, sharesBackend } from "./rules/rules.ts";
+import { pathIsIn, pathMatches, type PlannedRoute, withHeaderTests, withQuery } from "./planned-route.ts";
 import { testsDecidingAt } from "./verdict/verdict.ts";
 
 /** A pattern for the values of an override that name this method. */
-export const namingMethod = (method: string): string => `(?i)(?:.*[^a-z])?${method}(?:[^a-z].*)?`;
+export const methodOverridePattern = (method: string): string => `(?i)(?:.*[^a-z])?${method}(?:[^a-z].*)?`;
 
 /** A copy of a route for each header that can override the method. */
 export const withEachOverride = (
   planned: PlannedRoute,
   pattern: string,
   headers: readonly string[] = overridingHeaders.method,
-) => headers.map((header) => requiring(planned, { header, pattern }));
+) => headers.map((header) => withHeaderTests(planned, { header, pattern }));
 
-export const refusingOverrides = (planned: PlannedRoute, pattern = ".+", headers?: readonly string[]) =>
+export const overrideRefusals = (planned: PlannedRoute, pattern = ".+", headers?: readonly string[]) =>
   withEachOverride({ ...planned, refusal: "method-override" }, pattern, headers);
 
 const methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
-const isDeciding = (filter: RequestFilter): boolean => choosesClients(traitsOf(filter)) && !isSkippedOnRule(filter);
+const decidesAccess = (filter: RequestFilter): boolean => choosesClients(traitsOf(filter)) && !isSkippedOnRule(filter);
 
 export const asksServer = ({ filter }: RequestFilter) =>
   ["forwardAuth", "externalAuth", "ext_authz"].includes(shortNameOf(filter));
@@ -62,14 +62,14 @@ export const asksServer = ({ filter }: RequestFilter) =>
  * Refuses requests with a method override that these filters cannot check. `forwardAuth` can check one: it asks its
  * server about both methods.
  */
-export const refuseUncheckedOverrides = (planned: PlannedRoute, filters: Filters): readonly PlannedRoute[] =>
-  filters.filter(isDeciding).flatMap((filter) => {
+export const refuseUncheckedOverrides = (planned: PlannedRoute, filters: FilterList): readonly PlannedRoute[] =>
+  filters.filter(decidesAccess).flatMap((filter) => {
     if (shortNameOf(filter.filter) === "forwardAuth") return [];
     const refusing = (pattern: string, headers?: readonly string[]) =>
-      refusingOverrides(planned, pattern, headers).map((each) => requiring(each, ...outsideOfExceptions(filter)));
+      overrideRefusals(planned, pattern, headers).map((each) => withHeaderTests(each, ...outsideOfExceptions(filter)));
     if (asksServer(filter)) {
       // If the author forwards the header to the authorization server, that server decides.
-      const sent = isOf(externalAuth, filter) ? filter.config.requestHeaders : [];
+      const sent = isFilterOf(externalAuth, filter) ? filter.config.requestHeaders : [];
       return refusing(
         ".+",
         overridingHeaders.method.filter((name) => !sent.includes(name)),
@@ -80,14 +80,15 @@ export const refuseUncheckedOverrides = (planned: PlannedRoute, filters: Filters
       testsDecidingAt(filter).flatMap((when) => (when.on === "method" ? { when } : []));
     if (tests.length === 0) return [];
     // An override is harmless if the filter treats both methods as it treats POST.
-    const results = (method: string) => tests.map(({ when }) => holds(when, new Map([["method", [method]]]))).join();
+    const results = (method: string) =>
+      tests.map(({ when }) => holdsForSample(when, new Map([["method", [method]]]))).join();
     const likePost = methods.filter((each) => results(each) === results("POST"));
-    const paths = tests.flatMap((each) => each.paths?.map(patternOf) ?? ".*").join("|");
+    const paths = tests.flatMap((each) => each.paths?.map(testPattern) ?? ".*").join("|");
     const where =
       tests.every((each) => each.paths) && !filter.hasSecrets && fitsEnvoy(paths) ? [pathMatches(paths)] : [];
     const isUnlike = { header: ":method", pattern: likePost.join("|"), isNegated: true };
-    return [...refusing(anyMethodBut(likePost)), ...refusing(".+").map((each) => requiring(each, isUnlike))].map(
-      (each) => requiring(each, ...where),
+    return [...refusing(anyMethodBut(likePost)), ...refusing(".+").map((each) => withHeaderTests(each, isUnlike))].map(
+      (each) => withHeaderTests(each, ...where),
     );
   });
 
@@ -99,27 +100,32 @@ const outsideOfExceptions = ({ except = [] }: RequestFilter) =>
     return path.kind === "exact" ? pathIsIn(path, true) : pathMatches(below, true);
   });
 
-const patternOf = ({ by, value }: Test): string =>
+const testPattern = ({ by, value }: PartTest): string =>
   by === "regex" ? withQuery(value) : `${escapeRegex(value)}${by === "exact" ? String.raw`(?:\?.*)?` : ".*"}`;
 
 /** The filters of a rule, plus the listener's filters that exempt some routes. */
-export const filtersAt = ({ host }: Rules, route: Route): Filters => [
-  ...wayOf(host, route).listener.filter(({ exceptOnHost }) => exceptOnHost),
+export const filtersDecidingOn = ({ host }: HostRules, route: Route): FilterList => [
+  ...filterPathOf(host, route).listener.filter(({ exceptOnHost }) => exceptOnHost),
   ...filtersOfRoute(route),
 ];
 
 /** A `forwardAuth` server gets our own values in the last two headers, so it cannot check the client's values. */
-const ofServers = [...overridingHeaders.path, ...overridingHeaders.method, "x-original-uri", "x-original-method"];
+const forwardAuthHeaders = [
+  ...overridingHeaders.path,
+  ...overridingHeaders.method,
+  "x-original-uri",
+  "x-original-method",
+];
 
 /** Explains why a route removes a header although no author has asked for that. */
-export const reasonOfRemoval = (name: string): string | undefined =>
-  ofServers.includes(normalName(name))
+export const headerRemovalReason = (name: string): string | undefined =>
+  forwardAuthHeaders.includes(normalName(name))
     ? "a backend may take the path or method from it, and so bypass a guard"
     : undefined;
 
 /** Whether the method decides that a request gets this route, and not a fixed response. */
 const isExceptedByMethod = (route: Route | undefined): boolean =>
-  route?.skips?.some((gate) => gatesAnswer(gate) && gate.except?.some((entry) => entry.methods)) === true;
+  route?.skips?.some((gate) => gatesDirectResponse(gate) && gate.except?.some((entry) => entry.methods)) === true;
 
 export const isExemptByMethod = ({ match, of }: Exemption): boolean =>
   match.method !== undefined || isExceptedByMethod(of);
@@ -133,28 +139,30 @@ export const withoutHeaders = (planned: PlannedRoute, names: readonly string[]):
   ]),
 });
 
-export const headersDecidingIn = (filters: Filters): readonly string[] =>
+export const headersToRemoveFor = (filters: FilterList): readonly string[] =>
   filters
-    .filter(isDeciding)
+    .filter(decidesAccess)
     .flatMap((each) =>
-      asksServer(each) ? ofServers : testsDecidingAt(each).flatMap(({ on }) => overridingHeaders[on]),
+      asksServer(each) ? forwardAuthHeaders : testsDecidingAt(each).flatMap(({ on }) => overridingHeaders[on]),
     );
 
 /**
  * Returns a function for the headers that a rule removes. `hasOtherMethods` means that a method override affects route
  * selection.
  */
-export function createHeaderRemoval(rules: Rules) {
+export function createHeaderRemoval(rules: HostRules) {
   const { filters = [] } = rules.host;
-  const ofListener = headersDecidingIn(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
+  const ofListener = headersToRemoveFor(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
   // A listener's guard that exempts some routes still applies to the paths that no route matches. A catch-all rule of
   // another namespace changes that only if it is exempt too.
   const ofRest = {
     possible: filters.flatMap((each) => (each.except?.some(({ routes }) => routes) ? guardOf(each) : [])),
   };
-  const complete = rules.all.filter(({ route }) => takesAll(route.match));
-  const hasRest = ({ route: { origin } }: Rule) =>
-    !complete.some(({ route, guards }) => route.origin.namespace === origin.namespace || admitsOthers(guards, ofRest));
+  const complete = rules.all.filter(({ route }) => matchesAllRequests(route.match));
+  const hasRest = ({ route: { origin } }: HostRule) =>
+    !complete.some(
+      ({ route, guards }) => route.origin.namespace === origin.namespace || admitsMoreClients(guards, ofRest),
+    );
   const guarded = rules.all.flatMap((rule) =>
     rule.guards.possible.length > 0
       ? [...new Set([...rule.destinations, ...rule.named])].map((at) => ({ rule, at }))
@@ -174,37 +182,37 @@ export function createHeaderRemoval(rules: Rules) {
   const byNamespace = Map.groupBy(new Map(guarded.map((each) => [kindOf(each), each])).values(), ({ at }) =>
     namespaceOfDestination(at),
   );
-  const skipsGuard = (own: Rule) =>
-    (admitsOthers(own.guards, ofRest) && hasRest(own)) ||
+  const skipsGuard = (own: HostRule) =>
+    (admitsMoreClients(own.guards, ofRest) && hasRest(own)) ||
     own.destinations
       .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
-      .some(({ rule }) => admitsOthers(guardsBehind(rule, own), rule.guards) && sharesBackend(own, rule, true));
+      .some(({ rule }) => admitsMoreClients(guardsAfter(rule, own), rule.guards) && sharesBackend(own, rule, true));
 
-  return (own: Rule, hasOtherMethods: boolean): readonly string[] =>
+  return (own: HostRule, hasOtherMethods: boolean): readonly string[] =>
     [
       ...(skipsGuard(own) ? overridingHeaders.path : []),
       ...(hasOtherMethods || isExceptedByMethod(own.route) ? overridingHeaders.method : []),
       ...ofListener,
-      ...headersDecidingIn(filtersAt(rules, own.route)),
+      ...headersToRemoveFor(filtersDecidingOn(rules, own.route)),
     ].filter((name) => !isSetBy([...filters, ...filtersOfRoute(own.route)], own.route, name));
 }
 
 /** The guards of a rule, without its exceptions for paths that an `earlier` rule takes from it. */
-function guardsBehind(earlier: Rule, { guards, index }: Rule): Guards {
+function guardsAfter(earlier: HostRule, { guards, index }: HostRule): RouteGuards {
   if (earlier.index >= index || !guards.certain?.some(({ except }) => except.length > 0)) return guards;
-  const isReached = ({ path }: FilterException) => path === undefined || !takesAll(earlier.route.match, path);
+  const isReached = ({ path }: FilterException) => path === undefined || !matchesAllRequests(earlier.route.match, path);
   return { ...guards, certain: guards.certain.map((guard) => ({ ...guard, except: guard.except.filter(isReached) })) };
 }
 
 /** Whether an author has chosen the header's value. */
-const isSetBy = (filters: Filters, route: Route, name: string): boolean =>
-  [route, ...backendsOf(route)].some(({ requestHeaders }) =>
+const isSetBy = (filters: FilterList, route: Route, name: string): boolean =>
+  [route, ...routeBackendsOf(route)].some(({ requestHeaders }) =>
     requestHeaders?.set.some((each) => each.name.toLowerCase() === name),
   ) ||
   filters.some(
     (filter) =>
       filter.except === undefined &&
-      (isOf(lua, filter)
+      (isFilterOf(lua, filter)
         ? new RegExp(String.raw`:replace\(\s*["']${name}["']`, "i").test(filter.config.inlineCode)
-        : headersOf(filter)?.writes?.includes(name)),
+        : headerUseOf(filter)?.writes?.includes(name)),
   );

@@ -1,7 +1,7 @@
 // What `access` gives to `xds`: routes with extra tests of headers, each of which is served or refused.
 import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
 import { regexTokens } from "../core/lib/index.ts";
-import { leavingPrefix, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
+import { dotSegmentPath, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
 import { allPaths, coversPaths } from "./rules/paths.ts";
 
 /** Our own refusals, by the name that the access log gives their route. */
@@ -42,13 +42,13 @@ export type PlannedRoute = {
 };
 
 /** The route of a rule as it is written. */
-export const unchanged = ({ index, route }: Pick<PlannedRoute, "index" | "route">): PlannedRoute => ({
+export const plainRoute = ({ index, route }: Pick<PlannedRoute, "index" | "route">): PlannedRoute => ({
   index,
   route,
   headerTests: [],
 });
 
-export const requiring = (planned: PlannedRoute, ...more: readonly HeaderTest[]): PlannedRoute => ({
+export const withHeaderTests = (planned: PlannedRoute, ...more: readonly HeaderTest[]): PlannedRoute => ({
   ...planned,
   headerTests: [...planned.headerTests, ...more],
 });
@@ -64,8 +64,8 @@ export const withoutOverride = (pattern = ".+"): readonly HeaderTest[] =>
   overridingHeaders.method.map((header) => ({ header, pattern, isNegated: true }));
 
 /** No backend reads the path as one outside of this match. */
-export const staysWithin = ({ kind }: PathMatch): HeaderTest =>
-  kind === "prefix" ? pathMatches(leavingPrefix, true) : pathMatches(unambiguousPath);
+export const pathStaysWithin = ({ kind }: PathMatch): HeaderTest =>
+  kind === "prefix" ? pathMatches(dotSegmentPath, true) : pathMatches(unambiguousPath);
 
 /** Extends a pattern of whole paths to the header `:path`, which also has the query. */
 export function withQuery(pattern: string): string {
@@ -77,7 +77,7 @@ export const pathIsIn = (path: PathMatch, isNegated = false): HeaderTest =>
   pathMatches(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
 
 /** Adds the conditions of a match, except its path, to a route. Returns no route if their methods differ. */
-export function alsoMatching(
+export function withMatchConditions(
   planned: PlannedRoute,
   { method, headers, queryParams, marks = [] }: RouteMatch,
 ): readonly PlannedRoute[] {

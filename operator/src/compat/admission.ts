@@ -7,9 +7,9 @@ export {
   /** @deprecated */ createRegistration,
   /** @deprecated */ createReviewer,
   /** @deprecated */ createTrustedCredentials,
-  /** @deprecated */ type Registration,
+  /** @deprecated */ type WebhookRegistration as Registration,
   /** @deprecated */ type Reviewer,
   /** @deprecated */ type ReviewOutcome,
   /** @deprecated */ serverNameIn,
-  /** @deprecated */ service,
+  /** @deprecated */ webhookService as service,
 } from "../serve/admission/index.ts";

@@ -1,13 +1,19 @@
-import { type Amendment, appending, type EnvoyLocation, preferring, type Resource } from "../core/lib/index.ts";
+import {
+  type ResourceSuffix,
+  appendAdaptation,
+  type EnvoyLocation,
+  topologyAdaptation,
+  type XdsResource,
+} from "../core/lib/index.ts";
 import * as ads from "../serve/ads/index.ts";
 
 export {
   /** @deprecated */ type AdsClient,
   /** @deprecated */ type AdsCounters,
-  /** @deprecated */ type Answer,
+  /** @deprecated */ type XdsAck as Answer,
   /** @deprecated */ type Authorization,
   /** @deprecated */ type AuthorizeRequest,
-  /** @deprecated */ type Call,
+  /** @deprecated */ type GrpcCall as Call,
   /** @deprecated */ type CallHandlers,
   /** @deprecated */ type ConnectionEvent,
   /** @deprecated */ createGrpcServer,
@@ -18,24 +24,24 @@ export {
   /** @deprecated */ keysMethod,
   /** @deprecated */ type LogService,
   /** @deprecated */ methodPaths,
-  /** @deprecated */ type Node,
+  /** @deprecated */ type ClientNode as Node,
   /** @deprecated */ type OwnSecrets,
-  /** @deprecated */ type Peer,
-  /** @deprecated */ type Policy,
+  /** @deprecated */ type GrpcPeer as Peer,
+  /** @deprecated */ type StreamPolicy as Policy,
   /** @deprecated */ type PolicyStream,
-  /** @deprecated */ type Protocol,
+  /** @deprecated */ type XdsProtocol as Protocol,
   /** @deprecated */ type Relay,
   /** @deprecated */ type RelayClient,
   /** @deprecated */ type Relayed,
   /** @deprecated */ removeStaleSocket,
-  /** @deprecated */ type Resource,
+  /** @deprecated */ type XdsResource as Resource,
   /** @deprecated */ type ResourceChange,
   /** @deprecated */ type ResourceType,
   /** @deprecated */ resourceTypes,
   /** @deprecated */ type SecretsClient,
-  /** @deprecated */ status,
+  /** @deprecated */ grpcStatus as status,
   /** @deprecated */ substitutedSuffix,
-  /** @deprecated */ textAt,
+  /** @deprecated */ stringFieldAt as textAt,
   /** @deprecated */ type TlsCredentials,
   /** @deprecated */ type TypeCounters,
   /** @deprecated */ unframeMessage,
@@ -45,7 +51,7 @@ export {
   /** @deprecated */ type Verdict,
 } from "./lib.ts";
 
-type Tailor = (listener: Resource) => Resource;
+type Tailor = (listener: XdsResource) => XdsResource;
 
 /** @deprecated */
 export type AdsServerOptions = ads.AdsServerOptions & {
@@ -55,7 +61,7 @@ export type AdsServerOptions = ads.AdsServerOptions & {
 /** @deprecated */
 export type AdsServer = ads.AdsServer & {
   readonly tailor: (proxy: string, nodeId: string, tailor: Tailor | undefined) => void;
-  readonly amend: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
+  readonly amend: (proxy: string, nodeId: string, amendments: readonly ResourceSuffix[]) => void;
   readonly locate: (nodeId: string, location: EnvoyLocation | undefined) => void;
 };
 
@@ -75,9 +81,9 @@ export function createAdsServer({ tailorOf, ...options }: AdsServerOptions): Ads
       server.adapt(
         nodeId,
         `amend ${proxy}`,
-        amendments.map((each) => appending(proxy, each)),
+        amendments.map((each) => appendAdaptation(proxy, each)),
       ),
-    locate: (nodeId, location) => server.adapt(nodeId, "location", location ? [preferring(location)] : []),
+    locate: (nodeId, location) => server.adapt(nodeId, "location", location ? [topologyAdaptation(location)] : []),
   };
 }
 

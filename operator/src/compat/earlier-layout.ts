@@ -1,20 +1,20 @@
 // The form in which the filter chain of release 0.1.0 read filters: in 42 slots. The operator no longer serves that chain.
 import {
   type BackendFilters,
-  backendsOf,
+  routeBackendsOf,
   filtersOfRule,
   type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../core/ir/index.ts";
-import { merged, type Placed } from "../xds/filters/chain.ts";
-import { chooseRoute, type Layout, ownEntries } from "../xds/filters/layout.ts";
+import { mergePlaced, type PlacedFilters } from "../xds/filters/chain.ts";
+import { chooseRoute, type FilterLayout, ownNameConfigs } from "../xds/filters/layout.ts";
 import { buildRespond, type NamedFilter } from "../filters/index.ts";
 import { fillSlots, groupsOf } from "../xds/filters/slots.ts";
 import type { FilterStep } from "../xds/filters/step.ts";
 import { stepsOf as currentStepsOf } from "../xds/filters/steps.ts";
 import { filteredMark, reroutingFilter } from "../xds/filters/index.ts";
-import { type Build, encodeResource } from "../xds/resource.ts";
+import { type ResourceBuild, encodeResource } from "../xds/resource.ts";
 import { buildVirtualHost, layOutHost } from "../xds/route/virtual-host.ts";
 import { reroutingMetadata } from "../xds/traffic-extension/index.ts";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -57,27 +57,27 @@ function fill(
   slots: readonly string[],
   filters: readonly RequestFilter[],
   steps: readonly FilterStep[] = stepsOf(filters),
-): Placed {
+): PlacedFilters {
   const groups = groupsOf(steps);
   if (groups.length > slots.length) return fill(slots, [], [{ filters: [buildRespond({ status: 500 })] }]);
-  return merged(ownEntries(filters.filter(({ except }) => !except)), fillSlots(slots, groups, earlyPlace));
+  return mergePlaced(ownNameConfigs(filters.filter(({ except }) => !except)), fillSlots(slots, groups, earlyPlace));
 }
 
-export const earlierListener = (filters: readonly RequestFilter[]): Placed =>
+export const earlierListener = (filters: readonly RequestFilter[]): PlacedFilters =>
   fill(earlierSlots.listener, filters, [...stepsOf(filters), { filters: [chooseRoute] }]);
 
-export const earlierRule = (filters: readonly RequestFilter[], first: readonly NamedFilter[]): Placed =>
+export const earlierRule = (filters: readonly RequestFilter[], first: readonly NamedFilter[]): PlacedFilters =>
   fill(earlierSlots.rule, filters, [{ filters: first }, ...stepsOf(filters)]);
 
-export const earlierBackend = ({ first, last }: BackendFilters): Placed =>
-  merged(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
+export const earlierBackend = ({ first, last }: BackendFilters): PlacedFilters =>
+  mergePlaced(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
 
-export type EitherLayout = Layout & { readonly isEarlier?: true };
+export type EitherLayout = FilterLayout & { readonly isEarlier?: true };
 
 export const earlierLayout: EitherLayout = {
   listener: earlierListener,
   route: (route, first) => earlierRule(filtersOfRule(route), first),
-  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : merged()),
+  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : mergePlaced()),
   reroutes: true,
   isEarlier: true,
 };
@@ -88,7 +88,7 @@ export function buildHostForChain(
   tableName: string,
   isEarlier = false,
   routeAttributes: readonly string[] = [],
-): Build {
+): ResourceBuild {
   if (!isEarlier) return buildVirtualHost(host, tableName, routeAttributes);
   // That chain has no entry for final scripts, and its listener's filters leave no mark that ends a temporary route.
   const { filterSettings: _, ...withoutScripts } = host;
@@ -102,6 +102,6 @@ export function buildHostForChain(
 /** `reroutingMetadata` as it was released. */
 export function metadataForChain(host: VirtualHost, hostName: string, route: Route, isEarlierChain = false) {
   const own = reroutingMetadata(host, hostName, route)?.[reroutingFilter];
-  const isEarly = isEarlierChain && backendsOf(route).some(({ filters }) => needsEarlyPlace(filters?.first));
+  const isEarly = isEarlierChain && routeBackendsOf(route).some(({ filters }) => needsEarlyPlace(filters?.first));
   return own && { [reroutingFilter]: { ...own, ...(isEarly && own.rule !== undefined && { early: own.rule }) } };
 }

@@ -1,6 +1,6 @@
 export {
   /** @deprecated */ type AdminAddress,
-  /** @deprecated */ askAdmin,
+  /** @deprecated */ callAdmin as askAdmin,
   /** @deprecated */ crashOf,
   /** @deprecated */ createWatchdog,
   /** @deprecated */ type EnvoyProcess,

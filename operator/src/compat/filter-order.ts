@@ -11,5 +11,5 @@ export const inUnwrittenOrder = byRankOfTargets;
 /** The listener is not known here. It may provide claims, so no guard may be closed for the lack of them. */
 const anyListener = [refuseAll];
 
-export const routeWhere: typeof routes.routeWhere = (settings, rule, route, kind) =>
-  routes.inRunningOrder(routes.routeWhere(settings, rule, route, kind), anyListener, () => settings);
+export const routeWhere: typeof routes.routeForClass = (settings, rule, route, kind) =>
+  routes.inRunningOrder(routes.routeForClass(settings, rule, route, kind), anyListener, () => settings);

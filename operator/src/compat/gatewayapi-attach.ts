@@ -7,7 +7,7 @@ export {
   /** @deprecated */ allowsNamespace,
   /** @deprecated */ anyHost,
   /** @deprecated */ compareSpecificity,
-  /** @deprecated */ covers,
+  /** @deprecated */ coversHostname as covers,
   /** @deprecated */ createAttachments,
   /** @deprecated */ createAttachPoints,
   /** @deprecated */ createListenerHosts,

@@ -6,7 +6,7 @@ import {
   type BackendTransport,
   formatBackendKey,
   parseBackendKey as parse,
-  type Resolve,
+  type ResolveBackend,
   resolverFor,
 } from "../gatewayapi/backends/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
@@ -30,14 +30,14 @@ export {
   /** @deprecated */ backendsOfSlice,
   /** @deprecated */ type BackendTransport,
   /** @deprecated */ type BackendView,
-  /** @deprecated */ type Bypasses,
+  /** @deprecated */ type BackendBypasses as Bypasses,
   /** @deprecated */ calloutCluster,
   /** @deprecated */ clusterNamesIn,
   /** @deprecated */ clusterVariant,
   /** @deprecated */ createBackends,
-  /** @deprecated */ createBypasses,
+  /** @deprecated */ createBackendBypasses as createBypasses,
   /** @deprecated */ createClusters,
-  /** @deprecated */ createMatcher,
+  /** @deprecated */ createSelectorMatcher as createMatcher,
   /** @deprecated */ createPodSelection,
   /** @deprecated */ credentialHeadersOf,
   /** @deprecated */ definitionOf,
@@ -45,8 +45,8 @@ export {
   /** @deprecated */ failoverCluster,
   /** @deprecated */ filterOfUrlBackend,
   /** @deprecated */ formatBackendKey,
-  /** @deprecated */ forTokens,
-  /** @deprecated */ type Forwarded,
+  /** @deprecated */ tokenCluster as forTokens,
+  /** @deprecated */ type ForwardingClusters as Forwarded,
   /** @deprecated */ hasPortOf,
   /** @deprecated */ hostnameProblem,
   /** @deprecated */ indexTlsRefs,
@@ -54,27 +54,27 @@ export {
   /** @deprecated */ isUnverified,
   /** @deprecated */ type NamedClusters,
   /** @deprecated */ onlyPort,
-  /** @deprecated */ overMtls,
+  /** @deprecated */ mtlsCluster as overMtls,
   /** @deprecated */ parseAppProtocol,
   /** @deprecated */ parseVariant,
   /** @deprecated */ type Picker,
   /** @deprecated */ type PodsOf,
   /** @deprecated */ policyTargetsIn,
-  /** @deprecated */ presenting,
-  /** @deprecated */ type Purpose,
+  /** @deprecated */ withClientCertificate as presenting,
+  /** @deprecated */ type BackendPurpose as Purpose,
   /** @deprecated */ reportedBackendKinds,
-  /** @deprecated */ type Resolve,
+  /** @deprecated */ type ResolveBackend as Resolve,
   /** @deprecated */ resolverFor,
-  /** @deprecated */ type Selector,
+  /** @deprecated */ type PodSelector as Selector,
   /** @deprecated */ selectorKey,
   /** @deprecated */ serverKeysOfBackend,
   /** @deprecated */ sessionCluster,
   /** @deprecated */ sliceOwners,
   /** @deprecated */ tlsUseOf,
-  /** @deprecated */ toPod,
+  /** @deprecated */ podCluster as toPod,
   /** @deprecated */ translateBackendKinds,
   /** @deprecated */ type Unresolved,
-  /** @deprecated */ unverified,
+  /** @deprecated */ unverifiedCluster as unverified,
   /** @deprecated */ upgradeClustersOf,
   /** @deprecated */ urlBackend,
   /** @deprecated */ urlBackendKey,
@@ -110,8 +110,8 @@ export function parseBackendKey(key: string): ReturnType<typeof parse> & { reado
 /** @deprecated Use `backendOfCluster`. */
 export const serviceOfBackend = (backend: string): string => parse(backend).key;
 
-/** @deprecated Use `Resolve`, which takes the purpose of a reference. */
-export type BackendResolver = (ref: BackendObjectReference, transport?: BackendTransport) => ReturnType<Resolve>;
+/** @deprecated Use `ResolveBackend`, which takes the purpose of a reference. */
+export type BackendResolver = (ref: BackendObjectReference, transport?: BackendTransport) => ReturnType<ResolveBackend>;
 
 /** @deprecated Use `resolverFor`. This one resolves for requests that pass the backend's guards. */
 export function createResolver(...sources: Parameters<typeof resolverFor>): BackendResolver {

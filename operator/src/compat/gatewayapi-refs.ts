@@ -9,10 +9,10 @@ export {
   /** @deprecated */ overrideFailure,
   /** @deprecated */ overrideGrantProblem,
   /** @deprecated */ overrideProblem,
-  /** @deprecated */ rejectionOf,
+  /** @deprecated */ objectRejectionOf as rejectionOf,
   /** @deprecated */ targetedServices,
 } from "../gatewayapi/refs/index.ts";
 export {
   /** @deprecated Use `rejectionOf`. */
-  rejectionOf as refusalOf,
+  objectRejectionOf as refusalOf,
 } from "../gatewayapi/refs/index.ts";

@@ -1,12 +1,12 @@
 import type { Graph, Table } from "../core/lib/index.ts";
 import { reportOf } from "../gatewayapi/backends/kinds/xbackend/index.ts";
 import type { XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";
-import type { Inputs } from "../gatewayapi/inputs.ts";
+import type { TranslationInputs } from "../gatewayapi/inputs.ts";
 import { createStatuses as create } from "../gatewayapi/status/index.ts";
 
 export {
   /** @deprecated */ allowedAnywhere,
-  /** @deprecated */ notAllowedWords,
+  /** @deprecated */ notAllowedMessage as notAllowedWords,
   /** @deprecated */ statusKey,
   /** @deprecated */ withInvalidObjects,
 } from "../gatewayapi/status/index.ts";
@@ -19,7 +19,7 @@ type Sources = Parameters<typeof create>[2] & { readonly xbackends?: Table<XBack
  */
 export const createStatuses = (
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   { xbackends, ...sources }: Sources,
 ): ReturnType<typeof create> =>
   create(graph, inputs, {

@@ -1,8 +1,8 @@
 import type { Secret } from "@gatewright/crd-types/core/v1";
 
 export {
-  /** @deprecated */ formProblem,
-} from "../gatewayapi/trust/form.ts";
+  /** @deprecated */ encodingProblem as formProblem,
+} from "../gatewayapi/trust/encoding.ts";
 export {
   /** @deprecated */ type Authorities,
   /** @deprecated */ authorityKey,
@@ -14,7 +14,7 @@ export {
   /** @deprecated */ readCertificates,
   /** @deprecated */ readClusterTrustBundle,
   /** @deprecated */ strictPem,
-  /** @deprecated */ type Trust,
+  /** @deprecated */ type ResolvedTrust as Trust,
 } from "../gatewayapi/trust/index.ts";
 
 /** @deprecated Reads the entry of a Secret as Latin-1, whatever its encoding. */

@@ -1,6 +1,6 @@
 import type { VirtualHost } from "../core/ir/index.ts";
 import type { Graph } from "../core/lib/index.ts";
-import { createTranslation as translate, type Inputs } from "../gatewayapi/index.ts";
+import { createTranslation as translate, type TranslationInputs } from "../gatewayapi/index.ts";
 import { convertHost, convertIr, withKind } from "./filter-shapes.ts";
 import { takingInEffect } from "./in-effect.ts";
 import { translatedHosts } from "./running-order.ts";
@@ -17,8 +17,8 @@ export {
   /** @deprecated */ backendsOfSlice,
   /** @deprecated */ comparePrecedence,
   /** @deprecated */ compareSpecificity,
-  /** @deprecated */ contentOf,
-  /** @deprecated */ covers,
+  /** @deprecated */ objectVersionOf as contentOf,
+  /** @deprecated */ coversHostname as covers,
   /** @deprecated */ databaseField,
   /** @deprecated */ databaseSecretProblems,
   /** @deprecated */ databasesNamedBy,
@@ -49,19 +49,19 @@ export {
   /** @deprecated */ hasPortOf,
   /** @deprecated */ hostsOwnedByOthers,
   /** @deprecated */ type InEffect,
-  /** @deprecated */ type Inputs,
-  /** @deprecated */ type Inspected,
+  /** @deprecated */ type TranslationInputs as Inputs,
+  /** @deprecated */ type InspectedTranslation as Inspected,
   /** @deprecated */ isBackendKind,
   /** @deprecated */ isSameDestination,
-  /** @deprecated */ listed,
+  /** @deprecated */ formatList as listed,
   /** @deprecated */ listenersOfGateway,
   /** @deprecated */ type ListenerView,
   /** @deprecated */ matchesSelector,
   /** @deprecated */ type MeshNodes,
   /** @deprecated */ meshSettingsOf,
-  /** @deprecated */ misdirected,
-  /** @deprecated */ notAllowedWords,
-  /** @deprecated */ ownerOf,
+  /** @deprecated */ misdirectedRoute as misdirected,
+  /** @deprecated */ notAllowedMessage as notAllowedWords,
+  /** @deprecated */ ownerQuarantineKey as ownerOf,
   /** @deprecated */ ownerOfHost,
   /** @deprecated */ parentKey,
   /** @deprecated */ type ParentView,
@@ -72,7 +72,7 @@ export {
   /** @deprecated */ type PlacedAddress,
   /** @deprecated */ type Placement,
   /** @deprecated */ type Problem,
-  /** @deprecated */ problemsIn,
+  /** @deprecated */ problemsOfConditions as problemsIn,
   /** @deprecated */ providersOf,
   /** @deprecated */ proxyKeyOf,
   /** @deprecated */ type ProxyState,
@@ -80,19 +80,19 @@ export {
   /** @deprecated */ quarantineKey,
   /** @deprecated */ quarantineKeyIn,
   /** @deprecated */ type RankedRoute,
-  /** @deprecated */ type Rejection,
-  /** @deprecated */ remarkableFiltersOf,
-  /** @deprecated */ remarksAt,
+  /** @deprecated */ type RejectedConfig as Rejection,
+  /** @deprecated */ ruleAffectingFiltersOf as remarkableFiltersOf,
+  /** @deprecated */ warningsAtParent as remarksAt,
   /** @deprecated */ reportedBackendKinds,
   /** @deprecated */ routeKey,
   /** @deprecated */ type RouteKindName,
   /** @deprecated */ type RulesView,
-  /** @deprecated */ type Settings,
-  /** @deprecated */ siteOf,
+  /** @deprecated */ type TranslationSettings as Settings,
+  /** @deprecated */ workloadOf as siteOf,
   /** @deprecated */ sliceOwners,
-  /** @deprecated */ type Standing,
+  /** @deprecated */ type PrecedenceKey as Standing,
   /** @deprecated */ statusKey,
-  /** @deprecated */ type Subject,
+  /** @deprecated */ type CauseSubject as Subject,
   /** @deprecated */ targetedBackend,
   /** @deprecated */ tlsUseOf,
   /** @deprecated */ type Unavailability,
@@ -111,7 +111,7 @@ export {
 } from "./gatewayapi-backends.ts";
 export {
   /** @deprecated Use `Rejection`. */
-  type Rejection as Refusal,
+  type RejectedConfig as Refusal,
   /** @deprecated Use `validateExtension`. */
   validateExtension as judgeExtension,
   /** @deprecated Use `validateFilter`. */
@@ -124,7 +124,7 @@ export {
  * Creates a translation as earlier releases did, with the filters of its virtual hosts in their earlier shape.
  * @deprecated
  */
-export function createTranslation(graph: Graph, inputs: Inputs) {
+export function createTranslation(graph: Graph, inputs: TranslationInputs) {
   const translation = takingInEffect(translate)(graph, inputs);
   return { ...translation, ir: convertIr(graph, translation.ir, withKinds) };
 }

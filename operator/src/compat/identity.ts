@@ -1,7 +1,7 @@
 export {
-  /** @deprecated */ ageOf,
+  /** @deprecated */ lifetimeElapsed as ageOf,
   /** @deprecated */ authorizeProxy,
-  /** @deprecated */ certificatesIn,
+  /** @deprecated */ splitCertificates as certificatesIn,
   /** @deprecated */ type ConnectingProxy,
   /** @deprecated */ createAuthority,
   /** @deprecated */ createIdentity,

@@ -1,10 +1,10 @@
 import type { Graph } from "../core/lib/index.ts";
-import { type InEffect, type Inputs, type Kept, keptConfig } from "../gatewayapi/index.ts";
+import { type InEffect, type TranslationInputs, type LastKnownGood, keptConfig } from "../gatewayapi/index.ts";
 
 /** Lets a step of translation take the released `inEffect` in place of the memory. */
 export const takingInEffect =
-  <Rest extends readonly unknown[], Result>(step: (graph: Graph, inputs: Inputs, ...rest: Rest) => Result) =>
-  (graph: Graph, inputs: Inputs, ...rest: Rest): Result => {
+  <Rest extends readonly unknown[], Result>(step: (graph: Graph, inputs: TranslationInputs, ...rest: Rest) => Result) =>
+  (graph: Graph, inputs: TranslationInputs, ...rest: Rest): Result => {
     const { inEffect } = inputs;
     if (inEffect === undefined) return step(graph, inputs, ...rest);
     const memory = { get: (name: string) => entryOf(name, inEffect, inputs) };
@@ -12,7 +12,7 @@ export const takingInEffect =
     return step(graph, { ...inputs, memory, ...running }, ...rest);
   };
 
-function entryOf(name: string, inEffect: InEffect, { store }: Inputs): Kept | undefined {
+function entryOf(name: string, inEffect: InEffect, { store }: TranslationInputs): LastKnownGood | undefined {
   const [kind, key = ""] = name.split(" ");
   if (kind === "GatewayClass") {
     const before = inEffect.classes.get(key);

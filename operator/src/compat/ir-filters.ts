@@ -7,14 +7,14 @@ import {
   needsOwnRoute,
   restrictsAccess,
   type ServerCall,
-  type Traits,
+  type FilterTraits,
   traitsOf,
   traitsOfName,
 } from "../filters/index.ts";
 import { otherGuards } from "../gatewayapi/filters/guard.ts";
 
 export { defaultExtensionFilters, extensionFilterNames } from "../filters/index.ts";
-export { countedFor } from "../gatewayapi/filters/index.ts";
+export { withCounterOf as countedFor } from "../gatewayapi/filters/index.ts";
 
 type Calling<Kind, Config> = Config & { readonly kind: Kind; readonly cluster: string };
 
@@ -33,7 +33,7 @@ export type ExtensionFilterName = `envoy.filters.http.${string}`;
 /** @deprecated */
 export const mayWait = (filter: RequestFilter): boolean => traitsOf(filter).isInstant !== true;
 
-const namesWhere = (has: (traits: Traits) => boolean | undefined): readonly string[] =>
+const namesWhere = (has: (traits: FilterTraits) => boolean | undefined): readonly string[] =>
   extensionFilterNames.filter((name) => has(traitsOfName(name)));
 
 /** @deprecated This list and the following ones name only Envoy's filters, and lack Gatewright's own. */

@@ -1,9 +1,9 @@
 import { nodesConfiguration } from "../core/ir/index.ts";
-import type { Adaptation, Amendment, EnvoyLocation } from "../core/lib/index.ts";
+import type { Adaptation, ResourceSuffix, EnvoyLocation } from "../core/lib/index.ts";
 import * as reconcile from "../serve/reconcile/index.ts";
 
 export {
-  /** @deprecated */ type Answer,
+  /** @deprecated */ type XdsAck as Answer,
   /** @deprecated */ type EncodedResource,
   /** @deprecated */ type Reconciler,
   /** @deprecated */ type ResourceChange,
@@ -21,7 +21,7 @@ export {
 /** @deprecated */
 export type Publisher = reconcile.Publisher & {
   readonly locate?: (nodeId: string, location: EnvoyLocation | undefined) => void;
-  readonly amend?: (proxy: string, nodeId: string, amendments: readonly Amendment[]) => void;
+  readonly amend?: (proxy: string, nodeId: string, amendments: readonly ResourceSuffix[]) => void;
 };
 
 /** @deprecated */
@@ -60,7 +60,7 @@ function locationOf({ apply }: Adaptation): EnvoyLocation | undefined {
   return location;
 }
 
-function amendmentOf({ type, name = "", apply }: Adaptation): Amendment {
+function amendmentOf({ type, name = "", apply }: Adaptation): ResourceSuffix {
   const { version, body } = apply(blank);
   return { type, name, version: version.slice("-".length), body };
 }

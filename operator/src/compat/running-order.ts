@@ -2,7 +2,7 @@
 // import paths of `xds` make these moves for the programs that build their own IR.
 import { filtersOfRule, type RequestFilter, type Route, type VirtualHost } from "../core/ir/index.ts";
 import { needs, traitsOf } from "../filters/index.ts";
-import { byNeeds, withLimitsAfterRouting } from "../gatewayapi/order/order.ts";
+import { orderByNeeds, withLimitsAfterRouting } from "../gatewayapi/order/order.ts";
 import { convertHost, currentFilterOf, type EitherFilter, type HostWith } from "./filter-shapes.ts";
 
 /** The hosts that today's translation has made. Their order is final, and may be a class's `AsWritten`. */
@@ -11,7 +11,7 @@ export const translatedHosts = new WeakSet<object>();
 const lateness = (filter: RequestFilter): number => (needs(traitsOf(filter), "finalRequest") ? 1 : 0);
 
 export const inReleasedOrder = (filters: readonly EitherFilter[]): readonly RequestFilter[] =>
-  byNeeds(filters.map(currentFilterOf).toSorted((left, right) => lateness(left) - lateness(right)));
+  orderByNeeds(filters.map(currentFilterOf).toSorted((left, right) => lateness(left) - lateness(right)));
 
 function inRoute(route: Route): Route {
   const { action, extensions } = route;

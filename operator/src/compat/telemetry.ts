@@ -1,10 +1,10 @@
 export {
   /** @deprecated */ createMetrics,
-  /** @deprecated */ type Endpoints,
-  /** @deprecated */ type HealthCheck,
+  /** @deprecated */ type HttpEndpoints as Endpoints,
+  /** @deprecated */ type ReadinessCheck as HealthCheck,
   /** @deprecated */ type MetricDefinition,
   /** @deprecated */ type Metrics,
-  /** @deprecated */ type Sample,
+  /** @deprecated */ type MetricSample as Sample,
   /** @deprecated */ serveHealth,
   /** @deprecated */ serveMetrics,
 } from "../core/telemetry/index.ts";

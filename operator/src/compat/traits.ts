@@ -1,7 +1,7 @@
 // The traits of filters as earlier releases had them. Today a filter says what it provides and needs.
-import { countsByIdentity, decidesByClaims, needs, needsOwnRoute, type Traits } from "../filters/index.ts";
+import { countsByIdentity, decidesByClaims, needs, needsOwnRoute, type FilterTraits } from "../filters/index.ts";
 
-function flagsOf(traits: Traits, name: string) {
+function flagsOf(traits: FilterTraits, name: string) {
   const { provides, limit, isCors, reselectsRoute, replacesResponses, changesAnyHeader, changesMessages } = traits;
   return {
     vouches: provides === "country",
@@ -26,11 +26,11 @@ function flagsOf(traits: Traits, name: string) {
   };
 }
 
-export type ReleasedTraits = Traits & {
+export type ReleasedTraits = FilterTraits & {
   readonly [Flag in keyof ReturnType<typeof flagsOf> | "isRefilledByEdits"]?: true;
 };
 
-export const releasedTraits = (traits: Traits, name: string, isRefilledByEdits = false): ReleasedTraits => ({
+export const releasedTraits = (traits: FilterTraits, name: string, isRefilledByEdits = false): ReleasedTraits => ({
   ...traits,
   ...Object.fromEntries(Object.entries({ ...flagsOf(traits, name), isRefilledByEdits }).filter(([, isSet]) => isSet)),
 });

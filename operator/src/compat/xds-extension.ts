@@ -28,7 +28,7 @@ export {
   /** @deprecated */ defaultFilters,
   /** @deprecated */ deprecatedFields,
   /** @deprecated */ type IdentityHeaders,
-  /** @deprecated */ type Prepared,
+  /** @deprecated */ type PreparedFilter as Prepared,
   /** @deprecated */ removeSpellings,
   /** @deprecated */ spellingsOf,
   /** @deprecated */ unavailableFilters,

@@ -3,10 +3,10 @@ import {
   corsFilter,
   currentLayout as layoutOf,
   type FilterConfigs,
-  type Limit,
+  type LimitInstance,
   limitsOf as limitsInLayout,
   type NamedFilter,
-  switchedOn,
+  enabledEntryConfig,
 } from "../xds/filters/index.ts";
 import { buildRequestFilter as build } from "../xds/filters/index.ts";
 import { type BackendFiltersWith, currentFilterOf, type EitherFilter, type HostWith } from "./filter-shapes.ts";
@@ -31,15 +31,15 @@ export {
   /** @deprecated */ filtersOfRule,
   /** @deprecated */ formatFilterState,
   /** @deprecated */ hasLimits,
-  /** @deprecated */ type Limit,
+  /** @deprecated */ type LimitInstance as Limit,
   /** @deprecated */ maxPageBytes,
   /** @deprecated */ type NamedFilter,
   /** @deprecated */ routerFilter,
-  /** @deprecated */ setFilterState,
+  /** @deprecated */ storeFilterState as setFilterState,
   /** @deprecated */ sharedEntries,
   /** @deprecated */ stageName,
-  /** @deprecated */ switchedOff,
-  /** @deprecated */ switchedOn,
+  /** @deprecated */ disabledEntryConfig as switchedOff,
+  /** @deprecated */ enabledEntryConfig as switchedOn,
   /** @deprecated */ tableLimits,
   /** @deprecated */ upgradeTypes,
   /** @deprecated */ withoutUnusedSlots,
@@ -86,7 +86,7 @@ export const backendFilters = ({ first, last }: BackendFiltersWith<EitherFilter>
   earlierBackend({ first: inReleasedOrder(first), last: inReleasedOrder(last) }).configs;
 
 const open = (slots: readonly string[]): FilterConfigs =>
-  Object.fromEntries([corsFilter, ...slots].map((name) => [name, switchedOn]));
+  Object.fromEntries([corsFilter, ...slots].map((name) => [name, enabledEntryConfig]));
 
 /** @deprecated */
 export const openRulePlaces = open(earlierSlots.rule);
@@ -95,7 +95,7 @@ export const openRulePlaces = open(earlierSlots.rule);
 export const openBackendPlaces = open([...earlierSlots.first, ...earlierSlots.last]);
 
 /** @deprecated */
-export const limitsOf = (host: HostWith<EitherFilter>, layout: Layout = earlierLayout): readonly Limit[] =>
+export const limitsOf = (host: HostWith<EitherFilter>, layout: Layout = earlierLayout): readonly LimitInstance[] =>
   limitsInLayout(currentHostOf(host), layout);
 
 /**

@@ -2,6 +2,6 @@ export {
   /** @deprecated */ formatPath,
   /** @deprecated */ type Segment,
   /** @deprecated */ validateMessage,
-  /** @deprecated */ type Validation,
+  /** @deprecated */ type MessageValidation as Validation,
   /** @deprecated */ type Violation,
 } from "../xds/validate/index.ts";

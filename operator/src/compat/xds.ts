@@ -1,4 +1,4 @@
-import type { Graph, Resource } from "../core/lib/index.ts";
+import type { Graph, XdsResource } from "../core/lib/index.ts";
 import { adaptationsForRelease, createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
 import { convertIr, type EitherFilter, type HostWith, type IrWith } from "./filter-shapes.ts";
 import { currentHostOf } from "./running-order.ts";
@@ -31,13 +31,13 @@ export {
   /** @deprecated */ type ExtensionSpec,
   /** @deprecated */ filtersOfRoute,
   /** @deprecated */ filtersOfRule,
-  /** @deprecated */ methodCaseFilter,
+  /** @deprecated */ lowerCaseMethodFilter as methodCaseFilter,
   /** @deprecated */ parentDecision,
   /** @deprecated */ type ProblemDetail,
   /** @deprecated */ type ProxyResource,
   /** @deprecated */ receivedMark,
   /** @deprecated */ type ResourceType,
-  /** @deprecated */ resourceTypes,
+  /** @deprecated */ xdsResourceTypes as resourceTypes,
   /** @deprecated */ type SocketLocation,
   /** @deprecated */ staticConfig,
   /** @deprecated */ unreadableAddress,
@@ -91,5 +91,5 @@ export const buildVirtualHost = (host: HostWith<EitherFilter>, ...rest: AfterHos
   buildHost(currentHostOf(host), ...rest);
 
 /** @deprecated Returns the function that removes TCP keepalive from listeners, for Envoys of a release without it. */
-export const keepingEarlierSockets = (nodeCluster: string): ((listener: Resource) => Resource) | undefined =>
+export const keepingEarlierSockets = (nodeCluster: string): ((listener: XdsResource) => XdsResource) | undefined =>
   adaptationsForRelease(nodeCluster).find(({ type }) => type === "listener")?.apply;

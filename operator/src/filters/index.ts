@@ -1,12 +1,12 @@
 export { buildTokenCheck } from "./backend-credential/index.ts";
 export { anyOriginWarning } from "./cors/index.ts";
 export { maxFixedBytes, maxPageBytes } from "./error-pages/index.ts";
-export { gateOf, gatesAnswer, hostWideGateOf } from "./exception-gate/index.ts";
+export { gateOf, gatesDirectResponse, hostWideGateOf } from "./exception-gate/index.ts";
 export { anyMarkKey, extensionGate, extensionMark, guardingGate, markKeyOf } from "./extension-mark/index.ts";
 export type { ExternalAuth } from "./external-auth/index.ts";
 export { type AskedPaths, type AskedRewrite, forwardAuth } from "./forward-auth/index.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./external-processor/index.ts";
-export { remainingRemoval, removesByPattern } from "./header-mutation/removal.ts";
+export { fallbackRemoval, removesByPattern } from "./header-mutation/fallback-removal.ts";
 export * from "./kit/index.ts";
 export { externalAuth, lua, oidc, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
@@ -23,7 +23,6 @@ export { noteSessionEndpoint, sessionEndpoint } from "./session/index.ts";
 export { buildRespond, refuseAll } from "./respond/index.ts";
 export {
   backstopBuckets,
-  type Counting,
   clientsIn,
   countingIn,
   countingOf,
@@ -31,8 +30,15 @@ export {
   fillTimeOf,
   fillTimesNear,
   isRefilledByEdits,
+  type LimitCounting,
 } from "./local-ratelimit/index.ts";
 export { inChainForm } from "./local-ratelimit/chain-form.ts";
 export { etagsScript } from "./compressor/etags.ts";
-export { headerModifier, type Kept, keeping, keptHeaders, notesKey } from "./owned-headers/index.ts";
+export {
+  headerModifier,
+  keptHeaders,
+  type KeptHeadersConfig,
+  notesKey,
+  saveAndRestore,
+} from "./owned-headers/index.ts";
 export { mayCreateDotSegment, rewriteCheck } from "./rewrite-check/index.ts";

@@ -1,16 +1,18 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
-import { compareText, type DatabaseKind, deepEqual, isFraming, remembering, sumOf } from "../core/lib/index.ts";
+import { compareText, type DatabaseKind, deepEqual, isFramingHeader, memoize, sumOf } from "../core/lib/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
 import {
   asksForKeys,
-  type Built,
+  type BuiltFilters,
   claimsKey,
-  type ClassSettings,
   entriesReadIn,
-  type Filter,
+  type FilterClassSettings,
+  type FilterDefinition,
+  type FilterPassage,
   type FilterSecret,
+  type FilterTraits,
   type FilterWarning,
   type FinalScript,
   type HeaderUse,
@@ -21,18 +23,16 @@ import {
   type OpaqueWarning,
   type OtherFilters,
   type OwnPath,
-  type Passage,
   type Rate,
   type ServerUrl,
   type StatedForm,
   type TokenCluster,
-  type Traits,
   vouchesForHeaders,
 } from "./kit/index.ts";
 import { refuseAll } from "./respond/index.ts";
 import * as list from "./list.ts";
 
-const all: readonly Filter[] = Object.values(list);
+const all: readonly FilterDefinition[] = Object.values(list);
 
 const byName = new Map(all.map((filter) => [filter.name, filter]));
 
@@ -57,9 +57,9 @@ export const isEnvoyFilter = (filter: RequestFilter): filter is RequestFilter<Ex
   knownFilters.has(filter.filter);
 
 /** The traits that a filter has with every configuration, valid or not. */
-export const traitsOfName = (name: string): Traits => byName.get(name)?.traits ?? {};
+export const traitsOfName = (name: string): FilterTraits => byName.get(name)?.traits ?? {};
 
-export const traitsOf = ({ filter, config }: RequestFilter): Traits =>
+export const traitsOf = ({ filter, config }: RequestFilter): FilterTraits =>
   byName.get(filter)?.traitsFor?.(config) ?? traitsOfName(filter);
 
 /** Whether a filter may pause a request or a response. */
@@ -70,8 +70,8 @@ export const shortNameOf = (name: string): string =>
   byName.get(name)?.form?.field ?? name.slice(name.lastIndexOf(".") + 1);
 
 /** Whether the filter with this `shortNameOf` makes its rule respond in place of a backend. */
-export const answersForRule = (shortName: string): boolean =>
-  answeringFilters.some(({ name }) => shortNameOf(name) === shortName);
+export const respondsForRule = (shortName: string): boolean =>
+  respondingFilters.some(({ name }) => shortNameOf(name) === shortName);
 
 /** Whether the filter with this `shortNameOf` refuses requests with these `RESPONSE_CODE_DETAILS`. */
 export const refusesWith = (shortName: string, details: string): boolean =>
@@ -84,10 +84,10 @@ export const refusesWith = (shortName: string, details: string): boolean =>
 export const isReadable = (filter: RequestFilter): boolean =>
   !isEnvoyFilter(filter) || filter.config.typeUrl.endsWith(knownFilters.get(filter.filter)?.perRoute.typeName ?? "");
 
-/** Caches which headers each configuration uses. Translation asks for each route, and each answer requires decoding. */
+/** Caches which headers each configuration uses. Translation asks for each route, and each result requires decoding. */
 const headerUses = new WeakMap<ExtensionConfig, HeaderUse | undefined>();
 
-export function headersOf(filter: RequestFilter): HeaderUse | undefined {
+export function headerUseOf(filter: RequestFilter): HeaderUse | undefined {
   const find = () => (isReadable(filter) ? byName.get(filter.filter)?.headersOf?.(filter.config) : undefined);
   if (!isEnvoyFilter(filter)) return find();
   if (!headerUses.has(filter.config)) headerUses.set(filter.config, find());
@@ -97,8 +97,8 @@ export function headersOf(filter: RequestFilter): HeaderUse | undefined {
 /** The headers that are removed from a request which skips the filter. */
 export function identityHeadersOf(filter: RequestFilter): readonly string[] {
   if (!vouchesForHeaders(traitsOf(filter))) return [];
-  const names = byName.get(filter.filter)?.identityHeadersOf?.(filter.config) ?? headersOf(filter)?.writes ?? [];
-  return names.filter((name) => name !== "" && name !== "host" && !isFraming(name));
+  const names = byName.get(filter.filter)?.identityHeadersOf?.(filter.config) ?? headerUseOf(filter)?.writes ?? [];
+  return names.filter((name) => name !== "" && name !== "host" && !isFramingHeader(name));
 }
 
 const readEntries = new WeakMap<Uint8Array, readonly MetadataEntry[]>();
@@ -147,10 +147,10 @@ export const rateOf = (filter: RequestFilter): Rate | undefined =>
 
 export const canBuild = (name: string): boolean => byName.has(name);
 
-export const secretsOf = (filter: RequestFilter): readonly FilterSecret[] =>
+export const filterSecretsOf = (filter: RequestFilter): readonly FilterSecret[] =>
   byName.get(filter.filter)?.secretsOf?.(filter) ?? [];
 
-export const pathsOf = (filter: RequestFilter): readonly OwnPath[] =>
+export const filterPathsHandledBy = (filter: RequestFilter): readonly OwnPath[] =>
   byName.get(filter.filter)?.pathsOf?.(filter) ?? [];
 
 export const tokenClusterOf = (filter: RequestFilter): TokenCluster | undefined =>
@@ -159,20 +159,21 @@ export const tokenClusterOf = (filter: RequestFilter): TokenCluster | undefined 
 export const cookiePrefixOf = (filter: RequestFilter): string | undefined =>
   byName.get(filter.filter)?.cookiePrefixOf?.(filter);
 
-export const urlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined => byName.get(filter)?.urlOf?.(config);
+export const serverUrlOf = ({ filter, config }: RequestFilter): ServerUrl | undefined =>
+  byName.get(filter)?.urlOf?.(config);
 
 /**
  * Caches the latest builds of a configuration. All uses of an HTTPFilter share its configuration, and seldom differ in
  * anything else.
  */
-const buildsOf = remembering((_config: object): { readonly use: RequestFilter; readonly built: Built }[] => []);
+const buildsOf = memoize((_config: object): { readonly use: RequestFilter; readonly built: BuiltFilters }[] => []);
 const maxKeptBuilds = 16;
 
 /**
  * Builds Envoy's filters for one of ours, once for all equal uses. Translation rejects unknown filters; if one gets here
  * nevertheless, it refuses all requests.
  */
-export function buildFilter(filter: RequestFilter): Built {
+export function buildFilter(filter: RequestFilter): BuiltFilters {
   const builds = filter.config instanceof Object ? buildsOf(filter.config) : [];
   const known = builds.find(({ use }) => deepEqual(use, filter));
   if (known) return known.built;
@@ -190,7 +191,7 @@ export const typedForms = (spec: HTTPFilterSpec): readonly StatedForm[] =>
 
 export const typedFormFields: readonly string[] = all.flatMap(({ form }) => form?.field ?? []).toSorted();
 
-export const answeringFilters: readonly Filter[] = all.filter((filter) => filter.answerIn !== undefined);
+export const respondingFilters: readonly FilterDefinition[] = all.filter((filter) => filter.answerIn !== undefined);
 
 /**
  * The replays of all filters, for `explain`. The key is the package of a filter's configuration below
@@ -206,7 +207,7 @@ export const authenticates = (filter: RequestFilter): boolean => traitsOf(filter
 export const isLoginServer = (filter: RequestFilter): boolean => filter.servers !== undefined && authenticates(filter);
 
 /** Reads the settings of all filters from a MeshConfig, by the name of the filter. */
-export function filterSettingsIn(spec: MeshConfigSpec = {}): ClassSettings<Readonly<Record<string, unknown>>> {
+export function filterSettingsIn(spec: MeshConfigSpec = {}): FilterClassSettings<Readonly<Record<string, unknown>>> {
   const read = all.flatMap((filter) => (filter.settingsIn ? [{ name: filter.name, ...filter.settingsIn(spec) }] : []));
   return {
     settings: Object.fromEntries(read.map(({ name, settings }) => [name, settings])),
@@ -221,15 +222,15 @@ export const storedBytesIn = (spec: MeshConfigSpec = {}): number =>
 export const hasSettings = ({ filter }: RequestFilter): boolean => byName.get(filter)?.settingsIn !== undefined;
 
 /** A filter as it runs with the `settings` of a class. */
-export function withSettings<F extends RequestFilter>(filter: F, settings: Readonly<Record<string, unknown>>): F {
+export function withClassSettings<F extends RequestFilter>(filter: F, settings: Readonly<Record<string, unknown>>): F {
   const config =
     byName.get(filter.filter)?.withSettings?.(filter.config, settings[filter.filter], filter.origin) ?? filter.config;
   return config === filter.config ? filter : { ...filter, config };
 }
 
-const others: OtherFilters = { traitsOf, headersOf, shortNameOf, buildFilter };
+const others: OtherFilters = { traitsOf, headersOf: headerUseOf, shortNameOf, buildFilter };
 
-export const remarkOn = (filter: RequestFilter, passage: Passage): FilterWarning | undefined =>
+export const filterWarningOf = (filter: RequestFilter, passage: FilterPassage): FilterWarning | undefined =>
   isReadable(filter) ? byName.get(filter.filter)?.remarkOn?.(filter, passage, others) : undefined;
 
 export const opaqueWarningsOf = (filter: RequestFilter): readonly OpaqueWarning[] =>

@@ -2,7 +2,7 @@
 // docs/reference/commands/check.md#acknowledge-a-warning
 import { acknowledgeAnnotation, acknowledgedBy } from "@gatewright/crd-types/internal";
 import { checkRules, isWarningRule, type RuleId } from "../core/ir/index.ts";
-import { listed } from "./messages.ts";
+import { formatList } from "./messages.ts";
 import { type Problem, warningOf } from "./problem.ts";
 
 /** The rule names for warnings whose reason is not itself a warning rule. */
@@ -31,7 +31,7 @@ export function unknownAcknowledgements(object: unknown): readonly Problem[] {
   const names = acknowledgedBy(object);
   const unknown = names.filter((name) => !knownNames.has(name));
   if (unknown.length === 0 || names.includes("unknown-acknowledgement")) return [];
-  const quoted = listed(unknown.map((name) => JSON.stringify(name.slice(0, 63))));
+  const quoted = formatList(unknown.map((name) => JSON.stringify(name.slice(0, 63))));
   const message = `no warning has the name ${quoted}; use the rule name that gatewright check prints, such as hidden-rule`;
   return [warningOf("unknown-acknowledgement", message, `metadata.annotations[${acknowledgeAnnotation}]`)];
 }

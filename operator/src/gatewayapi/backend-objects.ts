@@ -1,7 +1,7 @@
 // The objects that can be backends. Policies and filters find them by *name*, which is `namespace/name` for a Service,
 // and `Kind:namespace/name` for other kinds.
 import { type BackendKind, backendKinds, objectKey, type StoredKinds, storedKinds } from "../core/store/index.ts";
-import type { Subject } from "./problem.ts";
+import type { CauseSubject } from "./problem.ts";
 
 /** The kinds of backends whose status lists Gateways, in `ancestors` or `parents`. */
 export type ReportedBackendKind = {
@@ -39,7 +39,7 @@ export function describeBackend(name: string): string {
   return `${kind} ${key}`;
 }
 
-export const absentBackend = (name: string): { readonly subject: Subject; readonly message: string } => ({
+export const absentBackend = (name: string): { readonly subject: CauseSubject; readonly message: string } => ({
   subject: { ...parseBackendName(name), trouble: "missing" },
   message: `${describeBackend(name)} does not exist`,
 });

@@ -17,15 +17,15 @@ import {
   latestDefaults,
 } from "@gatewright/crd-types/internal";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { keyOf, objectKey, storedKinds } from "../core/store/index.ts";
-import { isFalse, isTrue } from "./conditions.ts";
-import type { Inputs } from "./inputs.ts";
-import { keptConfig, recall, recallReference } from "./memory.ts";
+import { objectKey, storedKinds, storeKeyOf } from "../core/store/index.ts";
+import { falseCondition, trueCondition } from "./conditions.ts";
+import type { TranslationInputs } from "./inputs.ts";
+import { keptConfig, lastGoodReference, lastKnownGood } from "./last-known-good.ts";
 import { mergeSettings } from "./merge-settings.ts";
-import { effectivePart, meshConfigProblem, neglectedPart } from "./mesh-config.ts";
-import { formatKind, listed } from "./messages.ts";
-import { withGoodOwners } from "./owner-list.ts";
-import { describeProblem, type Problem, type Subject } from "./problem.ts";
+import { effectivePart, ignoredPart, meshConfigProblem } from "./mesh-config.ts";
+import { formatKind, formatList } from "./messages.ts";
+import { withLastValidOwners } from "./owner-list.ts";
+import { type CauseSubject, describeProblem, type Problem } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
 import { unreadProblem } from "./unread.ts";
 
@@ -33,7 +33,7 @@ import { unreadProblem } from "./unread.ts";
 const gatewayApiVersion = "v1.7.1";
 
 /** The GatewayClasses that name us as their controller, by name. */
-export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
+export function createClasses(graph: Graph, inputs: TranslationInputs): Table<ClassView> {
   const { store, settings, classesInUse } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
   const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classesThatServed);
@@ -41,7 +41,7 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
   /** Tools that render a chart cannot tell an installation from an upgrade, so the operator decides that. */
   function isNew(name: string, { metadata, spec, status }: GatewayClass): boolean {
     if (!served || (spec.parametersRef && metadata.annotations?.[defaultsAnnotation] !== undefined)) return false;
-    const kept = recall(inputs, "GatewayClass", name);
+    const kept = lastKnownGood(inputs, "GatewayClass", name);
     if (kept !== undefined) return kept.isNew === true;
     return (
       (name === settings.ownClass || metadata.labels?.["app.kubernetes.io/part-of"] === "gatewright") &&
@@ -57,13 +57,13 @@ export function createClasses(graph: Graph, inputs: Inputs): Table<ClassView> {
       const stated = GatewayClass.get(name);
       const isOurs = stated
         ? stated.spec.controllerName === settings.controllerName
-        : recall(inputs, "GatewayClass", name);
+        : lastKnownGood(inputs, "GatewayClass", name);
       if (!isOurs) return undefined;
-      const parametersRef = stated?.spec.parametersRef ?? (classesInUse && recallReference(inputs, name));
+      const parametersRef = stated?.spec.parametersRef ?? (classesInUse && lastGoodReference(inputs, name));
       const owner = { metadata: {}, ...stated, spec: parametersRef ? { parametersRef } : {} };
       const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
       const isFirst = stated !== undefined && isNew(name, stated);
-      const last = () => recall(inputs, "GatewayClass", name);
+      const last = () => lastKnownGood(inputs, "GatewayClass", name);
       const implied = () => (isFirst ? latestDefaults : ((classesInUse && last()?.defaults) ?? settings.defaults));
       const named = stated?.metadata.annotations?.[defaultsAnnotation] ?? implied() ?? "none";
       const view = viewOf(parameters, named, last, inputs);
@@ -79,13 +79,13 @@ export function classesThatServed({ spec, status }: Gateway): readonly string[] 
 }
 
 /** The MeshConfig of a class, without its named defaults. */
-export const statedBy = (view: ClassView | undefined): MeshConfig | undefined =>
+export const statedConfigOf = (view: ClassView | undefined): MeshConfig | undefined =>
   view?.defaults ? view.stated : view?.mesh;
 
-type GoodParameters = { readonly kind: "none" } | { readonly kind: "mesh"; readonly mesh: MeshConfig };
-type Parameters = GoodParameters | { readonly kind: "invalid"; readonly problem: Problem };
+type ValidParameters = { readonly kind: "none" } | { readonly kind: "mesh"; readonly mesh: MeshConfig };
+type ClassParameters = ValidParameters | { readonly kind: "invalid"; readonly problem: Problem };
 
-const invalid = (message: string, subject?: Subject): Parameters => ({
+const invalid = (message: string, subject?: CauseSubject): ClassParameters => ({
   kind: "invalid",
   problem: {
     reason: GatewayClassReasonInvalidParameters,
@@ -100,7 +100,7 @@ export function resolveParameters(
   owner: { readonly metadata: unknown; readonly spec: Pick<GatewayClass["spec"], "parametersRef"> },
   rootNamespace: string,
   meshConfigs: Table<MeshConfig>,
-): Parameters {
+): ClassParameters {
   const unread = unreadProblem(owner, GatewayClassReasonInvalidParameters);
   if (unread !== undefined) return { kind: "invalid", problem: unread };
   const ref = owner.spec.parametersRef;
@@ -119,44 +119,49 @@ export function resolveParameters(
     : invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
 }
 
-function versionCondition({ unavailable }: Inputs): DesiredCondition {
+function versionCondition({ unavailable }: TranslationInputs): DesiredCondition {
   const state = unavailable?.get("GatewayClass");
   return state?.kind === "unsupported"
-    ? isFalse(GatewayClassConditionStatusSupportedVersion, {
+    ? falseCondition(GatewayClassConditionStatusSupportedVersion, {
         reason: GatewayClassReasonUnsupportedVersion,
         message: state.message,
       })
-    : isTrue(
+    : trueCondition(
         GatewayClassConditionStatusSupportedVersion,
         GatewayClassReasonSupportedVersion,
         `Gateway API ${gatewayApiVersion}`,
       );
 }
 
-type Last = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
+type LastValidSettings = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
 
 /**
  * If the MeshConfig or the name of the defaults is invalid, its last valid value is used, so edits of the other one
  * still apply.
  */
-function viewOf(parameters: Parameters, named: string, last: () => Last | undefined, inputs: Inputs): ClassView {
+function viewOf(
+  parameters: ClassParameters,
+  named: string,
+  last: () => LastValidSettings | undefined,
+  inputs: TranslationInputs,
+): ClassView {
   const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};
-  const usable = mesh && withGoodOwners(effectivePart(mesh, quarantine), () => last()?.config);
+  const usable = mesh && withLastValidOwners(effectivePart(mesh, quarantine), () => last()?.config);
   const defaults = isDefaultsName(named) ? named : last()?.defaults;
   const { contradiction, ...present } = settingsOf(usable, defaults, settings.rootNamespace);
   const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;
   const problem = unusable ?? (isDefaultsName(named) ? undefined : unknownName(named));
   if (problem === undefined) {
-    const neglected = mesh && neglectedPart(mesh, quarantine);
-    const message = mesh && neglected && `MeshConfig ${keyOf(mesh)}: ${describeProblem(neglected)}`;
-    const conditions = [isTrue(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)];
+    const ignored = mesh && ignoredPart(mesh, quarantine);
+    const message = mesh && ignored && `MeshConfig ${storeKeyOf(mesh)}: ${describeProblem(ignored)}`;
+    const conditions = [trueCondition(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)];
     return { conditions, accepted: true, isInEffect: true, ...present };
   }
   const before = last();
   const message = `${problem.message}${before ? "; existing Gateways keep their last valid parameters" : ""}`;
   const refused = {
-    conditions: [isFalse(GatewayClassConditionStatusAccepted, { ...problem, message })],
+    conditions: [falseCondition(GatewayClassConditionStatusAccepted, { ...problem, message })],
     accepted: false,
   };
   if (before === undefined) return { ...refused, isInEffect: false };
@@ -191,5 +196,5 @@ function settingsOf(
 const unknownName = (name: string): Problem => ({
   reason: GatewayClassReasonInvalidParameters,
   field: `metadata.annotations[${JSON.stringify(defaultsAnnotation)}]`,
-  message: `no defaults have the name ${JSON.stringify(name)}; the names are ${listed(defaultsNames.map((each) => `"${each}"`))}`,
+  message: `no defaults have the name ${JSON.stringify(name)}; the names are ${formatList(defaultsNames.map((each) => `"${each}"`))}`,
 });

@@ -1,17 +1,21 @@
 import { cutMessage } from "./messages.ts";
-import { describeProblem, describeProblems, partsOf, type Problem } from "./problem.ts";
+import { describeProblem, describeProblems, flattenProblem, type Problem } from "./problem.ts";
 import type { DesiredCondition, RulesView, Wording } from "./views.ts";
 
-/** A condition that is true. `told` becomes its message: a sentence, or warnings. */
-export const isTrue = (type: string, reason: string, told: string | readonly Problem[] = ""): DesiredCondition => ({
+/** A condition that is true. Its `message` is a sentence, or warnings. */
+export const trueCondition = (
+  type: string,
+  reason: string,
+  message: string | readonly Problem[] = "",
+): DesiredCondition => ({
   type,
   status: "True",
   reason,
-  message: cutMessage(typeof told === "string" ? told : describeProblems(told)),
-  ...(typeof told !== "string" && told.length > 0 && { warnings: told, wording: { parts: [told] } }),
+  message: cutMessage(typeof message === "string" ? message : describeProblems(message)),
+  ...(typeof message !== "string" && message.length > 0 && { warnings: message, wording: { parts: [message] } }),
 });
 
-export const isFalse = (type: string, problem: Problem): DesiredCondition => ({
+export const falseCondition = (type: string, problem: Problem): DesiredCondition => ({
   type,
   status: "False",
   reason: problem.reason,
@@ -20,43 +24,43 @@ export const isFalse = (type: string, problem: Problem): DesiredCondition => ({
 });
 
 /** The condition `type`, which is false if there is a problem. Otherwise its reason is its type, as with `Accepted`. */
-export const verdict = (
+export const conditionFor = (
   type: string,
   problem: Problem | undefined,
-  told?: string | readonly Problem[],
-): DesiredCondition => (problem === undefined ? isTrue(type, type, told) : isFalse(type, problem));
+  message?: string | readonly Problem[],
+): DesiredCondition => (problem === undefined ? trueCondition(type, type, message) : falseCondition(type, problem));
 
-export function messageIn({ parts, signature }: Wording): string {
+export function formatWording({ parts, signature }: Wording): string {
   const texts = parts.map((part) => (typeof part === "string" ? part : describeProblems(part)));
   const message = cutMessage(texts.filter((text) => text !== "").join("; "));
   return signature === undefined ? message : `${message || "accepted"} ${signature}`;
 }
 
 /** Adds a sentence or warnings to the message of a condition. */
-export function saying<C extends Pick<DesiredCondition, "message" | "wording">>(
+export function withMessage<C extends Pick<DesiredCondition, "message" | "wording">>(
   condition: C,
   part: Wording["parts"][number],
 ): C {
   if (part.length === 0) return condition;
   const wording = { ...condition.wording, parts: [...(condition.wording?.parts ?? [condition.message]), part] };
   const hasWarnings = wording.parts.some((each) => typeof each !== "string");
-  return { ...condition, message: messageIn(wording), ...(hasWarnings && { wording }) };
+  return { ...condition, message: formatWording(wording), ...(hasWarnings && { wording }) };
 }
 
 /** Ends the message of a condition with a signature, regardless of what else is added or omitted. */
-export function signed(condition: DesiredCondition, signature: string): DesiredCondition {
+export function withSignature(condition: DesiredCondition, signature: string): DesiredCondition {
   const wording = { parts: condition.wording?.parts ?? [condition.message], signature };
-  return { ...condition, message: messageIn(wording), wording };
+  return { ...condition, message: formatWording(wording), wording };
 }
 
 /** Adds warnings to a condition that is true. */
 export function withWarnings(condition: DesiredCondition, warnings: readonly Problem[]): DesiredCondition {
   if (warnings.length === 0 || condition.status !== "True") return condition;
-  return { ...saying(condition, warnings), warnings: [...(condition.warnings ?? []), ...warnings] };
+  return { ...withMessage(condition, warnings), warnings: [...(condition.warnings ?? []), ...warnings] };
 }
 
 /** A false condition that repeats what other conditions report, and so carries no `Problem` of its own. */
-export const repeats = (type: string, reason: string, message: string): DesiredCondition => ({
+export const summaryCondition = (type: string, reason: string, message: string): DesiredCondition => ({
   type,
   status: "False",
   reason,
@@ -64,9 +68,9 @@ export const repeats = (type: string, reason: string, message: string): DesiredC
 });
 
 /** The distinct individual problems of these conditions. */
-export const problemsIn = (conditions: readonly DesiredCondition[]): readonly Problem[] =>
+export const problemsOfConditions = (conditions: readonly DesiredCondition[]): readonly Problem[] =>
   conditions.flatMap(({ problem, warnings = [] }) => [
-    ...(problem === undefined ? [] : partsOf(problem)),
+    ...(problem === undefined ? [] : flattenProblem(problem)),
     ...warnings.map((warning): Problem => ({ ...warning, isWarning: true })),
   ]);
 
@@ -101,11 +105,11 @@ export function withUnresolved(
 }
 
 /** The errors of a route's rules. A view without a list of them has them only in its outcomes. */
-export const problemsOf = ({ problems, resolvedRefs, accepted }: RulesView): readonly Problem[] =>
+export const problemsOfRules = ({ problems, resolvedRefs, accepted }: RulesView): readonly Problem[] =>
   problems ?? [resolvedRefs, accepted].filter((outcome) => outcome.kind !== "ok");
 
 /** Adds errors to the list of a route's rules. Call it before you change the outcomes. */
 export const withProblems = (rules: RulesView, problems: readonly Problem[]): RulesView => ({
   ...rules,
-  problems: [...problems, ...problemsOf(rules)],
+  problems: [...problems, ...problemsOfRules(rules)],
 });

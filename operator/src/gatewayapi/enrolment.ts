@@ -1,4 +1,4 @@
-import type { CallerMatch, CapturedPort, Carried, EnrolmentStep } from "../core/ir/index.ts";
+import type { CallerMatch, CapturedPort, EnrolmentStep, MtlsPayload } from "../core/ir/index.ts";
 import type { Problem } from "./problem.ts";
 
 /** A port of a Service or ServiceImport whose ServicePolicy sets `mtls`. `service` is the name of that backend. */
@@ -9,7 +9,7 @@ export type Enrolment = CapturedPort & {
   /** The key of the ServicePolicy that enables mTLS for the port. */
   readonly policy: string;
   readonly createdAt: string;
-  readonly carries: Carried;
+  readonly carries: MtlsPayload;
   readonly targetPort: number | string;
   /** The Service's selector. */
   readonly labels: Readonly<Record<string, string>>;

@@ -2,23 +2,26 @@ export { ruleOfWarning, unknownAcknowledgements } from "./acknowledgements.ts";
 export {
   anyHost,
   compareSpecificity,
-  covers,
+  coversHostname,
   type GatewayListener,
+  type HostShare,
   hostsOwnedByOthers,
+  includesPath,
+  isNothing,
   listenersOfGateway,
   matchesSelector,
   ownerOfHost,
   widerHostnames,
+  withinShare,
 } from "./attach/index.ts";
 export {
-  contentOf,
   type EnvoyFault,
   type EnvoyFaults,
   type ExtensionCheck,
   type InEffect,
-  type Inputs,
   type MeshNodes,
-  ownerOf,
+  objectVersionOf,
+  ownerQuarantineKey,
   parseQuarantineKey,
   type PlacedAddress,
   type Placement,
@@ -26,29 +29,37 @@ export {
   type PublicUdp,
   quarantineKey,
   quarantineKeyIn,
-  type Rejection,
-  type Settings,
+  type RejectedConfig,
+  type TranslationInputs,
+  type TranslationSettings,
   type Unavailability,
   type UnservedRule,
 } from "./inputs.ts";
-export { classesThatServed, statedBy } from "./classes.ts";
-export { lostProtections } from "./gateway/index.ts";
+export { classesThatServed, statedConfigOf } from "./classes.ts";
+export {
+  addressRequest,
+  assumedAddresses,
+  authorityDataOf,
+  firstToExpire,
+  lostProtections,
+  parseTlsSecret,
+} from "./gateway/index.ts";
 export { mergeSettings } from "./merge-settings.ts";
 export {
   describePruned,
-  type Kept,
   keptConfig,
-  type KeptName,
-  memoryKey,
+  lastGoodReference,
+  lastKnownGood,
+  type LastKnownGood,
+  lastKnownGoodKey,
+  type LastKnownGoodName,
   parseRevision,
   prunedAdvice,
-  recall,
-  recallReference,
   supersedes,
-  withRevision,
   type UsableCertificate,
-  withEarlier,
-} from "./memory.ts";
+  withEarlierCertificates,
+  withRevision,
+} from "./last-known-good.ts";
 export {
   authoritySuspect,
   certificateSuspect,
@@ -58,9 +69,8 @@ export {
   tlsTextOf,
   versionOfSuspect,
 } from "./rejections.ts";
-export type { ExtensionProblem, ExtensionSpec } from "../core/ir/index.ts";
+export { configurationOf as proxyKeyOf, type ExtensionProblem, type ExtensionSpec } from "../core/ir/index.ts";
 /** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
-export { configurationOf as proxyKeyOf } from "../core/ir/index.ts";
 export {
   describeBackend,
   formatBackendName,
@@ -85,47 +95,56 @@ export {
   defaultRateLimitService,
   hasChainScope,
   hasTargets,
-  selects,
+  providersOf,
+  selectsLabels,
   validateFilter,
 } from "./filters/index.ts";
 export {
+  type DeclaredModule,
+  declaredModules,
   extensionContent,
   type ExtensionPlans,
-  siteOf,
+  isDeclaredGuard,
   unmetNeeds,
   unsupportedPatches,
   validateExtension,
+  workloadOf,
 } from "./extensions/index.ts";
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { defaultTrustDomain } from "./mtls/index.ts";
 export { patchRefusal } from "./proxy-patches.ts";
-export { addressRequest, assumedAddresses, authorityDataOf, firstToExpire, parseTlsSecret } from "./gateway/index.ts";
-export { problemsIn, problemsOf } from "./conditions.ts";
-export { describeProblem, type Problem, type Subject, warningOf } from "./problem.ts";
+export { problemsOfConditions, problemsOfRules } from "./conditions.ts";
+export { type CauseSubject, describeProblem, type Problem, warningOf } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
 export {
   comparePrecedence,
   decidingCriterion,
   disallowancesOf,
+  misdirectedRoute,
   misordersOf,
+  type PrecedenceKey,
+  publicLabel,
+  routeForClass,
+  type RuleAccess,
+  ruleAffectingFiltersOf,
   swapsOf,
-  routeWhere,
-  type Standing,
-  misdirected,
-  remarkableFiltersOf,
-  remarksAt,
+  warningsAtParent,
 } from "./routes/index.ts";
-export { parseRouteKey, routeKey, type RouteKindName } from "./route-objects.ts";
-export { allowedAnywhere, describeLeaving, notAllowedWords, statusKey, withInvalidObjects } from "./status/index.ts";
+export { parseRouteKey, placeholderUid, routeKey, type RouteKindName } from "./route-objects.ts";
 export {
+  allowedAnywhere,
   type BehindReason,
+  describeLeaving,
   envoyFaultsIn,
+  notAllowedMessage,
   type RulesAtParent,
+  statusKey,
   type StuckReason,
+  withInvalidObjects,
 } from "./status/index.ts";
 export { targetedServices } from "./refs/index.ts";
-export { createTranslation, type Inspected, type Translation } from "./translate.ts";
+export { createTranslation, type InspectedTranslation, type Translation } from "./translate.ts";
 export type {
   AttachmentView,
   DesiredCondition,
@@ -137,17 +156,11 @@ export type {
   RankedRoute,
   RulesView,
 } from "./views.ts";
-export { type DeclaredModule, declaredModules } from "./extensions/index.ts";
-export { providersOf } from "./filters/index.ts";
-export { listed } from "./messages.ts";
+export { formatList } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
 export { databaseField, databaseSecretProblems, databasesNamedBy } from "./databases.ts";
 export type { EnrolledPort, Enrolment } from "./enrolment.ts";
-export { publicLabel, type RuleAccess } from "./routes/index.ts";
-export { isDeclaredGuard } from "./extensions/index.ts";
-export { standInUid } from "./route-objects.ts";
-export { titleOf, warningMs, warningTimeOf } from "./trust/index.ts";
-export { guardedTargetsOf, isKept, prunedGuardWarning } from "./warnings/index.ts";
+export { subjectTitleOf, warningMs, warningTimeOf } from "./trust/index.ts";
+export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./warnings/index.ts";
 export { translateBuffers } from "./buffers.ts";
 export { budgetOf } from "./namespace-budget.ts";
-export { type HostShare, includesPath, isNothing, withinShare } from "./attach/index.ts";

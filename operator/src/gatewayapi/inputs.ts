@@ -4,39 +4,39 @@ import {
   type Binding,
   type ClientSettings,
   type ConfigurationKey,
-  type ExtensionSpec,
   type ExtensionResult,
+  type ExtensionSpec,
   type GatewayKey,
   type NodeReport,
-  type Observation,
   parseConfigurationKey,
   type ProviderState,
-  type ScriptStop,
   type ProxyDeployment,
+  type RouteObservation,
+  type ScriptStop,
   type TrafficExtension,
 } from "../core/ir/index.ts";
 import type { Outbound, Sensitive, Table } from "../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 import type { EnrolledPort } from "./enrolment.ts";
-import type { Kept, UsableCertificate } from "./memory.ts";
+import type { LastKnownGood, UsableCertificate } from "./last-known-good.ts";
 
 /** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
-export type Inputs = {
+export type TranslationInputs = {
   readonly store: Store;
   /** The addresses and ports of each Gateway's Envoys. Nothing is built for a Gateway without an entry. */
   readonly placements: Table<Placement, GatewayKey>;
   /** Whether the Envoys of each Gateway serve it. */
   readonly proxyStates: Table<ProxyState, GatewayKey>;
   /** Listeners that Envoy rejected, by `listenerKey` or `preferredListenersKey`. */
-  readonly refusedListeners: Table<Rejection>;
+  readonly refusedListeners: Table<RejectedConfig>;
   /** Envoy's errors for rejected clusters, by name. */
   readonly refusedClusters?: Table<string>;
   /** Objects whose configuration Envoy rejected, by `quarantineKey`. They are left out until they change. */
-  readonly quarantine: Table<Rejection>;
+  readonly quarantine: Table<RejectedConfig>;
   /** Validates an HTTPFilter's configuration. `xds` provides it, because it has Envoy's rules. */
   readonly checkExtension: ExtensionCheck;
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   /**
    * The time in milliseconds, under the key `now`. Without it there are no warnings about the expiry of certificates.
    */
@@ -56,8 +56,8 @@ export type Inputs = {
   readonly enrolmentSteps?: Table<EnrolledPort>;
   /** What each node of the mesh says about mTLS, by its name. Only statuses read it. */
   readonly nodeReports?: Table<NodeReport>;
-  /** The last known good inputs, by `memoryKey`. Without this table, an unusable input has no fallback. */
-  readonly memory?: Pick<Table<Kept>, "get">;
+  /** The last known good inputs, by `lastKnownGoodKey`. Without this table, an unusable input has no fallback. */
+  readonly memory?: Pick<Table<LastKnownGood>, "get">;
   /**
    * The classes that serve Gateways, by name. With this table, such a class stays in effect after its deletion, and
    * every class keeps its settings if it loses its `parametersRef` or the name of its defaults.
@@ -129,7 +129,7 @@ export type Unavailability =
   /** For GatewayClass: the cluster has an unsupported release of the API, which is read on a best-effort basis. */
   | { readonly kind: "unsupported"; readonly message: string };
 
-export type Settings = {
+export type TranslationSettings = {
   /** Default: `gatewright.dev/gateway-controller`. */
   readonly controllerName: string;
   /** The namespace of MeshConfigs and other admin objects: `gatewright-system`. */
@@ -141,7 +141,7 @@ export type Settings = {
   /** Overrides the access log path of MeshConfigs. */
   readonly accessLogPath?: string;
   /** What the listeners of all Gateways report for the dashboard. Undefined if the dashboard is off. */
-  readonly observation?: Observation;
+  readonly observation?: RouteObservation;
   /** The domain of the cluster's DNS. `cluster.local` unless given. */
   readonly clusterDomain?: string;
   /**
@@ -222,7 +222,7 @@ export type MeshNodes =
    */
   | { readonly kind: "some"; readonly ready: number; readonly total: number; readonly failing?: readonly string[] };
 
-export type Rejection = {
+export type RejectedConfig = {
   /** Envoy's error, truncated. */
   readonly message: string;
   /**
@@ -232,14 +232,14 @@ export type Rejection = {
   readonly content: string;
 };
 
-/** Identifies the version of an object, as `Rejection.content` does. */
-export const contentOf = ({ metadata }: { readonly metadata: { readonly generation?: number } }): string =>
+/** Identifies the version of an object, as `RejectedConfig.content` does. */
+export const objectVersionOf = ({ metadata }: { readonly metadata: { readonly generation?: number } }): string =>
   String(metadata.generation ?? "");
 
 export const quarantineKey = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
 
 /** The `quarantineKey` of the object that a configuration is made for. */
-export function ownerOf(configuration: ConfigurationKey): string {
+export function ownerQuarantineKey(configuration: ConfigurationKey): string {
   const { kind, namespace, name } = parseConfigurationKey(configuration);
   return quarantineKey(kind, namespace, name);
 }

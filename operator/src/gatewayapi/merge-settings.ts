@@ -6,7 +6,7 @@ import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse, mergePatch, parseQua
 import type * as CrdRules from "./crd-rules.ts";
 import { classFieldsOfLog } from "./mesh-config.ts";
 
-export type Layers = {
+export type SettingsLayers = {
   readonly defaults?: DefaultsName | undefined;
   readonly ofClass?: MeshConfigSpec | undefined;
   readonly ofGateway?: MeshConfigSpec | undefined;
@@ -20,19 +20,19 @@ export type MergedSettings = {
 };
 
 /** Merges the layers, with later ones taking precedence. The CRD's rules validate the result. */
-export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: Layers): MergedSettings {
-  const named = yielding(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
+export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: SettingsLayers): MergedSettings {
+  const named = withoutContradictions(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
   const base: MeshConfigSpec = fieldsOf(mergePatch(named, ofClass));
-  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : judged(base, [named, ofClass]);
+  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : validated(base, [named, ofClass]);
   return base.gatewayOverrides === "Merge"
-    ? judged(completed(ofGateway, base), [base, ofGateway])
+    ? validated(completeFromClass(ofGateway, base), [base, ofGateway])
     : { spec: ofGateway };
 }
 
 /**
  * An object can be older than a rule, so a violation is reported only if no single layer already violates that rule.
  */
-function judged(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
+function validated(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
   if (layers.some((layer) => deepEqual(layer, spec))) return { spec };
   const contradiction = brokenRules(spec).find((rule) => !layers.flatMap(brokenRules).includes(rule));
   return { spec, ...(contradiction !== undefined && { contradiction }) };
@@ -59,15 +59,15 @@ const exceeds = (requesting: unknown, limiting: unknown, name: string): boolean 
   amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
 
 /** The named defaults without their memory request or limit, if that contradicts an explicit setting. */
-function yielding(named: MeshConfigSpec, stated: unknown): MeshConfigSpec {
+function withoutContradictions(named: MeshConfigSpec, stated: unknown): MeshConfigSpec {
   const without = (side: string) => fieldsOf(mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } }));
   if (exceeds(stated, named, "memory")) return without("limits");
   return exceeds(named, stated, "memory") ? without("requests") : named;
 }
 
 /** A Gateway's settings, each completed from the same setting of its class. */
-export function completed(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
-  const base = heritage(own, ofClass);
+export function completeFromClass(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
+  const base = inheritedPart(own, ofClass);
   const complete = (group: string, settings: object) =>
     Object.entries(settings).map(([name, value]) => [name, mergePatch(fieldAt(base, group, name), value)]);
   return Object.fromEntries(
@@ -79,17 +79,17 @@ export function completed(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshCon
 }
 
 /** The part of a class's settings that is compatible with the Gateway's, and so can be inherited. */
-function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshConfigSpec): unknown {
+function inheritedPart({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshConfigSpec): unknown {
   const { accessLog, tracing } = ofClass.telemetry ?? {};
   return {
     ...ofClass,
     clients: {
       ...ofClass.clients,
-      trustedProxies: trustHeritage(clients?.trustedProxies, ofClass.clients?.trustedProxies),
+      trustedProxies: inheritedTrust(clients?.trustedProxies, ofClass.clients?.trustedProxies),
     },
-    proxy: { ...ofClass.proxy, service: serviceHeritage(proxy?.service, ofClass.proxy?.service) },
+    proxy: { ...ofClass.proxy, service: inheritedService(proxy?.service, ofClass.proxy?.service) },
     telemetry: {
-      accessLog: logHeritage(telemetry?.accessLog, accessLog),
+      accessLog: inheritedLog(telemetry?.accessLog, accessLog),
       tracing: telemetry?.tracing?.samplingRate ? {} : mergePatch(tracing, { mode: null, provider: null }),
     },
   };
@@ -99,7 +99,7 @@ function heritage({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: MeshCo
  * If the Gateway trusts different proxies than its class, they may forward the class's header from any client. So the
  * Gateway's own `trustedProxies` inherits from the class's only if it names the same header itself.
  */
-const trustHeritage = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
+const inheritedTrust = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
   own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
 
 const ofBalancers = { loadBalancerClass: null, loadBalancerSourceRanges: null, udp: null };
@@ -111,13 +111,13 @@ const foreignTo: Readonly<Record<string, object>> = {
 };
 
 /** The annotations of `udp` replace those of the main Service, which may keep the load balancer internal. */
-const serviceHeritage = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
+const inheritedService = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
   own.udp?.annotations
     ? { ...ofClass, udp: { annotations: ofClass.udp?.annotations ?? ofClass.annotations } }
     : mergePatch(ofClass, foreignTo[own.type ?? ""] ?? {});
 
 /** The rest of the log is inherited in `observability`, which resolves the class's references in the class's namespace. */
-function logHeritage(own: AccessLog = {}, { format, json }: AccessLog = {}) {
+function inheritedLog(own: AccessLog = {}, { format, json }: AccessLog = {}) {
   const layout = { ...(format && { format }), ...(json && { json }) };
   return (own.format ?? own.json) === undefined && classFieldsOfLog(layout).length === 0 ? layout : {};
 }

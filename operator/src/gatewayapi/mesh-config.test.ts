@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { createGraph } from "../core/lib/index.ts";
-import type { Rejection } from "./inputs.ts";
-import { neglectedPart } from "./mesh-config.ts";
+import type { RejectedConfig } from "./inputs.ts";
+import { ignoredPart } from "./mesh-config.ts";
 
 const neglected = (extensionFilters: NonNullable<MeshConfig["spec"]>["extensionFilters"]) =>
-  neglectedPart(
+  ignoredPart(
     {
       apiVersion: "config.aether.io/v1",
       kind: "MeshConfig",
       metadata: { name: "mesh", namespace: "gatewright-system" },
       spec: { ...(extensionFilters && { extensionFilters }) },
     },
-    createGraph().source<Rejection>("quarantine"),
+    createGraph().source<RejectedConfig>("quarantine"),
   )?.message;
 
-describe("neglectedPart()", () => {
+describe("ignoredPart()", () => {
   it("names filters in lists that no HTTPFilter can name", () => {
     const allowed = ["envoy.filters.http.fault", "envoy.filters.http.header_mutaton"];
     assert.equal(

@@ -2,14 +2,14 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
-import { idleGuests, ownerProblems } from "./owner-list.ts";
+import { guestsWithoutOwner, ownerProblems } from "./owner-list.ts";
 import { databaseProblems } from "./databases.ts";
 import { budgetProblems } from "./namespace-budget.ts";
-import type { Rejection } from "./inputs.ts";
-import { listed } from "./messages.ts";
+import type { RejectedConfig } from "./inputs.ts";
+import { formatList } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
 import { proxyProblems, replacedLabels } from "./proxy-settings.ts";
-import { rejectionOf } from "./rejections.ts";
+import { objectRejectionOf } from "./rejections.ts";
 import { unreadProblem } from "./unread.ts";
 
 /**
@@ -22,7 +22,7 @@ export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Prob
   if (unread !== undefined || mesh.metadata.namespace === rootNamespace) return unread;
   const beyond = classFieldsOf(mesh);
   if (beyond.length === 0) return undefined;
-  const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${listed(beyond)}, which only a class may set`;
+  const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${formatList(beyond)}, which only a class may set`;
   return { reason: MeshConfigReasonInvalid, message };
 }
 
@@ -82,7 +82,7 @@ export const overriddenFields = (mesh: MeshConfig): readonly Problem[] => [
   ...overriddenScale(mesh),
   ...replacedLabels(mesh),
   ...unusedRoot(mesh),
-  ...idleGuests(mesh),
+  ...guestsWithoutOwner(mesh),
 ];
 
 function unusedRoot({ spec }: MeshConfig): readonly Problem[] {
@@ -148,22 +148,22 @@ export function validateMeshConfig(
   const misplaced = meshConfigProblem(mesh, rootNamespace);
   return {
     problems: [accessLogProblem(mesh) ?? [], wrongValues(mesh)].flat(),
-    warnings: misplaced === undefined ? [...strangeFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
+    warnings: misplaced === undefined ? [...unknownFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
   };
 }
 
 /** The part of a MeshConfig that is in effect: if Envoy has rejected the access log's path, that path is left out. */
-export function effectivePart(mesh: MeshConfig, quarantine: Table<Rejection>): MeshConfig {
+export function effectivePart(mesh: MeshConfig, quarantine: Table<RejectedConfig>): MeshConfig {
   const { spec } = mesh;
-  if (spec?.telemetry?.accessLog === undefined || rejectionOf(quarantine, "MeshConfig", mesh) === undefined)
+  if (spec?.telemetry?.accessLog === undefined || objectRejectionOf(quarantine, "MeshConfig", mesh) === undefined)
     return mesh;
   const { path: _, ...accessLog } = spec.telemetry.accessLog;
   return { ...mesh, spec: { ...spec, telemetry: { ...spec.telemetry, accessLog } } };
 }
 
 /** The part of a MeshConfig that is not in effect, while the rest is; undefined if all of it is. */
-export const neglectedPart = (mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined =>
-  joinProblems([neglectedLog(mesh, quarantine) ?? [], strangeFilters(mesh), wrongValues(mesh)].flat());
+export const ignoredPart = (mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined =>
+  joinProblems([ignoredLog(mesh, quarantine) ?? [], unknownFilters(mesh), wrongValues(mesh)].flat());
 
 /** The values that the CRD admits, but that no operator can use. */
 const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
@@ -179,11 +179,11 @@ const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
   ...proxyProblems(mesh),
 ];
 
-function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem | undefined {
+function ignoredLog(mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined {
   const problem = accessLogProblem(mesh);
   if (problem !== undefined)
     return { ...problem, message: `${problem.message}; only time, status and route are logged` };
-  const rejection = rejectionOf(quarantine, "MeshConfig", mesh);
+  const rejection = objectRejectionOf(quarantine, "MeshConfig", mesh);
   return rejection === undefined
     ? undefined
     : {
@@ -196,7 +196,7 @@ function neglectedLog(mesh: MeshConfig, quarantine: Table<Rejection>): Problem |
 /**
  * Reports the names in the MeshConfig's lists of filters that no HTTPFilter can have. Most such names are misspelled.
  */
-function strangeFilters({ spec }: MeshConfig): readonly Problem[] {
+function unknownFilters({ spec }: MeshConfig): readonly Problem[] {
   const { allowed = [], alsoAllowed = [], order = [] } = spec?.extensionFilters ?? {};
   return Object.entries({ allowed, alsoAllowed, order }).flatMap(([list, names]) =>
     [...names.entries()]

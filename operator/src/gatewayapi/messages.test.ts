@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { cutMessage, formatKind, listed, maxMessageLength } from "./messages.ts";
+import { cutMessage, formatKind, formatList, maxMessageLength } from "./messages.ts";
 
 describe("cutMessage()", () => {
   it("leaves alone what is short enough", () => {
@@ -23,11 +23,11 @@ describe("cutMessage()", () => {
 });
 
 describe("listed()", () => {
-  it("names all of a few", () => assert.equal(listed(["a", "b"]), "a, b"));
+  it("names all of a few", () => assert.equal(formatList(["a", "b"]), "a, b"));
 
-  it("counts what it does not name", () => assert.equal(listed(["a", "b", "c", "d"], "; ", 2), "a; b; and 2 more"));
+  it("counts what it does not name", () => assert.equal(formatList(["a", "b", "c", "d"], "; ", 2), "a; b; and 2 more"));
 
-  it("is empty for nothing", () => assert.equal(listed([]), ""));
+  it("is empty for nothing", () => assert.equal(formatList([]), ""));
 });
 
 describe("formatKind()", () => {

@@ -15,7 +15,7 @@ export function cutMessage(message: string): string {
 }
 
 /** Lists the first few `items`, and says how many more there are. */
-export function listed(items: readonly string[], separator = ", ", shown = 5): string {
+export function formatList(items: readonly string[], separator = ", ", shown = 5): string {
   const head = items.slice(0, shown).join(separator);
   return items.length > shown ? `${head}${separator}and ${items.length - shown} more` : head;
 }

@@ -12,14 +12,14 @@ export type ListedHost = {
   readonly isContradictory?: true;
 };
 
-export const names = (namespaces: readonly string[], namespace: string) =>
+export const includesNamespace = (namespaces: readonly string[], namespace: string) =>
   namespaces.includes(namespace) || namespaces.includes("*");
 
-type Entry = HostOwner & { readonly index: number };
+type OwnerEntry = HostOwner & { readonly index: number };
 
 const byHostname = (list: readonly HostOwner[]) =>
   Map.groupBy(
-    list.map((entry, index): Entry => ({ ...entry, index })),
+    list.map((entry, index): OwnerEntry => ({ ...entry, index })),
     ({ hostname }) => hostname,
   );
 
@@ -27,7 +27,7 @@ const byHostname = (list: readonly HostOwner[]) =>
 export const listedHosts = (list: readonly HostOwner[]): ReadonlyMap<string, ListedHost> =>
   new Map([...byHostname(list)].map(([hostname, entries]) => [hostname, listedHost(entries)]));
 
-function listedHost(entries: readonly Entry[]): ListedHost {
+function listedHost(entries: readonly OwnerEntry[]): ListedHost {
   if (contradictionsIn(entries).length > 0) return { owners: [], guests: [], isContradictory: true };
   const owners = entries.find(({ pathPrefixes }) => !pathPrefixes)?.namespaces.toSorted();
   const guests = entries.flatMap(({ namespaces, pathPrefixes }) =>
@@ -36,7 +36,7 @@ function listedHost(entries: readonly Entry[]): ListedHost {
   return { ...(owners && { owners }), guests };
 }
 
-function contradictionsIn(entries: readonly Entry[]): readonly Problem[] {
+function contradictionsIn(entries: readonly OwnerEntry[]): readonly Problem[] {
   const owning = entries.find(({ pathPrefixes }) => !pathPrefixes);
   if (owning === undefined || entries.length === 1) return [];
   const other = `spec.hostOwners[${owning.index}]`;
@@ -50,7 +50,7 @@ function contradictionsIn(entries: readonly Entry[]): readonly Problem[] {
       return deepEqual(namespaces.toSorted(), owning.namespaces.toSorted())
         ? []
         : problem(`gives ${hostname} to other namespaces than ${other} does; name all its owners in one entry`);
-    const owner = namespaces.find((namespace) => names(owning.namespaces, namespace));
+    const owner = namespaces.find((namespace) => includesNamespace(owning.namespaces, namespace));
     return owner === undefined
       ? []
       : problem(`limits namespace ${owner} to some paths of ${hostname}, but ${other} gives it the whole host`);
@@ -62,7 +62,7 @@ export const ownerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   [...byHostname(spec?.hostOwners ?? []).values()].flatMap(contradictionsIn);
 
 /** Warns of guests whose hosts have no owner: every namespace may use all paths of such a host. */
-export function idleGuests({ spec }: MeshConfig): readonly Problem[] {
+export function guestsWithoutOwner({ spec }: MeshConfig): readonly Problem[] {
   const list = spec?.hostOwners ?? [];
   const owned = list.flatMap(({ hostname, pathPrefixes }) => (pathPrefixes ? [] : hostname));
   return list.flatMap(({ hostname, pathPrefixes }, index) =>
@@ -77,7 +77,7 @@ export function idleGuests({ spec }: MeshConfig): readonly Problem[] {
 }
 
 /** Replaces a contradictory list by that of the `last` settings, if they have a good one. */
-export function withGoodOwners(config: MeshConfig, last: () => MeshConfig | undefined): MeshConfig {
+export function withLastValidOwners(config: MeshConfig, last: () => MeshConfig | undefined): MeshConfig {
   const before = ownerProblems(config).length === 0 ? undefined : last();
   const hostOwners = before?.spec?.hostOwners;
   return before && hostOwners?.length && ownerProblems(before).length === 0

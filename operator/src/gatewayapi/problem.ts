@@ -1,5 +1,5 @@
-import type { Subject, WarningRule } from "../core/ir/index.ts";
-import { listed } from "./messages.ts";
+import type { CauseSubject, WarningRule } from "../core/ir/index.ts";
+import { formatList } from "./messages.ts";
 
 /** An error or warning for the user. Code may branch on any field except `message`, which is only for people. */
 export type Problem = {
@@ -8,7 +8,7 @@ export type Problem = {
   /** The path of the field, such as `spec.rules[0].filters[1]`. Undefined if the problem is about the whole object. */
   readonly field?: string;
   /** The other object that the problem is about, if the field refers to one. */
-  readonly subject?: Subject;
+  readonly subject?: CauseSubject;
   readonly message: string;
   /** Set if the object still works. */
   readonly isWarning?: true;
@@ -23,10 +23,10 @@ export type Problem = {
 };
 
 /** A message about a field. Whoever reports it adds the reason that makes it a `Problem`. */
-export type Remark = { readonly field: string; readonly message: string };
+export type FieldNote = { readonly field: string; readonly message: string };
 
 /** A warning for the status of a route. Without a `rule`, `check` reports it as `no-effect`. */
-export type RouteRemark = Remark & { readonly rule?: WarningRule | "filter-order" };
+export type RouteWarning = FieldNote & { readonly rule?: WarningRule | "filter-order" };
 
 /** A warning for a condition that is true. `check` reports it under the name `rule`. */
 export const warningOf = (rule: WarningRule, message: string, field?: string): Problem => ({
@@ -36,14 +36,14 @@ export const warningOf = (rule: WarningRule, message: string, field?: string): P
   isWarning: true,
 });
 
-export type { Subject };
+export type { CauseSubject };
 
-/** A problem with its place, in one sentence. */
+/** A problem with its field path, in one sentence. */
 export const describeProblem = ({ field, message, hint }: Pick<Problem, "field" | "message" | "hint">): string =>
   `${field === undefined ? "" : `${field}: `}${message}${hint === undefined ? "" : ` (${hint})`}`;
 
 export const describeProblems = (problems: readonly Pick<Problem, "field" | "message">[]): string =>
-  listed([...new Set(problems.map(describeProblem))], "; ");
+  formatList([...new Set(problems.map(describeProblem))], "; ");
 
 /** The path of a field below another. */
 export const joinFields = (base: string, field: string | undefined): string =>
@@ -57,18 +57,22 @@ export function joinProblems(problems: readonly Problem[]): Problem | undefined 
 }
 
 /** Flattens a combined problem. */
-export const partsOf = (problem: Problem): readonly Problem[] => problem.parts?.flatMap(partsOf) ?? [problem];
+export const flattenProblem = (problem: Problem): readonly Problem[] =>
+  problem.parts?.flatMap(flattenProblem) ?? [problem];
 
 /** Prefixes the problem's field paths with `base`. */
-export const below = (base: string, { parts, ...problem }: Problem): Problem => ({
+export const prefixFields = (base: string, { parts, ...problem }: Problem): Problem => ({
   ...problem,
   ...(parts === undefined
     ? { field: joinFields(base, problem.field) }
-    : { parts: parts.map((part) => below(base, part)) }),
+    : { parts: parts.map((part) => prefixFields(base, part)) }),
 });
 
 /** What a problem says of an object that is referred to, but does not exist. */
-export const absent = (kind: string, key: string): { readonly subject: Subject; readonly message: string } => ({
+export const missingObject = (
+  kind: string,
+  key: string,
+): { readonly subject: CauseSubject; readonly message: string } => ({
   subject: { kind, key, trouble: "missing" },
   message: `${kind} ${key} does not exist`,
 });

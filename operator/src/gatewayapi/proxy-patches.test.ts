@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ProxyPatch } from "../core/ir/index.ts";
-import { givesRights, patchProblems } from "./proxy-patches.ts";
+import { grantsPrivileges, patchProblems } from "./proxy-patches.ts";
 
 const of = (kind: string, spec: unknown): ProxyPatch => ({ kind, value: { spec } });
 const pod = (spec: object) => of("Deployment", { template: { spec } });
@@ -49,9 +49,11 @@ describe("patchProblems()", () => {
   });
 });
 
-describe("givesRights()", () => {
+describe("grantsPrivileges()", () => {
   it("is false only for metadata, probes and resources, and for objects that give a pod nothing", () => {
-    assert.ok(![envoy({ resources: {}, livenessProbe: {} }), of("Service", {})].some(givesRights));
-    assert.ok([envoy({ envFrom: [] }), pod({ volumes: [] }), { kind: "ServiceAccount", value: {} }].every(givesRights));
+    assert.ok(![envoy({ resources: {}, livenessProbe: {} }), of("Service", {})].some(grantsPrivileges));
+    assert.ok(
+      [envoy({ envFrom: [] }), pod({ volumes: [] }), { kind: "ServiceAccount", value: {} }].every(grantsPrivileges),
+    );
   });
 });

@@ -102,7 +102,7 @@ function outlineOf({ kind, value }: ProxyPatch): Fields {
 }
 
 /** Says what a patch has changed in an outline. `path` ends with the name of the field. */
-function breaches(outline: unknown, patched: unknown, path: readonly string[]): readonly string[] {
+function violations(outline: unknown, patched: unknown, path: readonly string[]): readonly string[] {
   const at = path.join(".").replaceAll(".[", "[");
   const why = (typeof outline === "symbol" ? outline : ours).description;
   if (patched === undefined) return [`must not remove ${at}: ${why}`];
@@ -111,10 +111,10 @@ function breaches(outline: unknown, patched: unknown, path: readonly string[]): 
       const [key = "", name] = Object.entries(fieldsOf(item))[0] ?? [];
       const keys = patchKeys.get(path.at(-1) ?? "") ?? [key];
       const same = listOf(patched).find((other) => keys.every((each) => fieldOf(other, each) === fieldOf(item, each)));
-      return breaches(item, same, [...path, `[${String(name)}]`]);
+      return violations(item, same, [...path, `[${String(name)}]`]);
     });
   if (isFields(outline))
-    return Object.entries(outline).flatMap(([name, each]) => breaches(each, fieldOf(patched, name), [...path, name]));
+    return Object.entries(outline).flatMap(([name, each]) => violations(each, fieldOf(patched, name), [...path, name]));
   return outline === patched ? [] : [`must not set ${at}: ${why}`];
 }
 
@@ -152,7 +152,7 @@ export const patchProblems = (patches: readonly ProxyPatch[] = [], kind?: string
     const problems = malformed(patch.value, field, patch.type !== "JSONMerge");
     if (problems.length > 0) return problems;
     const outline = outlineOf(patch);
-    const [breach] = breaches(outline, applyPatch(outline, patch), []);
+    const [breach] = violations(outline, applyPatch(outline, patch), []);
     return breach === undefined ? [] : invalid(field, breach);
   });
 
@@ -165,7 +165,7 @@ export function patchRefusal(patches: readonly ProxyPatch[] | undefined, kind: s
 const harmlessFields = /^(name|resources|imagePullPolicy|(liveness|readiness|startup)Probe)$/;
 
 /** Whether a patch may give privileges to Envoy's pod. Metadata, probes and resources do not. */
-export function givesRights({ kind, value }: ProxyPatch): boolean {
+export function grantsPrivileges({ kind, value }: ProxyPatch): boolean {
   const { containers, initContainers, ...others } = fieldsOf(fieldAt(value, "spec", "template", "spec"));
   const fields = [containers, initContainers].flatMap(listOf).flatMap((each) => Object.keys(fieldsOf(each)));
   return (

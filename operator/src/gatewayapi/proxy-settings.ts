@@ -20,7 +20,7 @@ export const replacedLabels = ({ spec: { proxy = {} } = {} }: MeshConfig): reado
     .map(({ field }) => ({ reason: "no-effect", field, message: "has no effect: the operator sets this label" }));
 
 /** Whether a path is that folder, or below it. */
-export const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+export const isInFolder = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 const invalid = (field: string, message: string): Problem => ({ reason: MeshConfigReasonInvalid, field, message });
 
@@ -65,7 +65,7 @@ function metadataProblems(proxy: Proxy): readonly Problem[] {
 const mountProblems = ({ volumeMounts = [] }: Proxy): readonly Problem[] =>
   volumeMounts.flatMap(({ mountPath }, index) =>
     Object.values(ownFolders)
-      .filter((folder) => (folder === ownFolders.work ? mountPath === folder : isWithin(mountPath, folder)))
+      .filter((folder) => (folder === ownFolders.work ? mountPath === folder : isInFolder(mountPath, folder)))
       .map((folder) => invalid(`spec.proxy.volumeMounts[${index}].mountPath`, `Envoy needs ${folder} for itself`)),
   );
 

@@ -3,21 +3,36 @@ import { type ConfigurationKey, secretOfCertificate, type TlsCertificate } from 
 import type { Table } from "../core/lib/index.ts";
 import type { Change } from "../core/store/index.ts";
 import { entryText } from "./entry-text.ts";
-import { contentOf, ownerOf, quarantineKey, quarantineKeyAs, quarantineKeyIn, type Rejection } from "./inputs.ts";
+import {
+  objectVersionOf,
+  ownerQuarantineKey,
+  quarantineKey,
+  quarantineKeyAs,
+  quarantineKeyIn,
+  type RejectedConfig,
+} from "./inputs.ts";
 
-type Named = {
+type VersionedName = {
   readonly metadata: { readonly name?: string; readonly namespace?: string; readonly generation?: number };
 };
 
 /** Envoy's error, if it rejected this version of the object. */
-export function rejectionOf(quarantine: Table<Rejection>, kind: string, object: Named): string | undefined {
+export function objectRejectionOf(
+  quarantine: Table<RejectedConfig>,
+  kind: string,
+  object: VersionedName,
+): string | undefined {
   const { namespace = "", name = "" } = object.metadata;
   const rejection = quarantine.get(quarantineKey(kind, namespace, name));
-  return rejection?.content === contentOf(object) ? rejection.message : undefined;
+  return rejection?.content === objectVersionOf(object) ? rejection.message : undefined;
 }
 
 /** Says that Envoy rejects `what`, and why, if the suspect is in quarantine. */
-export function envoysWords(quarantine: Table<Rejection>, suspect: string, what: string): string | undefined {
+export function describeRejection(
+  quarantine: Table<RejectedConfig>,
+  suspect: string,
+  what: string,
+): string | undefined {
   const rejection = quarantine.get(suspect);
   return rejection && `Envoy rejects ${what}: ${rejection.message}`;
 }
@@ -25,7 +40,7 @@ export function envoysWords(quarantine: Table<Rejection>, suspect: string, what:
 /** Envoy demands more of a listener's certificate than of one that it presents to backends. */
 export type CertificateUse = "any" | "listener";
 
-/** The quarantine's key for one certificate of a Secret, which may be an earlier one from the memory. */
+/** The quarantine's key for one certificate of a Secret, which may be an earlier, last known good one. */
 export const certificateSuspect = ({ name, certificateChain }: TlsCertificate, use: CertificateUse): string =>
   quarantineKeyAs(`Secret ${secretOfCertificate(name)}`, `${use} certificate ${digestOf(certificateChain)}`);
 
@@ -44,7 +59,7 @@ export const listenerSuspect = (parent: string, name: string): string => quarant
 
 /** The quarantine's key for the filter chain of a TLSRoute's host. A route that is left out still keeps its hosts. */
 export const chainSuspect = (proxy: ConfigurationKey, chain: string): string =>
-  quarantineKeyAs(ownerOf(proxy), `chain ${chain}`);
+  quarantineKeyAs(ownerQuarantineKey(proxy), `chain ${chain}`);
 
 /** The key among rejected listeners for what the requests of one route table need: the table, its hosts, extensions. */
 export const routesKeyOf = (routeTable: string): string => `${routeTable}|routes`;
@@ -56,10 +71,10 @@ export function tlsTextOf(object: Change["object"]): string | undefined {
   return ["tls.crt", "tls.key", "ca.crt", "ca.crl"].map((name) => entryText(object, name)).join("\n");
 }
 
-/** Like `contentOf`, also for Secrets and ConfigMaps, which have no generation. */
+/** Like `objectVersionOf`, also for Secrets and ConfigMaps, which have no generation. */
 export function versionOfSuspect(object: NonNullable<Change["object"]>): string {
   const text = tlsTextOf(object);
-  return text === undefined ? contentOf(object) : digestOf(text);
+  return text === undefined ? objectVersionOf(object) : digestOf(text);
 }
 
 const digestOf = (text: string): string => hash("sha256", text).slice(0, 32);

@@ -9,7 +9,7 @@ export type RouteKindName = "HTTPRoute" | (typeof otherKinds)[number];
  * The `uid` of a placeholder Gateway or HTTPFilter, which a command creates if its files lack the real object. The real
  * object may have guards, so the placeholder makes no rule fail closed. No object in a cluster can have this `uid`.
  */
-export const standInUid = "stand-in";
+export const placeholderUid = "stand-in";
 
 /** A route of any kind. */
 export type RouteObject = {

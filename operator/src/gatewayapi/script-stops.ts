@@ -1,10 +1,10 @@
 import { type Origin, scriptNameOf, type ScriptStop } from "../core/ir/index.ts";
-import { isFalse } from "./conditions.ts";
-import type { Inputs } from "./inputs.ts";
-import { listed } from "./messages.ts";
+import { falseCondition } from "./conditions.ts";
+import type { TranslationInputs } from "./inputs.ts";
+import { formatList } from "./messages.ts";
 import type { DesiredCondition } from "./views.ts";
 
-type Scripted = {
+type ScriptOwner = {
   readonly metadata: Partial<Pick<Origin, "namespace" | "name">>;
   readonly spec: { readonly lua?: unknown };
 };
@@ -18,13 +18,13 @@ const describeStop = ({ proxy, limit, limits }: ScriptStop): string =>
  */
 export function stopConditions(
   kind: string,
-  { metadata: { namespace = "", name = "" }, spec }: Scripted,
+  { metadata: { namespace = "", name = "" }, spec }: ScriptOwner,
   effect: string,
-  { stoppedScripts }: Inputs,
+  { stoppedScripts }: TranslationInputs,
 ): readonly DesiredCondition[] {
   const stops = spec.lua === undefined ? undefined : stoppedScripts?.get(scriptNameOf({ kind, namespace, name }));
   if (stops === undefined) return [];
-  const cure = "fix the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
-  const message = `${listed(stops.map(describeStop), "; ")}; when that happens, ${effect}; ${cure}`;
-  return [isFalse("WithinLimits", { reason: "LimitExceeded", field: "spec.lua.inlineCode", message })];
+  const remedy = "fix the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
+  const message = `${formatList(stops.map(describeStop), "; ")}; when that happens, ${effect}; ${remedy}`;
+  return [falseCondition("WithinLimits", { reason: "LimitExceeded", field: "spec.lua.inlineCode", message })];
 }

@@ -15,7 +15,7 @@ import {
 } from "./attach/index.ts";
 import {
   type BackendReports,
-  createBypasses,
+  createBackendBypasses,
   createPodSelection,
   indexTlsRefs,
   policyTargetsIn,
@@ -48,24 +48,23 @@ import {
   clientCertificateWarnings,
   createAdmissions,
   createAttachedFilters,
+  createBackendLimits,
   createCertificates,
-  createClaims,
   createClientSettings,
   createGateways,
   createGatewayTls,
   createGuardedRoutes,
   createGuardRequirements,
   createListenerBackends,
+  createListenerClaims,
   createListenerClusters,
   createListenerGroups,
   createListenerSets,
-  createBackendLimits,
   createOverlaps,
   createOwnGateways,
   createParameters,
   createPorts,
   createPortsWithHttp3,
-  createProxies,
   createSharesOfGateways,
   createStatedListeners,
   type GatewayParameters,
@@ -73,8 +72,9 @@ import {
   indexFrontendAuthorities,
   indexListenerAuthorities,
   type OverlapsOf,
+  translateProxies,
 } from "./gateway/index.ts";
-import type { Inputs } from "./inputs.ts";
+import type { TranslationInputs } from "./inputs.ts";
 import {
   type BackendTrafficPolicies,
   createBackendTls,
@@ -111,7 +111,7 @@ const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<num
 /** Translates classes, Gateways and attachments, without reading the rules of routes. */
 export function createGatewaySide(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
 ): GatewaySide &
   Required<CertificateTables> &
   RouteSources & {
@@ -226,7 +226,7 @@ export function createGatewaySide(
   const guardRequirements = createGuardRequirements(graph, { own, classes, parameters });
   const ofListeners = {
     stated,
-    conflictsOf: createClaims(graph, stated),
+    conflictsOf: createListenerClaims(graph, stated),
     hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels, guardRequirements, stated),
   };
   // A ListenerSet is served only if its Gateway is.
@@ -292,7 +292,7 @@ export function createGatewaySide(
       graph.index("backendsOfTelemetry", telemetry, (view) => view.backends),
     ],
     listenerClusters: createListenerClusters(graph, { listenerGroups, clientCertificates }),
-    proxies: createProxies(graph, inputs, {
+    proxies: translateProxies(graph, inputs, {
       own,
       classes,
       parameters,
@@ -303,7 +303,7 @@ export function createGatewaySide(
   };
 }
 
-type BackendSources = {
+type BackendSideSources = {
   readonly classes: Table<ClassView>;
   readonly grants: Grants;
   readonly authorities: Authorities;
@@ -316,8 +316,8 @@ type BackendSources = {
 /** Translates backends and their policies, which do not depend on who refers to them. */
 function createBackendSide(
   graph: Graph,
-  { store, settings }: Inputs,
-  { classes, grants, authorities, certificates, enrolments, filterTargets, mesh }: BackendSources,
+  { store, settings }: TranslationInputs,
+  { classes, grants, authorities, certificates, enrolments, filterTargets, mesh }: BackendSideSources,
 ) {
   const targets = policyTargetsIn(store);
   const backendTls = createBackendTls(graph, store, authorities, targets);
@@ -345,7 +345,7 @@ function createBackendSide(
         clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
       certificateWarningsOf: (namespace, ref) =>
         clientCertificateWarnings({ kind: "XBackend", namespace }, ref, grants, certificates),
-      bypasses: withReceivedImports(createBypasses(graph, store, guards, podsOf), enrolments),
+      bypasses: withReceivedImports(createBackendBypasses(graph, store, guards, podsOf), enrolments),
       withMtls: (plain) => withMtls(plain, enrolments),
       isFromFiles: settings.isOnlyController === true,
     },

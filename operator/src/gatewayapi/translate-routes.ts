@@ -24,8 +24,8 @@ import {
   createExtensions,
   createServiceExtensions,
   createServiceUses,
-  type Extensions,
   type ServiceExtensions,
+  type TranslatedExtensions,
 } from "./extensions/index.ts";
 import {
   createFilterServers,
@@ -35,7 +35,7 @@ import {
   providersOf,
   type ServiceFilters,
 } from "./filters/index.ts";
-import type { Inputs } from "./inputs.ts";
+import type { TranslationInputs } from "./inputs.ts";
 import type { BackendTls, BackendTlsView, ServicePolicies } from "./policies/index.ts";
 import { createNodesGrants, indexCapturedTables, type MeshView } from "./mesh/index.ts";
 import {
@@ -62,14 +62,14 @@ import {
   indexRoutesOfHost,
   indexStandbys,
   type RequiredGuards,
-  type RouteTables,
-  serversAskedBy,
+  serversCalledBy,
+  type TranslatedRouteTables,
   withForwarded,
 } from "./routes/index.ts";
 import type { FilterView, GatewaySide, GuardRequirement, RulesView, TelemetryView } from "./views.ts";
 
-export type RouteSide = RouteTables & {
-  readonly extensions: Extensions;
+export type RouteSide = TranslatedRouteTables & {
+  readonly extensions: TranslatedExtensions;
   readonly failover: Failover;
   readonly budgets?: Budgets;
   readonly guards?: RequiredGuards;
@@ -120,7 +120,11 @@ export type RouteSources = {
 };
 
 /** Translates routes and backends independently of listeners, then joins them with their attachments. */
-export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: GatewaySide & RouteSources): RouteSide {
+export function createRouteSide(
+  graph: Graph,
+  inputs: TranslationInputs,
+  gatewaySide: GatewaySide & RouteSources,
+): RouteSide {
   const { store } = inputs;
   const { classes, gateways, listenerGroups, attachments, routeObjects, proxies, mesh, telemetry } = gatewaySide;
   const { filters, readBackend, backendTls, servicePolicies, clientCertificates } = gatewaySide;
@@ -205,7 +209,7 @@ export function createRouteSide(graph: Graph, inputs: Inputs, gatewaySide: Gatew
       extensions.callouts.clusters,
       // The mesh applies the filters of a Service also to routes that do not have it as a backend.
       graph.index("clustersOfServiceFilters", serviceFilters, ({ filters: all }) =>
-        serversAskedBy(all.flatMap(({ extension }) => extension ?? [])),
+        serversCalledBy(all.flatMap(({ extension }) => extension ?? [])),
       ),
       graph.index("clustersOfProviders", filters, (view) => calledBy(view).map(({ cluster }) => cluster.name)),
       ...(telemetry ? [graph.index("clustersOfTelemetry", telemetry, collectorsOf)] : []),

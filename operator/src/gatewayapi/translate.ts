@@ -5,14 +5,14 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import type { WantedDatabase } from "../modules/index.ts";
 import type { Budgets } from "./budgets/index.ts";
 import { createWantedDatabases } from "./databases.ts";
-import type { ExtensionPlans, Extensions } from "./extensions/index.ts";
+import type { ExtensionPlans, TranslatedExtensions } from "./extensions/index.ts";
 import { type ClassFilters, createWantedProviders } from "./filters/index.ts";
 import {
   type CertificateView,
   createBackendSecretUses,
   createClusterUses,
   createHttp3,
-  createInFlight,
+  createInFlightLimits,
   createInFlightSettings,
   createListenerNeeds,
   createListeners,
@@ -22,7 +22,7 @@ import {
   isDeniedCluster,
   withHttp3,
 } from "./gateway/index.ts";
-import type { Inputs } from "./inputs.ts";
+import type { TranslationInputs } from "./inputs.ts";
 import type { BackendTlsView } from "./policies/index.ts";
 import { createCapturedListeners, type XMeshView, type MeshView } from "./mesh/index.ts";
 import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/index.ts";
@@ -59,7 +59,7 @@ export type Translation = {
    * releases build a `Translation` without it.
    */
   readonly databaseOrders?: Table<readonly WantedDatabase[]>;
-  readonly sitesSelectedBy: Extensions["selectedBy"];
+  readonly sitesSelectedBy: TranslatedExtensions["selectedBy"];
   /** Keyed by `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
   /** Keyed by name; only classes of ours. */
@@ -121,13 +121,14 @@ export type Translation = {
  * The tables that `check` and `explain` read. Those for mTLS are not required, because programs written for earlier
  * releases build this value without them.
  */
-export type Inspected = Omit<Translation, "enrolments" | "meshNodes"> & Partial<Pick<Translation, "enrolments">>;
+export type InspectedTranslation = Omit<Translation, "enrolments" | "meshNodes"> &
+  Partial<Pick<Translation, "enrolments">>;
 
 /**
  * Translates Gateway API objects to the IR and desired statuses. Work happens when the graph settles, and only for entries whose inputs
  * changed.
  */
-export function createTranslation(graph: Graph, inputs: Inputs): Translation {
+export function createTranslation(graph: Graph, inputs: TranslationInputs): Translation {
   // Gateways first: routes need to know where they are attached.
   const side = createGatewaySide(graph, inputs);
   const { classes, gateways, listenerGroups, attachments, proxies, mesh, enrolments, telemetry } = side;
@@ -173,7 +174,12 @@ export function createTranslation(graph: Graph, inputs: Inputs): Translation {
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
     isDeniedCluster(use, backendLimits, clusters),
   );
-  const inFlight = createInFlight(graph, inputs, inFlightSettings, { ...routes, clusters, listeners, clusterUses });
+  const inFlight = createInFlightLimits(graph, inputs, inFlightSettings, {
+    ...routes,
+    clusters,
+    listeners,
+    clusterUses,
+  });
   const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
   const { splitViews, ...split } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
   const { routeTables, chainLimits } = createFastTables(graph, {

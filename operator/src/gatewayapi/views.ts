@@ -11,22 +11,22 @@ import type {
   Cluster,
   ConfigurationKey,
   FilterException,
+  FilterServer,
   GatewayKey,
   PathChange,
-  WantedProvider,
   ProxyPort,
   RequestFilter,
   Route,
   RouteExtension,
-  Server,
   TcpProxy,
+  Telemetry,
   TlsParameters,
   UdpProxy,
-  Telemetry,
+  WantedProvider,
 } from "../core/ir/index.ts";
 import type { DatabaseKind, Table } from "../core/lib/index.ts";
-import type { Answer } from "../filters/index.ts";
-import type { Problem, RouteRemark } from "./problem.ts";
+import type { FixedResponse } from "../filters/index.ts";
+import type { Problem, RouteWarning } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";
 
 /** A condition before its writer has added `lastTransitionTime`. */
@@ -241,13 +241,13 @@ export type RulesView = {
   /** The clusters that the rules name. */
   readonly clusters: readonly Cluster[];
   /** The outcome of resolving the rules' references. If several fail, it has the reason of the first. */
-  readonly resolvedRefs: Outcome;
+  readonly resolvedRefs: RulesOutcome;
   /** `partial`: some rules are invalid (PartiallyInvalid). `problem`: all are. */
-  readonly accepted: Outcome | { readonly kind: "partial"; readonly reason: string; readonly message: string };
+  readonly accepted: RulesOutcome | { readonly kind: "partial"; readonly reason: string; readonly message: string };
   /** All problems behind both outcomes. Conditions show only the first few. */
   readonly problems?: readonly Problem[];
   /** Fields that are set but have no effect. */
-  readonly remarks?: readonly RouteRemark[];
+  readonly remarks?: readonly RouteWarning[];
   /** The HTTPFilters that target the route, or rules that it has. Never empty. */
   readonly targetedBy?: readonly TargetingFilter[];
   /** Set if a guard's `sectionName` matches no rule of the route. */
@@ -365,7 +365,7 @@ export type MatchRank = {
 };
 
 /** Success or a user's error, which is never an exception. */
-export type Outcome =
+export type RulesOutcome =
   { readonly kind: "ok" } | { readonly kind: "problem"; readonly reason: string; readonly message: string };
 
 /** The HTTPFilter settings of a Gateway's class. Other classes do not affect it. */
@@ -402,7 +402,7 @@ export type FilterNeed = {
 /** An HTTPFilter that adds no filter to the chain, but sets a property of the rule. */
 export type RuleSetting =
   | { readonly form: "moduleOverride"; readonly name: string; readonly namespace?: string; readonly config: string }
-  | ({ readonly form: "answer"; readonly filter: string } & Answer)
+  | ({ readonly form: "answer"; readonly filter: string } & FixedResponse)
   | { readonly form: "pathRewrite"; readonly path: PathChange }
   | { readonly form: "idleTimeout"; readonly timeoutMs: number };
 
@@ -414,7 +414,7 @@ export type FilterView =
       readonly scope: "route" | "chain";
       readonly config: unknown;
       /** The servers that the filter calls, each with the key of its backend. Never empty. */
-      readonly servers?: readonly (Server & { readonly backend: string })[];
+      readonly servers?: readonly (FilterServer & { readonly backend: string })[];
       /** The requests that skip the filter. Never empty. */
       readonly except?: readonly FilterException[];
       /** Set if the filter can guard TCP, TLS and UDP. */

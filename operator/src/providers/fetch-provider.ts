@@ -1,6 +1,6 @@
 import { type PeerCertificate, checkServerIdentity } from "node:tls";
 import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
-import { machineAuthorities, trusting } from "../core/lib/index.ts";
+import { secureContextWith, systemCaBundle } from "../core/lib/index.ts";
 import {
   createHttpClient,
   expectOk,
@@ -87,7 +87,7 @@ function fixedUpstreamOf(
     tls: {
       servername: tls.serverName,
       rejectUnauthorized: authorities.kind !== "unverified",
-      secureContext: trusting([authorities.kind === "bundle" ? authorities.pem : machineAuthorities()]),
+      secureContext: secureContextWith([authorities.kind === "bundle" ? authorities.pem : systemCaBundle()]),
       checkServerIdentity: (_, certificate) =>
         hasExpectedSan(certificate, tls)
           ? undefined

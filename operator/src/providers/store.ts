@@ -25,8 +25,8 @@ import {
   type Logger,
   messageOf,
   type NextAttempt,
-  pause,
   printable,
+  sleep,
   systemClock,
 } from "../core/lib/index.ts";
 import type { MetricDefinition } from "../core/telemetry/index.ts";
@@ -226,7 +226,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
       const done = new AbortController();
       await Promise.race([
         Promise.all(jobs.values().map(({ tried }) => tried.promise)),
-        pause(firstFetchWaitMs, done.signal),
+        sleep(firstFetchWaitMs, done.signal),
       ]);
       done.abort();
     },

@@ -8,7 +8,7 @@ import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { allOf, buildLogFilter, failedHandshake, maybeAtLogin, pastLogins } from "./log-filter.ts";
+import { allLogFilters, buildLogFilter, failedHandshake, maybeAtLogin, pastLogins } from "./log-filter.ts";
 
 const details = "response.code_details";
 
@@ -44,9 +44,9 @@ const defaultFormat = [
  */
 type Batching = { readonly batchBytes?: number };
 
-type Logger = Init<typeof AccessLogSchema>;
+type AccessLogInit = Init<typeof AccessLogSchema>;
 
-export function buildAccessLog(log: AccessLog & Batching, isTraced = false, start = defaultFormat): Logger {
+export function buildAccessLog(log: AccessLog & Batching, isTraced = false, start = defaultFormat): AccessLogInit {
   const usual = [start, isTraced && "%TRACE_ID%", log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%"];
   const [name, value] = loggerOf(log, log.format ?? usual.filter(Boolean).join(" "));
   return {
@@ -60,15 +60,18 @@ export function buildAccessLog(log: AccessLog & Batching, isTraced = false, star
  * The loggers for the requests of a chain. `safeDetails` costs as much as the rest of the line, so on the fast path a
  * second logger leaves it out for the requests that no login can have refused.
  */
-export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly Logger[] {
+export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly AccessLogInit[] {
   const careful = buildAccessLog(log, isTraced);
   if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [careful];
   const plain = buildAccessLog(log, isTraced, defaultFormat.replace(safeDetails, "%RESPONSE_CODE_DETAILS%"));
   const stated = buildLogFilter(log);
-  const only = ({ name = "", configType = { case: undefined } }: Logger, filter: typeof pastLogins): Logger => ({
+  const only = (
+    { name = "", configType = { case: undefined } }: AccessLogInit,
+    filter: typeof pastLogins,
+  ): AccessLogInit => ({
     name,
     configType,
-    filter: allOf(stated ? [filter, stated] : [filter]),
+    filter: allLogFilters(stated ? [filter, stated] : [filter]),
   });
   return [only(plain, pastLogins), only(careful, maybeAtLogin)];
 }
@@ -89,11 +92,11 @@ const handshakeFields = {
 };
 
 /** The logs of a listener itself. Envoy consults them when a connection ends. */
-export const buildHandshakeLogs = (log: AccessLog | undefined): Logger[] =>
+export const buildHandshakeLogs = (log: AccessLog | undefined): AccessLogInit[] =>
   log?.logsFailedHandshakes ? [{ ...buildAccessLog(withFields(log, handshakeFields)), filter: failedHandshake }] : [];
 
 /** The logs of the router. In their lines, the status, flags, duration and pod are those of one attempt. Envoy does not give them the attempt's number. */
-export const buildAttemptLogs = (log: AccessLog | undefined): Logger[] =>
+export const buildAttemptLogs = (log: AccessLog | undefined): AccessLogInit[] =>
   log?.logsEachAttempt ? [buildAccessLog(withFields(log, { attempted_pod: "%UPSTREAM_HOST%" }))] : [];
 
 function loggerOf(

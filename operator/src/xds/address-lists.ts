@@ -2,11 +2,11 @@
 // sent data. So the choice of the filter chain enforces address lists instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
 import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
-import { parseIpRange, remembering } from "../core/lib/index.ts";
-import { allOf, anyOf, clientIsIn, not, type Predicate } from "./filters/index.ts";
+import { memoize, parseIpRange } from "../core/lib/index.ts";
+import { allPredicates, anyPredicate, clientIsIn, notPredicate, type Predicate } from "./filters/index.ts";
 
 /** Ranges that together cover all addresses. The narrowest range that contains an address decides about it. */
-export type Verdicts = {
+export type RangeVerdicts = {
   readonly admitted: readonly AddressRange[];
   readonly refused: readonly AddressRange[];
   /** A version that changes whenever the verdict for any client does. */
@@ -31,7 +31,7 @@ const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0
  * Combines lists, once for all hosts of a TLS listener. Two ranges are either disjoint or nested, so all addresses with
  * the same narrowest range get the same verdict.
  */
-export const verdictsOf = remembering((lists: readonly AddressList[]): Verdicts => {
+export const rangeVerdictsOf = memoize((lists: readonly AddressList[]): RangeVerdicts => {
   const stated = lists.map(({ action, ranges, except }) => ({
     action,
     ranges: withMappedRanges(ranges),
@@ -51,10 +51,10 @@ export const verdictsOf = remembering((lists: readonly AddressList[]): Verdicts 
 
 /** Whether all lists admit the sender of a datagram. Each list must admit somebody. */
 export const admitsSender = (lists: readonly AddressList[]): Predicate =>
-  allOf(
+  allPredicates(
     lists.map(({ action, ranges, except }) =>
       action === "allow"
         ? clientIsIn([...ranges, ...except])
-        : anyOf([not(clientIsIn(ranges)), ...(except.length > 0 ? [clientIsIn(except)] : [])]),
+        : anyPredicate([notPredicate(clientIsIn(ranges)), ...(except.length > 0 ? [clientIsIn(except)] : [])]),
     ),
   );

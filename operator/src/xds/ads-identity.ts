@@ -14,7 +14,7 @@ import {
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 /** The files for mTLS between proxy and operator. Paths are those that Envoy sees. */
 export type AdsIdentity = {
@@ -103,5 +103,5 @@ export function adsTransportSocket({ configFolder, serverName }: AdsIdentity) {
       validationContextType: { case: "validationContextSdsSecretConfig", value: secret(trustName) },
     },
   });
-  return typed("envoy.transport_sockets.tls", context);
+  return typedFilter("envoy.transport_sockets.tls", context);
 }

@@ -7,7 +7,7 @@ import type { ClientSettings, KeptSlashes } from "../core/ir/index.ts";
 import { buildRespond, escapedSlash, headerByRegex } from "../filters/index.ts";
 
 export const escapedDotsFilter = "gatewright.escaped-dots";
-export const methodCaseFilter = "gatewright.method-case";
+export const lowerCaseMethodFilter = "gatewright.method-case";
 
 function refusing(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
   const { typedConfig = {} } = buildRespond({ status: 400 }, headers);
@@ -31,7 +31,7 @@ const hasDot = {
 const fastEscapedDots = refusing(escapedDotsFilter, hasDot, hasEscapedDots);
 
 /** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
-const methodCase = refusing(methodCaseFilter, headerByRegex(":method", ".*[a-z].*"));
+const methodCase = refusing(lowerCaseMethodFilter, headerByRegex(":method", ".*[a-z].*"));
 
 export const refuseAmbiguous = (
   { keepsEscapedSlashes }: KeptSlashes,

@@ -188,8 +188,8 @@ function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): 
     ...(isName
       ? {
           typedDnsResolverConfig: systemResolver,
-          // Ask first for the IP family that the operator's Service has. After an empty answer, the resolver would try
-          // the other search domains, and finally DNS servers outside of the cluster.
+          // Ask first for the IP family that the operator's Service has. After an empty response, the resolver would
+          // try the other search domains, and finally DNS servers outside of the cluster.
           dnsLookupFamily: prefersIPv6 ? Cluster_DnsLookupFamily.AUTO : Cluster_DnsLookupFamily.V4_PREFERRED,
           clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STRICT_DNS },
         }

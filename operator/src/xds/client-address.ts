@@ -20,8 +20,8 @@ import { SourcePortInputSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { ClientSettings } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { type Mutation, writeHeader } from "../filters/index.ts";
-import { action, byValue, headerMatches, nestedMatcher, when } from "./filters/index.ts";
-import { typed } from "./typed-config.ts";
+import { byValue, headerMatches, matcherAction, matcherWhen, nestedMatcher } from "./filters/index.ts";
+import { typedFilter } from "./typed-config.ts";
 
 const header = "x-forwarded-for";
 
@@ -88,7 +88,7 @@ export function refuseUnreadable(
   // Matches a header with enough entries to name the client. Envoy has appended the proxy's address by now, so there is
   // one comma for each trusted hop.
   const regex = String.raw`(?:[^,]*,){${trusted?.kind === "hops" ? trusted.count : 1}}\C*`;
-  const unread = when(
+  const unread = matcherWhen(
     headerMatches(header, regex, header),
     decision("unreadable-x-forwarded-for", RBAC_Action.DENY),
     allow,
@@ -96,9 +96,10 @@ export function refuseUnreadable(
   // A client address with the port 0 comes from the header. So Envoy could read the header, and the request passes.
   const byPort = byValue("port", packAny(SourcePortInputSchema, {}), [["0", allow]]);
   const matcher = { ...byPort, onNoMatch: nestedMatcher(unread) };
-  return [typed(unreadableAddress, packAny(RBACSchema, { matcher }))];
+  return [typedFilter(unreadableAddress, packAny(RBACSchema, { matcher }))];
 }
 
-const decision = (name: string, verdict: RBAC_Action) => action(name, packAny(ActionSchema, { name, action: verdict }));
+const decision = (name: string, verdict: RBAC_Action) =>
+  matcherAction(name, packAny(ActionSchema, { name, action: verdict }));
 
 const allow = decision("allow", RBAC_Action.ALLOW);

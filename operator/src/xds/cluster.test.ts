@@ -3,7 +3,7 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import type { Cluster } from "../core/ir/index.ts";
-import { buildCluster, withSettings } from "./cluster.ts";
+import { buildCluster, withBackendSettings } from "./cluster.ts";
 import { validateMessage } from "./validate/index.ts";
 
 const cluster = (more: Partial<Cluster>): Cluster => ({
@@ -45,7 +45,7 @@ describe("buildCluster()", () => {
     ] as const) {
       const { encoded } = buildCluster(own, context);
       assert.ok(encoded !== undefined);
-      for (const { body } of [encoded, withSettings(encoded, own, { idleTimeoutMs: 5_000 })]) {
+      for (const { body } of [encoded, withBackendSettings(encoded, own, { idleTimeoutMs: 5_000 })]) {
         const { altStatName, typedExtensionProtocolOptions } = fromBinary(ClusterSchema, body);
         const [options] = Object.values(typedExtensionProtocolOptions);
         const { retryPolicy } = fromBinary(HttpProtocolOptionsSchema, options?.value ?? new Uint8Array());

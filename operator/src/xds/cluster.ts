@@ -1,25 +1,23 @@
-import { create } from "@bufbuild/protobuf";
-import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import { create, fromJson } from "@bufbuild/protobuf";
+import { AnySchema, durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import type { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { type Cluster, maxHeaders, membersOf, negotiatesHttp2, statsNameOf } from "../core/ir/index.ts";
-import { aggregate } from "./aggregate.ts";
+import { adsConfigSource, encode, type Init, packAny, protoRegistry, typeUrl } from "../core/proto/index.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
 import { attemptsOf, retryPolicyOf } from "./failover.ts";
+import { backendHttp2, keepingHeaderCase } from "./http-options.ts";
+import { tcpKeepalive } from "./connections.ts";
+import { podClusterSettings } from "./mesh/index.ts";
+import { encodedBody, type EncodedResource, type ProblemDetail, type ResourceBuild, withFields } from "./resource.ts";
+import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
+import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { speakingHttp } from "./typed-config.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
-import { keepingHeaderCase } from "./header-case.ts";
-import { backendHttp2 } from "./http2-options.ts";
-import { tcpKeepalive } from "./keepalive.ts";
-import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
-import { upstreamSocket } from "./upstream-socket.ts";
-import { adsConfigSource, encode, type Init, packAny, typeUrl } from "../core/proto/index.ts";
-import { type Build, type Encoded, encodedBody, type ProblemDetail, withFields } from "./resource.ts";
-import { toPod } from "./mesh/index.ts";
-import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
+import { upstreamSocket } from "./upstream-tls.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
@@ -30,7 +28,7 @@ export type ClusterContext = {
   readonly caFile?: string | undefined;
 };
 
-export function buildCluster(cluster: Cluster, context: ClusterContext): Build {
+export function buildCluster(cluster: Cluster, context: ClusterContext): ResourceBuild {
   const transportSocket = upstreamSocket(cluster, context.caFile);
   // In statistics, Envoy cuts a cluster's name at the first dot, so dots become `_`. No Kubernetes name has a `_`, so
   // names stay distinct.
@@ -77,7 +75,7 @@ function discovery(cluster: Cluster): ClusterInit {
   // aggregate cluster.
   if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
   if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
-  if (endpoints.kind === "pod") return toPod(endpoints.port);
+  if (endpoints.kind === "pod") return podClusterSettings(endpoints.port);
   // The endpoint of a tunnel differs for each proxy, so `tunnels.ts` adds it.
   if (endpoints.kind === "none" || endpoints.tunnel !== undefined)
     return {
@@ -94,7 +92,11 @@ export type BackendSettings = { readonly idleTimeoutMs?: number; readonly keepsH
  * A copy of the cluster for a proxy with settings of its own. The appended fields override the earlier
  * ones, so other proxies can still share the original.
  */
-export function withSettings(encoded: Encoded, cluster: Cluster, settings: BackendSettings): Encoded {
+export function withBackendSettings(
+  encoded: EncodedResource,
+  cluster: Cluster,
+  settings: BackendSettings,
+): EncodedResource {
   return withFields(encoded, ClusterSchema, { typedExtensionProtocolOptions: httpOptions(cluster, settings) });
 }
 
@@ -103,7 +105,10 @@ export function withSettings(encoded: Encoded, cluster: Cluster, settings: Backe
  * for a quarter of an hour, and Envoy has no setting that closes the connections of a removed endpoint. The limit is
  * not on by default, because Linux also counts the time in which a live backend reads nothing.
  */
-export function withWriteTimeout(encoded: Encoded, { protocol, traffic: { writeTimeoutMs } = {} }: Cluster): Encoded {
+export function withWriteTimeout(
+  encoded: EncodedResource,
+  { protocol, traffic: { writeTimeoutMs } = {} }: Cluster,
+): EncodedResource {
   // Only Linux has this option, and in standalone mode Envoy runs on the same system as we do.
   if (protocol !== "tcp" || writeTimeoutMs === undefined || process.platform !== "linux") return encoded;
   const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
@@ -231,3 +236,13 @@ const defaultIdleTimeoutMs = 900;
  * two minutes.
  */
 const perClientIdleTimeoutMs = 30_000;
+
+/** An aggregate cluster. It sends traffic to the first of `clusters` that exists in this Envoy and is healthy. */
+export function aggregate(clusters: readonly string[]): Init<typeof ClusterSchema> {
+  const json = {
+    "@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig",
+    clusters: [...clusters],
+  };
+  const typedConfig = fromJson(AnySchema, json, { registry: protoRegistry() });
+  return { clusterDiscoveryType: { case: "clusterType", value: { name: "envoy.clusters.aggregate", typedConfig } } };
+}

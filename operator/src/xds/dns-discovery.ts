@@ -30,7 +30,7 @@ export const dnsDiscovery = (
       }),
     },
   },
-  // Do not wait for the first DNS answer. Envoy acknowledges no clusters, and does not start, until all are warm, so
+  // Do not wait for the first DNS response. Envoy acknowledges no clusters, and does not start, until all are warm, so
   // one unanswered query would block everything else.
   waitForWarmOnInit: false,
   loadAssignment,

@@ -7,26 +7,26 @@ import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/ex
 import type { ClientValidation, DownstreamTls, TlsParameters } from "../core/ir/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 type ContextInit = Init<typeof DownstreamTlsContextSchema>;
 
-type Terms = Parameters<typeof contextOf>;
+type ContextArguments = Parameters<typeof contextOf>;
 
-export function downstreamTlsSocket(...terms: Terms) {
-  const value = packAny(DownstreamTlsContextSchema, contextOf(...terms));
-  return typed("envoy.transport_sockets.tls", value);
+export function downstreamTlsSocket(...args: ContextArguments) {
+  const value = packAny(DownstreamTlsContextSchema, contextOf(...args));
+  return typedFilter("envoy.transport_sockets.tls", value);
 }
 
 /** The transport socket for QUIC. It has no settings for versions, since QUIC always uses TLS 1.3. */
-export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, defaults]: Terms) {
+export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, defaults]: ContextArguments) {
   const value = packAny(QuicDownstreamTransportSchema, {
     downstreamTlsContext: contextOf({ certificates, alpnProtocols: ["h3"], ...(clients && { clients }) }, hasSecret),
     // 0-RTT is off, because whoever records a request that was sent that way can replay it.
     enableEarlyData: false,
     enableResumption: clients === undefined && defaults?.sessionResumption !== "Disabled",
   });
-  return typed("envoy.transport_sockets.quic", value);
+  return typedFilter("envoy.transport_sockets.quic", value);
 }
 
 /** Terminates TLS with those of the certificates that exist. */

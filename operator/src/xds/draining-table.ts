@@ -2,13 +2,13 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { originalDestination } from "../core/ir/index.ts";
 import type { Init } from "../core/proto/index.ts";
-import { type Encoded, encodeResource, withFields } from "./resource.ts";
+import { type EncodedResource, encodeResource, withFields } from "./resource.ts";
 
 /**
  * Builds the table that a mesh node's open connections use after their route table has lost its routes: a copy of
  * `successor`, or else a table that forwards to the Service's cluster IP.
  */
-export function buildDrainingTable(name: string, successor: Encoded | undefined): Encoded {
+export function buildDrainingTable(name: string, successor: EncodedResource | undefined): EncodedResource {
   const table = successor ?? encodeResource(RouteConfigurationSchema, passThrough);
   // If an encoded message has a field twice, the last value counts. So appending the name replaces it.
   return withFields(table, RouteConfigurationSchema, { name });

@@ -4,8 +4,8 @@ import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Origin, RouteTable, TrafficExtension, VirtualHost } from "../core/ir/index.ts";
 import { encode, type Init, typeUrl } from "../core/proto/index.ts";
-import type { FilterConfigs, Limit } from "./filters/index.ts";
-import { type Encoded, encodedBody } from "./resource.ts";
+import type { FilterConfigs, LimitInstance } from "./filters/index.ts";
+import { encodedBody, type EncodedResource } from "./resource.ts";
 import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
 import { buildExtensionGroup, type ExtensionGroup } from "./traffic-extension/index.ts";
 
@@ -24,14 +24,14 @@ const strippedHost = (host: VirtualHost, hostname: string, table: RouteTable, { 
   new Uint8Array();
 
 /** Envoy builds a host's routes and filters before it looks at the hostnames, and rejects a duplicate hostname. */
-export function buildDryHost(name: string, host: VirtualHost, table: RouteTable, run: DryRun): Encoded {
+export function buildDryHost(name: string, host: VirtualHost, table: RouteTable, run: DryRun): EncodedResource {
   const parts = [strippedHost(host, run.mark, table, run), encodeHost({ name, domains: [run.mark] })];
   return encodedBody(typeUrl(VirtualHostSchema), Buffer.concat(parts));
 }
 
 type TableContent = {
   readonly hosts: readonly VirtualHost[];
-  readonly limits: readonly Limit[];
+  readonly limits: readonly LimitInstance[];
   readonly modules: FilterConfigs;
 };
 
@@ -39,7 +39,7 @@ type TableContent = {
  * Envoy builds a table's own filters first, and then its hosts in their order. `name` may be that of a part. The table
  * never asks for VHDS, since Envoy would then remember its hosts although it rejects them.
  */
-export function buildDryTable(name: string, content: TableContent, table: RouteTable, run: DryRun): Encoded {
+export function buildDryTable(name: string, content: TableContent, table: RouteTable, run: DryRun): EncodedResource {
   const bodies = [
     ...content.hosts.map((host, at) => strippedHost(host, `${at}.${run.mark}`, table, run)),
     encodeHost({ name: run.mark, domains: [run.mark, run.mark] }),
@@ -53,7 +53,11 @@ export function buildDryTable(name: string, content: TableContent, table: RouteT
 }
 
 /** The stage may lack guards, so it starts with a filter that refuses all requests. Its last script fails to load. */
-export function buildDryStage(name: string, group: ExtensionGroup, { mark, isLeftOut }: DryRun): Encoded | undefined {
+export function buildDryStage(
+  name: string,
+  group: ExtensionGroup,
+  { mark, isLeftOut }: DryRun,
+): EncodedResource | undefined {
   const [first] = group.extensions;
   if (group.stage === "network" || first === undefined) return undefined;
   const { ofService: _, ...model } = first;

@@ -16,27 +16,27 @@ import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/trans
 import type { TlsCertificate } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { inlineSource } from "../filters/index.ts";
-import { type Encoded, encodeResource } from "./resource.ts";
+import { type EncodedResource, encodeResource } from "./resource.ts";
 import { keyPairOf } from "./secret.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 /** The name of the listener and of the cluster of these dry runs. No other resource has it. */
 export const dryRunName = "dry-run";
 
 /** A certificate with its key, or CAs and revocation lists in PEM. */
-export type TlsMaterial = TlsCertificate | string;
+export type SecretMaterial = TlsCertificate | string;
 
 const tlsSocket = "envoy.transport_sockets.tls";
 
-const contextOf = (material: TlsMaterial): Init<typeof CommonTlsContextSchema> =>
+const contextOf = (material: SecretMaterial): Init<typeof CommonTlsContextSchema> =>
   typeof material === "string"
     ? { validationContextType: { case: "validationContext", value: { trustedCa: inlineSource(material) } } }
     : { tlsCertificates: [keyPairOf(material)] };
 
 /** Tries each material in a TLS context for backends. The mark is the name of a transport socket that Envoy lacks. */
-export function buildDryCluster(materials: readonly TlsMaterial[], mark: string): Encoded {
+export function buildDryCluster(materials: readonly SecretMaterial[], mark: string): EncodedResource {
   const sockets = materials.map((each) =>
-    typed(tlsSocket, packAny(UpstreamTlsContextSchema, { commonTlsContext: contextOf(each) })),
+    typedFilter(tlsSocket, packAny(UpstreamTlsContextSchema, { commonTlsContext: contextOf(each) })),
   );
   const transportSocketMatches = [...sockets, { name: mark }].map((transportSocket, index) => ({
     name: String(index),
@@ -51,12 +51,12 @@ const markingChain = (mark: string) => ({ filterChainMatch: { serverNames: [mark
 export function buildDryListener(
   certificates: readonly { readonly certificate: TlsCertificate; readonly isForQuic: boolean }[],
   mark: string,
-): Encoded {
+): EncodedResource {
   const chains = certificates.map(({ certificate, isForQuic }, index) => {
     const downstreamTlsContext = { commonTlsContext: contextOf(certificate) };
     const transportSocket = isForQuic
-      ? typed("envoy.transport_sockets.quic", packAny(QuicDownstreamTransportSchema, { downstreamTlsContext }))
-      : typed(tlsSocket, packAny(DownstreamTlsContextSchema, downstreamTlsContext));
+      ? typedFilter("envoy.transport_sockets.quic", packAny(QuicDownstreamTransportSchema, { downstreamTlsContext }))
+      : typedFilter(tlsSocket, packAny(DownstreamTlsContextSchema, downstreamTlsContext));
     return { filterChainMatch: { serverNames: [`${index}.invalid`] }, transportSocket };
   });
   return encodeResource(ListenerSchema, {
@@ -69,16 +69,16 @@ export function buildDryListener(
 
 const anyPort = { case: "portValue", value: 0 } as const;
 
-type Secrets = (name: string) => Encoded | undefined;
+type SecretLookup = (name: string) => EncodedResource | undefined;
 
 /**
  * Returns a function that builds a dry run of a TCP listener with some of its filter chains, by their names in the IR.
  * The chains that `chainsOf` derives from one have its name, a blank and more.
  */
 export function dryRunsOfChains(
-  encoded: Encoded,
-  secrets: Secrets,
-): (names: readonly string[], mark: string) => Encoded {
+  encoded: EncodedResource,
+  secrets: SecretLookup,
+): (names: readonly string[], mark: string) => EncodedResource {
   const { $typeName: _, filterChains, ...head } = fromBinary(ListenerSchema, encoded.body);
   const byName = Map.groupBy(filterChains, ({ name }) => name.replace(/ .*/, ""));
   for (const chain of filterChains) inlineSecrets(chain, secrets);
@@ -90,7 +90,7 @@ export function dryRunsOfChains(
     });
 }
 
-function inlineSecrets({ transportSocket: socket }: FilterChain, secrets: Secrets): void {
+function inlineSecrets({ transportSocket: socket }: FilterChain, secrets: SecretLookup): void {
   if (socket?.configType.case !== "typedConfig") return;
   const context = anyUnpack(socket.configType.value, DownstreamTlsContextSchema);
   const common = context?.commonTlsContext;

@@ -1,7 +1,7 @@
 // What the Envoys that release 0.1.0 has started get until their pods are replaced: docs/adr/0038-earlier-chains-keep-their-tables.md
 import { fromBinary } from "@bufbuild/protobuf";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
-import { type Adaptation, remembering, type Resource } from "../core/lib/index.ts";
+import { type Adaptation, memoize, type XdsResource } from "../core/lib/index.ts";
 import { encodeResource } from "./resource.ts";
 
 /** The adaptations for the Envoys with this `node.cluster`, whose suffix tells which release has started them. */
@@ -12,7 +12,7 @@ export const adaptationsForRelease = (nodeCluster: string): readonly Adaptation[
 const withoutKeepalive: Adaptation = {
   type: "listener",
   // Each listener is decoded once for all such Envoys.
-  apply: remembering((listener: Resource): Resource => {
+  apply: memoize((listener: XdsResource): XdsResource => {
     const { tcpKeepalive, ...rest } = fromBinary(ListenerSchema, listener.body);
     return tcpKeepalive ? { name: listener.name, ...encodeResource(ListenerSchema, rest) } : listener;
   }),

@@ -8,16 +8,16 @@ import {
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
 import type { Cluster, EndpointAddress, Endpoints } from "../core/ir/index.ts";
 import { keepsAllFactor } from "./failover.ts";
-import { type Build, type Encoded, encodeResource } from "./resource.ts";
+import { type EncodedResource, encodeResource, type ResourceBuild } from "./resource.ts";
 import { labelMetadata } from "./upstream-filters/index.ts";
 import { contentVersion } from "./version.ts";
 import type { Init } from "../core/proto/index.ts";
 
 /** The settings of a cluster that Envoy expects in its endpoints resource. */
-type Settings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priorities">>;
+type EndpointSettings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priorities">>;
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
-export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Settings = {}): Build {
+export function buildEndpoints({ cluster, addresses }: Endpoints, settings: EndpointSettings = {}): ResourceBuild {
   const encoded = withHints(cluster, addresses.filter(isUsable), settings);
   const unusable = addresses.filter((address) => !isUsable(address));
   if (unusable.length === 0) return { encoded, problems: [] };
@@ -33,14 +33,18 @@ export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Sett
  * does: those for nodes before those for zones, and each kind only if all ready endpoints have it. The other endpoints
  * stay at a lower priority, for sessions and for when health checks fail. https://kep.k8s.io/3015
  */
-function withHints(cluster: string, addresses: readonly EndpointAddress[], settings: Settings): Encoded {
+function withHints(
+  cluster: string,
+  addresses: readonly EndpointAddress[],
+  settings: EndpointSettings,
+): EncodedResource {
   const shared = encodeResource(ClusterLoadAssignmentSchema, loadAssignment(cluster, addresses, settings));
   const ready = addresses.filter(({ isDraining }) => !isDraining);
   const kinds = (["forNodes", "forZones"] as const).filter(
     (kind) => ready.length > 0 && ready.every((each) => each[kind]),
   );
   if (kinds.length === 0 || addresses.length < 2) return shared;
-  const variants = new Map<string, Encoded>();
+  const variants = new Map<string, EncodedResource>();
   const hints = JSON.stringify(addresses.map((each) => kinds.map((kind) => each[kind])));
   return {
     ...shared,
@@ -70,7 +74,7 @@ const isUsable = ({ address, port }: EndpointAddress) => isIP(address) !== 0 && 
 export function loadAssignment(
   cluster: string,
   addresses: readonly EndpointAddress[],
-  settings: Settings = {},
+  settings: EndpointSettings = {},
 ): ClusterLoadAssignment {
   const { priorities, protocol, label } = settings;
   const endpoints =
@@ -85,7 +89,7 @@ export function loadAssignment(
   return create(ClusterLoadAssignmentSchema, { clusterName: cluster, endpoints, ...policy });
 }
 
-function byZone(addresses: readonly EndpointAddress[], { label, traffic }: Settings) {
+function byZone(addresses: readonly EndpointAddress[], { label, traffic }: EndpointSettings) {
   const checkedPort = traffic?.healthCheck?.port;
   function endpointOf({ address, port, weight, isDraining }: EndpointAddress): Init<typeof LbEndpointSchema> {
     const socketAddress = { address, portSpecifier: { case: "portValue", value: port } } as const;

@@ -7,9 +7,9 @@ import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-
 import type { LocalReplyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { Init } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { allOf, byExpression, byHeader, statusAtLeast } from "./log-filter.ts";
+import { allLogFilters, byExpression, byHeader, statusAtLeast } from "./log-filter.ts";
 
-const wordsByStatus = {
+const textByStatus = {
   401: ["Login required", "You must log in to see this page."],
   403: ["Access denied", "You are not allowed to see this page."],
   404: ["Page not found", "Check the address."],
@@ -22,7 +22,7 @@ const wordsByStatus = {
 const html = ([title, advice]: readonly string[]) => `'${title}</h1><p>${advice}'`;
 
 const words = [
-  ...Object.entries(wordsByStatus).map(([status, each]) => `response.code == ${status} ? ${html(each)}`),
+  ...Object.entries(textByStatus).map(([status, each]) => `response.code == ${status} ? ${html(each)}`),
   `response.code < 500 ? ${html(["The request was refused", "This site cannot serve it."])}`,
   html(["The site is unavailable", "The problem is on our side. Try again later."]),
 ].join(" : ");
@@ -74,7 +74,7 @@ const isProgram = [
 export const buildErrorPage = (skipsPrograms: boolean): Init<typeof LocalReplyConfigSchema> => ({
   mappers: [
     {
-      filter: allOf([
+      filter: allLogFilters([
         statusAtLeast(400),
         byHeader("accept", "contains", "text/html"),
         ...(skipsPrograms ? [byExpression(`!(${isProgram})`)] : []),

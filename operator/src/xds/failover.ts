@@ -14,8 +14,8 @@
 import { PreviousPrioritiesConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/priority/previous_priorities/v3/previous_priorities_config_pb";
 import { type Cluster, type FailoverMember, membersOf, type WeightedBackend } from "../core/ir/index.ts";
 import { packAny } from "../core/proto/index.ts";
-import { atOnce, defaultRetryPolicy, type PolicyInit } from "./retry-policy.ts";
-import { typed } from "./typed-config.ts";
+import { atOnce, defaultRetryPolicy, type RetryPolicyInit } from "./retry-policy.ts";
+import { typedFilter } from "./typed-config.ts";
 
 /**
  * How many attempts each member (the primary or a standby) gets before the request goes to the next. There are several,
@@ -38,7 +38,7 @@ export function attemptsOf(members: readonly FailoverMember[], hasRuleRetries: b
 }
 
 /** The retry policy of a cluster, which applies to rules without a `retry` of their own. */
-export function retryPolicyOf(cluster: Cluster): PolicyInit {
+export function retryPolicyOf(cluster: Cluster): RetryPolicyInit {
   const members = membersOf(cluster).length;
   if (members === 0) return defaultRetryPolicy;
   const policy = { ...defaultRetryPolicy, numRetries: members * triesOfMember - 1 };
@@ -46,15 +46,15 @@ export function retryPolicyOf(cluster: Cluster): PolicyInit {
 }
 
 /** Adapts a rule's own retry policy to the standbys of its backends: each retry goes to the next member, by default at once. */
-export function withStandbys(policy: PolicyInit, backends: readonly WeightedBackend[]): PolicyInit {
+export function withStandbys(policy: RetryPolicyInit, backends: readonly WeightedBackend[]): RetryPolicyInit {
   const withMembers = backends.filter(({ members }) => members);
   if (withMembers.length === 0) return policy;
   return { ...atOnce, ...policy, ...(withMembers.some(({ isMerged }) => isMerged) && nextPriorityAfter(1)) };
 }
 
-function nextPriorityAfter(attempts: number): PolicyInit {
+function nextPriorityAfter(attempts: number): RetryPolicyInit {
   const value = packAny(PreviousPrioritiesConfigSchema, { updateFrequency: attempts });
-  return { retryPriority: typed("envoy.retry_priorities.previous_priorities", value) };
+  return { retryPriority: typedFilter("envoy.retry_priorities.previous_priorities", value) };
 }
 
 /**

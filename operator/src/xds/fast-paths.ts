@@ -3,7 +3,7 @@ import { type Ir, isFastTable, useKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { inChainForm } from "../filters/index.ts";
 import { chainLimitName, type FastPath, idleLimit } from "./filters/index.ts";
-import { type Encoded, encodeResource } from "./resource.ts";
+import { type EncodedResource, encodeResource } from "./resource.ts";
 
 /**
  * Returns what the hosts of each fast route table may leave to its chain, by the table's key, and the ECDS resources
@@ -21,7 +21,7 @@ export function createFastPaths(graph: Graph, ir: Ir) {
   const uses = graph.index("xds chain limit uses", ir.routeTables, ({ proxy, name }, key) =>
     isFastTable(name) ? [useKey(proxy, chainLimitName(key))] : [],
   );
-  const chainLimits: Table<Encoded> = graph.map("xds chain limits", {
+  const chainLimits: Table<EncodedResource> = graph.map("xds chain limits", {
     from: uses,
     compute: ([table = ""]) => {
       const filter = ir.chainLimits?.get(table)?.filter;

@@ -9,18 +9,18 @@ import { buildHttpConnectionManager } from "./http-connection-manager.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { type ListenerChain, refusingSuffix, trustedRanges } from "./listener-chains.ts";
 import { callerEntry, receiverSocket } from "./mesh/index.ts";
-import { type Encoded, encodeResource, type ProblemDetail } from "./resource.ts";
+import { type EncodedResource, encodeResource, type ProblemDetail } from "./resource.ts";
 import { withParts } from "./split/index.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "./traffic-extension/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 type ChainInit = Init<typeof FilterChainSchema>;
 
 /** A chain with the settings that it inherits from its listener. */
-export type PlacedChain = {
+export type ChainWithListener = {
   readonly chain: ListenerChain;
-  readonly place: Pick<Listener, "name" | "accessLog" | "clients" | "quic"> & { readonly port?: number };
+  readonly listener: Pick<Listener, "name" | "accessLog" | "clients" | "quic"> & { readonly port?: number };
   readonly networkExtensions: readonly NetworkUse[];
 };
 
@@ -36,18 +36,18 @@ export type ChainContext = {
 /** A filter chain, built apart from its listener. */
 export type ChainBuild = {
   /** The encoded filter chain. Undefined if Envoy would reject it. */
-  readonly encoded: Encoded | undefined;
+  readonly encoded: EncodedResource | undefined;
   /** The chain with the parts of its route table, if that is split. */
-  readonly split?: Encoded;
+  readonly split?: EncodedResource;
   readonly violations: readonly ProblemDetail[];
 };
 
-export function buildFilterChain(placed: PlacedChain, context: ChainContext): ChainBuild {
-  const violations = chainViolations(placed.chain, context);
+export function buildFilterChain(withListener: ChainWithListener, context: ChainContext): ChainBuild {
+  const violations = chainViolations(withListener.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
   const build = (keyModuleFolder?: string) =>
-    encodeResource(FilterChainSchema, initOf(placed, context, keyModuleFolder));
-  const folder = placed.chain.http && context.keyModuleFolder(placed.chain.http.routeTable);
+    encodeResource(FilterChainSchema, initOf(withListener, context, keyModuleFolder));
+  const folder = withListener.chain.http && context.keyModuleFolder(withListener.chain.http.routeTable);
   return { encoded: build(), ...(folder !== undefined && { split: build(folder) }), violations };
 }
 
@@ -73,7 +73,7 @@ const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
  * Describes the connections that a chain matches, with a text for each server name. No two chains of a listener may
  * have the same text.
  */
-export const matchesOf = (chain: ListenerChain): readonly string[] => {
+export const chainMatchesOf = (chain: ListenerChain): readonly string[] => {
   const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}${chain.refuses ? refusingSuffix : ""}`;
   const serverNames = serverNamesOf(chain);
   return serverNames.length === 0 ? [`any ${transport}`] : serverNames.map((name) => `${transport} for ${name}`);
@@ -90,12 +90,12 @@ function halvedIfAll(range: AddressRange): readonly AddressRange[] {
 }
 
 function initOf(
-  { chain, place, networkExtensions }: PlacedChain,
+  { chain, listener, networkExtensions }: ChainWithListener,
   context: ChainContext,
   keyModuleFolder: string | undefined,
 ): ChainInit {
   const { hasSecret } = context;
-  const terminating = place.quic ? downstreamQuicSocket : downstreamTlsSocket;
+  const terminating = listener.quic ? downstreamQuicSocket : downstreamTlsSocket;
   const extended = buildNetworkEntries(networkExtensions);
   return {
     ...extended,
@@ -110,41 +110,46 @@ function initOf(
     name: chain.name,
     filterChainMatch: {
       serverNames: [...serverNamesOf(chain)],
-      transportProtocol: isEncrypted(chain) && !place.quic ? "tls" : "",
-      ...(chain.isFromTrusted && { sourcePrefixRanges: trustedRanges(place.clients).flatMap(halvedIfAll).map(cidrOf) }),
+      transportProtocol: isEncrypted(chain) && !listener.quic ? "tls" : "",
+      ...(chain.isFromTrusted && {
+        sourcePrefixRanges: trustedRanges(listener.clients).flatMap(halvedIfAll).map(cidrOf),
+      }),
       ...(chain.sources && { sourcePrefixRanges: chain.sources.map(cidrOf) }),
     },
     filters: [
-      ...connectionLimit(place),
+      ...connectionLimit(listener),
       ...(chain.identifiesPods ? [callerEntry] : []),
       ...extended.filters,
-      buildNetworkFilter(chain, place, context, keyModuleFolder),
+      buildNetworkFilter(chain, listener, context, keyModuleFolder),
     ],
     ...(chain.mtls && { transportSocket: receiverSocket(chain.mtls) }),
-    ...(chain.tls === undefined ? {} : { transportSocket: terminating(chain.tls, hasSecret, place.clients?.tls) }),
+    ...(chain.tls === undefined ? {} : { transportSocket: terminating(chain.tls, hasSecret, listener.clients?.tls) }),
     // Disconnects a client that connects and sends nothing.
     transportSocketConnectTimeout: durationFromMs(10_000),
   };
 }
 
-function connectionLimit({ name, clients: { maxConnections } = {} }: PlacedChain["place"]) {
+function connectionLimit({ name, clients: { maxConnections } = {} }: ChainWithListener["listener"]) {
   if (maxConnections === undefined) return [];
   const limit = packAny(ConnectionLimitSchema, { statPrefix: name, maxConnections: BigInt(maxConnections) });
-  return [typed("envoy.filters.network.connection_limit", limit)];
+  return [typedFilter("envoy.filters.network.connection_limit", limit)];
 }
 
 export const isEncrypted = ({ tls, passthrough }: FilterChain): boolean => tls !== undefined || passthrough === true;
 
 function buildNetworkFilter(
   { http, tcp, tls, mtls, isFromTrusted, serverNames }: ListenerChain,
-  { name, port, accessLog, clients, quic }: PlacedChain["place"],
+  { name, port, accessLog, clients, quic }: ChainWithListener["listener"],
   { routeTableName }: ChainContext,
   keyModuleFolder: string | undefined,
 ): NonNullable<ChainInit["filters"]>[number] {
   const statPrefix = quic?.beside ?? name;
   const ofMtls = mtls && ({ isReceiver: true } as const);
   if (http === undefined)
-    return typed("envoy.filters.network.tcp_proxy", buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...ofMtls }));
+    return typedFilter(
+      "envoy.filters.network.tcp_proxy",
+      buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...ofMtls }),
+    );
   const routeTable = routeTableName(http.routeTable);
   const named = { ...http, hasExactName: serverNames.length === 1 && !serverNames[0]?.startsWith("*") };
   const manager = buildHttpConnectionManager(named, {
@@ -159,5 +164,5 @@ function buildNetworkFilter(
     ...ofMtls,
   });
   const served = keyModuleFolder === undefined ? manager : withParts(manager, http.routeTable, keyModuleFolder);
-  return typed("envoy.filters.network.http_connection_manager", packAny(HttpConnectionManagerSchema, served));
+  return typedFilter("envoy.filters.network.http_connection_manager", packAny(HttpConnectionManagerSchema, served));
 }

@@ -1,7 +1,7 @@
 import type { Listener } from "../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
 import { chainsOf, type ListenerChain } from "./listener-chains.ts";
-import { buildFilterChain, type ChainBuild, type ChainContext, type PlacedChain } from "./filter-chain.ts";
+import { buildFilterChain, type ChainBuild, type ChainContext, type ChainWithListener } from "./filter-chain.ts";
 import { networkUsesOf } from "./traffic-extension/index.ts";
 
 /**
@@ -18,24 +18,24 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
   const keys = graph.index("xds chain keys", byName, (chains, listener) =>
     [...chains.keys()].map((name) => chainKey(listener, name)),
   );
-  const placed = graph.join<PlacedChain>("xds chains", {
+  const placed = graph.join<ChainWithListener>("xds chains", {
     keysOf: [keys],
     compute: (key) => {
       const { listener, name } = parseChainKey(key);
       const chain = byName.get(listener)?.get(name);
-      const place = listeners.get(listener);
-      if (chain === undefined || place === undefined) return undefined;
-      const { accessLog, clients, quic } = place;
+      const owner = listeners.get(listener);
+      if (chain === undefined || owner === undefined) return undefined;
+      const { accessLog, clients, quic } = owner;
       return {
         chain,
-        place: {
-          name: place.name,
-          port: place.port,
+        listener: {
+          name: owner.name,
+          port: owner.port,
           ...(accessLog && { accessLog }),
           ...(clients && { clients }),
           ...(quic && { quic }),
         },
-        networkExtensions: networkUsesOf(place),
+        networkExtensions: networkUsesOf(owner),
       };
     },
   });

@@ -1,8 +1,8 @@
 import { filtersOfHost, type Ir, type Listener, parseUseKey, useKey, type VirtualHost } from "../core/ir/index.ts";
 import type { Graph, Sensitive, Table } from "../core/lib/index.ts";
-import { secretsOf, tokenClusterOf } from "../filters/index.ts";
+import { filterSecretsOf, tokenClusterOf } from "../filters/index.ts";
 import { buildTokenCluster } from "./provider-calls.ts";
-import type { Encoded } from "./resource.ts";
+import type { EncodedResource } from "./resource.ts";
 
 export type FilterSecrets = {
   /** Keyed by name. */
@@ -11,14 +11,14 @@ export type FilterSecrets = {
   readonly uses: Table<unknown>;
 };
 
-const secretsIn = (host: VirtualHost) => filtersOfHost(host).flatMap(secretsOf);
+const secretsIn = (host: VirtualHost) => filtersOfHost(host).flatMap(filterSecretsOf);
 
 const tokenClustersIn = (host: VirtualHost) => filtersOfHost(host).flatMap((filter) => tokenClusterOf(filter) ?? []);
 
 export const credentialsOfCollectors = ({ accessLog, filterChains }: Listener) =>
   [accessLog, ...filterChains.map(({ http }) => http?.tracing)].flatMap((each) => each?.collector?.credentials ?? []);
 
-const secretsOfCollectors = (listener: Listener) => credentialsOfCollectors(listener).flatMap(secretsOf);
+const secretsOfCollectors = (listener: Listener) => credentialsOfCollectors(listener).flatMap(filterSecretsOf);
 
 /** The secrets that filters name. A proxy gets only those of its own hosts and collectors. */
 export const createFilterSecrets = (graph: Graph, { virtualHosts, listeners }: Ir) => ({
@@ -30,7 +30,7 @@ function secretsAt<User extends Pick<Listener, "proxy">>(
   graph: Graph,
   kind: string,
   users: Table<User>,
-  usedBy: (user: User) => ReturnType<typeof secretsOf>,
+  usedBy: (user: User) => ReturnType<typeof filterSecretsOf>,
 ): FilterSecrets {
   const uses = graph.index(`xds ${kind} secret uses`, users, (user) =>
     usedBy(user).map(({ name }) => useKey(user.proxy, name)),
@@ -47,13 +47,13 @@ function secretsAt<User extends Pick<Listener, "proxy">>(
 }
 
 /** The clusters through which filters get tokens, by `useKey(proxy, name)`. */
-export function createTokenClusters(graph: Graph, { virtualHosts }: Ir): Table<Encoded> {
+export function createTokenClusters(graph: Graph, { virtualHosts }: Ir): Table<EncodedResource> {
   const uses = graph.index("xds token cluster uses", virtualHosts, (host) =>
     tokenClustersIn(host).map(({ name }) => useKey(host.proxy, name)),
   );
   return graph.map("xds token clusters", {
     from: uses,
-    compute: (hostKeys, key): Encoded | undefined => {
+    compute: (hostKeys, key): EncodedResource | undefined => {
       const [first = ""] = hostKeys;
       const host = virtualHosts.get(first);
       const cluster = host && tokenClustersIn(host).find(({ name }) => name === parseUseKey(key).name);

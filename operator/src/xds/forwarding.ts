@@ -1,8 +1,9 @@
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
-import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { type AddressRange, type ClientSettings, withMappedRanges } from "../core/ir/index.ts";
+import { type Init, packAny } from "../core/proto/index.ts";
 import {
   byRegex,
   cidrOf,
@@ -13,9 +14,8 @@ import {
   writeHeader,
 } from "../filters/index.ts";
 import { bareAddress, copyAddress } from "./client-address.ts";
-import { type Init, packAny } from "../core/proto/index.ts";
 
-type Settings = Init<typeof HttpConnectionManagerSchema>;
+type ManagerInit = Init<typeof HttpConnectionManagerSchema>;
 
 /**
  * Removes a header by a matcher. Envoy's own `remove` first builds an index of all headers, which costs more than one
@@ -56,7 +56,7 @@ const firstValues = ["x-forwarded-proto", "x-forwarded-host"].map((key): Mutatio
   return writeHeader(key, value, Append.OVERWRITE_IF_EXISTS);
 });
 
-const mutating = (mutations: readonly Mutation[]): Settings => ({
+const mutating = (mutations: readonly Mutation[]): ManagerInit => ({
   earlyHeaderMutationExtensions: [
     {
       name: "envoy.http.early_header_mutation.header_mutation",
@@ -68,18 +68,18 @@ const mutating = (mutations: readonly Mutation[]): Settings => ({
 /** Envoy removes a client's `x-forwarded-client-cert` only in its usual spelling, so we remove this one. */
 const forgedCertificate = remove("x-forwarded-client_cert");
 
-export const withoutForgedCertificates: Settings = mutating([madeUp, forgedCertificate]);
+export const withoutForgedCertificates: ManagerInit = mutating([madeUp, forgedCertificate]);
 
 /**
  * How Envoy finds the client's address, and which forwarding headers it keeps. We set no `internal_address_config`, so
  * that no address counts as internal. Even with an empty one, Envoy 1.40 would obey the `x-envoy-…` headers of loopback
  * clients. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-for
  */
-export function forwarding(
+export function forwardingSettings(
   trusted: ClientSettings["trustedProxies"],
   isFromTrusted: boolean,
   forwardsCertificates = false,
-): Settings {
+): ManagerInit {
   const forged = forwardsCertificates ? [forgedCertificate] : [];
   // In the mesh, forwarding headers are kept, but the client is always the calling pod. Trusting only 0.0.0.0, from
   // which no connection comes, has that effect.
@@ -116,7 +116,7 @@ function trusting(
   ranges: readonly AddressRange[],
   mutations: readonly Mutation[],
   first: readonly Mutation[] = [],
-): Settings {
+): ManagerInit {
   return {
     originalIpDetectionExtensions: [
       {
@@ -130,4 +130,23 @@ function trusting(
     // Envoy overwrites `x-envoy-external-address` only for untrusted peers, so here a client's value must be removed.
     ...mutating([...first, madeUp, remove("x-envoy-external-address"), ...mutations]),
   };
+}
+
+/**
+ * Some HTTP/2 servers, such as Kestrel, reject a `:scheme` that is not their connection's. `x-forwarded-proto` has the
+ * client's.
+ */
+const usual = { schemeHeaderTransformation: { matchUpstream: true } };
+
+/** How Envoy finds the scheme that a client has used. `plainPort` is the listener's port, unless Envoy terminates TLS. */
+export function schemeSettings(
+  { httpsPorts, proxyProtocol }: ClientSettings,
+  plainPort: number | undefined,
+): Init<typeof HttpConnectionManagerSchema> {
+  if (httpsPorts === undefined || plainPort === undefined) return usual;
+  if (proxyProtocol) return { ...usual, forwardProtoConfig: { httpsDestinationPorts: [...httpsPorts] } };
+  // This sets `x-forwarded-proto` too. Envoy cannot combine it with `matchUpstream`.
+  return httpsPorts.includes(plainPort)
+    ? { schemeHeaderTransformation: { transformation: { case: "schemeToOverwrite", value: "https" } } }
+    : usual;
 }

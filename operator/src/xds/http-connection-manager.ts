@@ -14,6 +14,7 @@ import { HttpProtocolOptions_HeadersWithUnderscoresAction } from "@gatewright/cr
 import {
   type HttpConnectionManager as Message,
   HttpConnectionManager_CodecType,
+  HttpConnectionManager_ForwardClientCertDetails as Forwarding,
   HttpConnectionManager_PathWithEscapedSlashesAction,
   HttpConnectionManager_ServerHeaderTransformation,
   HttpConnectionManagerSchema,
@@ -28,26 +29,23 @@ import {
   maxHeaders,
   usualWindows,
 } from "../core/ir/index.ts";
+import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { buildLogsOfRequests } from "./access-log.ts";
-import { refuseUnreadable } from "./client-address.ts";
-import { clientCertificateHeader } from "./client-certificate-header.ts";
-import { ageJitter } from "./connection-age.ts";
-import { buildErrorPage } from "./error-page.ts";
-import { forwarding } from "./forwarding.ts";
-import { keepingHeaderCase } from "./header-case.ts";
-import { statedHttp2 } from "./http2-options.ts";
 import { refuseAmbiguous } from "./ambiguous-requests.ts";
+import { refuseUnreadable } from "./client-address.ts";
+import { ageJitter } from "./connections.ts";
+import { buildErrorPage } from "./error-page.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
+import { forwardingSettings, schemeSettings } from "./forwarding.ts";
+import { keepingHeaderCase, statedHttp2 } from "./http-options.ts";
 import { callersEntry, receiverSettings } from "./mesh/index.ts";
-import { adsConfigSource } from "../core/proto/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
-import { schemeSettings } from "./scheme.ts";
 import { withTracing } from "./tracing.ts";
 
-export type HttpOptions = {
+export type ManagerOptions = {
   /** The prefix of the connection manager's metrics, which is the listener's name. */
   readonly statPrefix: string;
-  /** Name in Envoy of the route table. Undefined: there is none, and every request is answered 404. */
+  /** Name in Envoy of the route table. Undefined: there is none, and every request gets 404. */
   readonly routeTable: string | undefined;
   readonly accessLog: AccessLog | undefined;
   readonly clients: ClientSettings | undefined;
@@ -66,7 +64,7 @@ export type HttpOptions = {
  * Builds the connection manager of a chain. Its settings are those that Envoy recommends for an edge proxy, unless a
  * comment says otherwise: https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
  */
-export function buildHttpConnectionManager(http: HttpConnectionManager, options: HttpOptions): Message {
+export function buildHttpConnectionManager(http: HttpConnectionManager, options: ManagerOptions): Message {
   const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;
   const maxHeadersKibibytes = clients.maxHeadersKibibytes ?? maxHeaders.kibibytes;
   const isFast = isFastTable(routeTable);
@@ -91,7 +89,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     ...withTracing(
       isReceiver
         ? receiverSettings
-        : forwarding(clients.trustedProxies, isFromTrusted, clients.certificateDetails !== undefined),
+        : forwardingSettings(clients.trustedProxies, isFromTrusted, clients.certificateDetails !== undefined),
       http.tracing,
     ),
     ...clientCertificateHeader(clients, options.validation),
@@ -170,4 +168,26 @@ function escapedSlashesAction({ keepsEscapedSlashes, rejectsEscapedSlashes }: Ht
   const actions = HttpConnectionManager_PathWithEscapedSlashesAction;
   if (keepsEscapedSlashes) return actions.KEEP_UNCHANGED;
   return rejectsEscapedSlashes ? actions.REJECT_REQUEST : actions.UNESCAPE_AND_REDIRECT;
+}
+
+/**
+ * The settings for `x-forwarded-client-cert`. Envoy would describe any certificate that a client presents, so a chain
+ * that accepts invalid ones sets no header. Either way, Envoy removes the header that the client has sent.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-client-cert
+ */
+function clientCertificateHeader(
+  { certificateDetails: details }: ClientSettings,
+  validation: ClientValidation | undefined,
+): Init<typeof HttpConnectionManagerSchema> {
+  if (details === undefined || validation === undefined || validation.accept === "any") return {};
+  return {
+    forwardClientCertDetails: Forwarding.SANITIZE_SET,
+    setCurrentClientCertDetails: {
+      subject: details.includes("Subject"),
+      uri: details.includes("URI"),
+      dns: details.includes("DNS"),
+      cert: details.includes("Cert"),
+      chain: details.includes("Chain"),
+    },
+  };
 }

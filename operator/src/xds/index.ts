@@ -1,6 +1,6 @@
 export { firstOfList } from "./forwarding.ts";
 export { decoratedAddress, lastBeforePort, lastOfList, missingAddress, unreadableAddress } from "./client-address.ts";
-export { escapedDotsFilter, methodCaseFilter } from "./ambiguous-requests.ts";
+export { escapedDotsFilter, lowerCaseMethodFilter } from "./ambiguous-requests.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
 export { buildSecret } from "./secret.ts";
@@ -26,19 +26,20 @@ export {
   type ProblemDetail,
   type ProxyResource,
   type ResourceType,
-  resourceTypes,
   type XdsProblem,
+  xdsResourceTypes,
 } from "./resource.ts";
 export type { ExtensionProblem, ExtensionSpec, ExtensionResult as ExtensionCheck } from "../core/ir/index.ts";
 export {
   backstopFilter,
   buildRequestFilter,
-  withFewClients,
   dotSegments,
   dotSegmentsFilter,
   filtersOfRoute,
   filtersOfRule,
+  firstGates,
   matchesExceptions,
+  withFewClients,
 } from "./filters/index.ts";
 export {
   ambiguousPathRoute,
@@ -54,8 +55,7 @@ export { parentDecision } from "./sampler.ts";
 export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusingSuffix } from "./listener-chains.ts";
 export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";
-export { buildDryCluster, buildDryListener, dryRunName, dryRunsOfChains, type TlsMaterial } from "./dry-tls.ts";
+export { buildDryCluster, buildDryListener, dryRunName, dryRunsOfChains, type SecretMaterial } from "./dry-tls.ts";
 export { credentialsOfCollectors } from "./filter-resources.ts";
 export { trustBundleName } from "./trust-bundle.ts";
 export { echoedMethods, isByPath, skipsCredential } from "./upstream-filters/index.ts";
-export { firstGates } from "./filters/index.ts";

@@ -1,12 +1,12 @@
 import { parseVirtualHostKey, type RouteTable } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { type Candidate, candidateOf, type HostBuild, keyOfOffer } from "./route/index.ts";
+import { type HostBuild, keyOfOffer, type ListCandidate, listCandidateOf } from "./route/index.ts";
 
 /** Returns the lists of filters that many separate hosts of a route table have, by the table's key. */
 export function createListCandidates(
   graph: Graph,
   hosts: Table<HostBuild & { readonly table: RouteTable }>,
-): (routeTable: string) => readonly Candidate[] {
+): (routeTable: string) => readonly ListCandidate[] {
   const offering = graph.index("xds hosts by list", hosts, ({ encoded, table }, key) =>
     (table.discovery === "vhds" ? (encoded?.offers ?? []) : []).map(
       (offer) => `${keyOfOffer(offer)} ${parseVirtualHostKey(key).routeTable}`,
@@ -17,7 +17,7 @@ export function createListCandidates(
     compute: (keys, list) => {
       const [first = ""] = keys;
       const offer = hosts.get(first)?.encoded?.offers?.find((each) => list.startsWith(`${keyOfOffer(each)} `));
-      return candidateOf(offer, keys.size);
+      return listCandidateOf(offer, keys.size);
     },
     equal: (left, right) => left.rank === right.rank,
   });

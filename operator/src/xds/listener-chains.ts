@@ -5,7 +5,7 @@ import {
   type Listener,
   withMappedRanges,
 } from "../core/ir/index.ts";
-import { verdictsOf } from "./address-lists.ts";
+import { rangeVerdictsOf } from "./address-lists.ts";
 
 /** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {
@@ -38,7 +38,7 @@ export const refusingSuffix = " for refused clients";
 function divided(chain: FilterChain): readonly ListenerChain[] {
   const { name, serverNames, tcp, tls, passthrough } = chain;
   if (tcp?.addressLists === undefined) return [chain];
-  const { admitted, refused, version: listsVersion } = verdictsOf(tcp.addressLists);
+  const { admitted, refused, version: listsVersion } = rangeVerdictsOf(tcp.addressLists);
   if (refused.length === 0) return [chain];
   // It closes a TLS connection before the handshake.
   const refusing = {

@@ -6,31 +6,31 @@ import { computesFingerprints, type FilterChain, type Listener, parseConfigurati
 import { connectionBufferBytes } from "../filters/index.ts";
 import { buildHandshakeLogs } from "./access-log.ts";
 import { boundAddress } from "./bound-address.ts";
-import { type ChainBuild, isEncrypted, matchesOf } from "./filter-chain.ts";
+import { type ChainBuild, chainMatchesOf, isEncrypted } from "./filter-chain.ts";
 import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
-import { capturing, receiving } from "./mesh/index.ts";
-import { tcpKeepalive } from "./keepalive.ts";
+import { captureSettings, receiverListenerSettings } from "./mesh/index.ts";
+import { tcpKeepalive } from "./connections.ts";
 import { chainsOf } from "./listener-chains.ts";
 import { proxyProtocol } from "./proxy-protocol.ts";
 import {
-  type Build,
-  type Encoded,
-  buildOf,
-  encodeResource,
   encodedBody,
+  type EncodedResource,
+  encodeResource,
   type ProblemDetail,
+  type ResourceBuild,
+  resourceBuildOf,
   type XdsProblem,
 } from "./resource.ts";
 import { keyModuleError } from "./split/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 import { buildUdpListener, overQuic } from "./udp-listener.ts";
 
 /**
  * Assembles a listener from its encoded filter chains. Nothing outside a chain depends on its content, so Envoy
  * replaces only the changed chains and drains only their connections.
  */
-export function buildListener(listener: Listener, chainOf: (name: string) => ChainBuild | undefined): Build {
-  if (listener.udp !== undefined) return buildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
+export function buildListener(listener: Listener, chainOf: (name: string) => ChainBuild | undefined): ResourceBuild {
+  if (listener.udp !== undefined) return resourceBuildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
   const { chains, problems } = fittingChains(listener, chainOf);
   if (chains.length === 0) return { encoded: undefined, problems };
   const hasTls = listener.receives !== undefined || listener.filterChains.some(isEncrypted);
@@ -43,8 +43,8 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
     // A listener for captured connections has no socket, and that of QUIC is not TCP.
     ...(!isHandedOver(listener) && !listener.quic && tcpOptions(listener)),
-    ...capturing(listener),
-    ...receiving(listener),
+    ...captureSettings(listener),
+    ...receiverListenerSettings(listener),
     ...(listener.quic && overQuic(listener)),
   });
   return { encoded: inBothForms(head, chains), problems };
@@ -64,13 +64,13 @@ const tcpOptions = ({ clients = {} }: Listener): Init<typeof ListenerSchema> => 
   socketOptions: clients.limitsUnsentData && process.platform === "linux" ? [unsentLimit] : [],
 });
 
-type Chain = { readonly encoded: Encoded; readonly split: Encoded | undefined };
+type Chain = { readonly encoded: EncodedResource; readonly split: EncodedResource | undefined };
 
 /**
  * The listener with whole route tables. If some are split, there is a second, preferred form for Envoys that can load
  * the module which computes the key of a part.
  */
-function inBothForms(head: Encoded, chains: readonly Chain[]): Encoded {
+function inBothForms(head: EncodedResource, chains: readonly Chain[]): EncodedResource {
   const whole = withChains(
     head,
     chains.map(({ encoded }) => encoded),
@@ -92,7 +92,7 @@ const filterChainsField = ListenerSchema.field.filterChains.number;
  * Appends the encoded chains to the encoded listener, copying each once. A single `BinaryWriter` for all would copy
  * megabytes again each time it grows.
  */
-function withChains(head: Encoded, chains: readonly Encoded[]): Encoded {
+function withChains(head: EncodedResource, chains: readonly EncodedResource[]): EncodedResource {
   const writer = new BinaryWriter();
   const fields = chains.flatMap(({ body }) => [
     writer.tag(filterChainsField, WireType.LengthDelimited).uint32(body.length).finish(),
@@ -106,7 +106,7 @@ function aboutListener({ proxy, name }: Listener) {
 }
 
 const tlsInspector = (listener: Listener): Init<typeof ListenerFilterSchema> =>
-  typed(
+  typedFilter(
     "envoy.filters.listener.tls_inspector",
     packAny(
       TlsInspectorSchema,
@@ -125,7 +125,7 @@ function fittingChains(
   for (const chain of chainsOf(listener)) {
     const { encoded, split, violations = [] } = chainOf(chain.name) ?? {};
     // The mesh's listeners select a chain by its name, with a matcher, so only the names must differ.
-    const matches = isHandedOver(listener) ? [chain.name] : matchesOf(chain);
+    const matches = isHandedOver(listener) ? [chain.name] : chainMatchesOf(chain);
     const twice = matches.filter((match) => taken.has(match)).slice(0, 1);
     const wrong = [...twice.map(takenAlready), ...violations];
     if (encoded === undefined || wrong.length > 0) {

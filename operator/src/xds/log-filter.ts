@@ -7,17 +7,17 @@ import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extens
 import type { AccessLog } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { cookiesAsideHeader } from "../filters/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
-type Filter = Init<typeof AccessLogFilterSchema>;
+type LogFilter = Init<typeof AccessLogFilterSchema>;
 
 const atLeast = (defaultValue: number) => ({ comparison: { op: ComparisonFilter_Op.GE, value: { defaultValue } } });
 
-export const statusAtLeast = (status: number): Filter => ({
+export const statusAtLeast = (status: number): LogFilter => ({
   filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
 });
 
-export const byHeader = (name: string, how: "prefix" | "contains", value: string): Filter => ({
+export const byHeader = (name: string, how: "prefix" | "contains", value: string): LogFilter => ({
   filterSpecifier: {
     case: "headerFilter",
     value: {
@@ -27,30 +27,32 @@ export const byHeader = (name: string, how: "prefix" | "contains", value: string
 });
 
 /** Matches if an expression in CEL is true. One that fails does not match. */
-export const byExpression = (expression: string): Filter => ({
+export const byExpression = (expression: string): LogFilter => ({
   filterSpecifier: {
     case: "extensionFilter",
-    value: typed("envoy.access_loggers.extension_filters.cel", packAny(ExpressionFilterSchema, { expression })),
+    value: typedFilter("envoy.access_loggers.extension_filters.cel", packAny(ExpressionFilterSchema, { expression })),
   },
 });
 
 /** Envoy's combinations need two filters or more. */
 const combining =
   (how: "andFilter" | "orFilter") =>
-  (filters: Filter[]): Filter =>
+  (filters: LogFilter[]): LogFilter =>
     (filters.length === 1 ? filters[0] : undefined) ?? { filterSpecifier: { case: how, value: { filters } } };
 
-export const allOf: (filters: Filter[]) => Filter = combining("andFilter");
+export const allLogFilters: (filters: LogFilter[]) => LogFilter = combining("andFilter");
 const anyOf = combining("orFilter");
 
 /** Without `flags`, any flag matches. */
-const byFlags = (...flags: string[]): Filter => ({ filterSpecifier: { case: "responseFlagFilter", value: { flags } } });
+const byFlags = (...flags: string[]): LogFilter => ({
+  filterSpecifier: { case: "responseFlagFilter", value: { flags } },
+});
 
 /**
  * Matches failed gRPC calls. It tests the content type, because Envoy infers a gRPC status for other requests too, such
  * as UNKNOWN for 200.
  */
-const failedCall = allOf([
+const failedCall = allLogFilters([
   byHeader("content-type", "prefix", "application/grpc"),
   { filterSpecifier: { case: "grpcStatusFilter", value: { statuses: [GrpcStatusFilter_Status.OK], exclude: true } } },
 ]);
@@ -59,7 +61,7 @@ const failedCall = allOf([
  * Matches the responses that began with a good status, and that a timeout or the backend then cut off. The cheap test
  * comes first.
  */
-export const cutResponse: Filter = allOf([
+export const cutResponse: LogFilter = allLogFilters([
   byFlags("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
   byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
 ]);
@@ -68,21 +70,21 @@ export const cutResponse: Filter = allOf([
  * Matches the connections whose TLS handshake failed, or that no filter chain took. Envoy reports the socket's errors,
  * such as a reset, in the same way as those of TLS, and also long after the handshake.
  */
-export const failedHandshake: Filter = anyOf([
+export const failedHandshake: LogFilter = anyOf([
   byFlags("NR"),
   byExpression(
     "connection.transport_failure_reason != '' && !connection.transport_failure_reason.contains('system library')",
   ),
 ]);
 
-const byCookiesAside = (isPresent: boolean): Filter => ({
+const byCookiesAside = (isPresent: boolean): LogFilter => ({
   filterSpecifier: {
     case: "headerFilter",
     value: { header: { name: cookiesAsideHeader, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
   },
 });
 
-const below400: Filter = {
+const below400: LogFilter = {
   filterSpecifier: {
     case: "statusCodeFilter",
     value: { comparison: { op: ComparisonFilter_Op.LE, value: { defaultValue: 399 } } },
@@ -93,18 +95,18 @@ const below400: Filter = {
  * Matches all requests that `oauth2` has refused. The status alone would not tell, since gRPC gets 200 and filters can
  * change it. But such a request still has the header that is set before `oauth2` and removed after it.
  */
-export const maybeAtLogin: Filter = anyOf([statusAtLeast(400), byCookiesAside(true)]);
+export const maybeAtLogin: LogFilter = anyOf([statusAtLeast(400), byCookiesAside(true)]);
 
 /** Matches all other requests. */
-export const pastLogins: Filter = allOf([below400, byCookiesAside(false)]);
+export const pastLogins: LogFilter = allLogFilters([below400, byCookiesAside(false)]);
 
 /** The threshold is capped, because Envoy's field has 32 bits. */
-const slowerThan = (ms: number): Filter => ({
+const slowerThan = (ms: number): LogFilter => ({
   filterSpecifier: { case: "durationFilter", value: atLeast(Math.min(ms, 2 ** 32 - 1)) },
 });
 
 /** By default Envoy would sample by the request's ID, with which a client could stay out of the log. */
-const sample = (numerator: number): Filter => ({
+const sample = (numerator: number): LogFilter => ({
   filterSpecifier: {
     case: "runtimeFilter",
     value: { runtimeKey: "gatewright.log_sample", percentSampled: { numerator }, useIndependentRandomness: true },
@@ -115,7 +117,7 @@ const isOfRoutes = (prefixes: readonly string[]): string =>
   prefixes.map((prefix) => `xds.route_name.startsWith(${JSON.stringify(prefix)})`).join(" || ");
 
 /** Undefined if the log has all requests. */
-export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): Filter | undefined {
+export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): LogFilter | undefined {
   const { errors, slowerThanMs, percent, routes } = only;
   const selecting = [
     ...(errors ? [statusAtLeast(400), byFlags(), failedCall] : []),
@@ -127,5 +129,5 @@ export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): Filter |
     ...(selecting.length > 0 ? [anyOf(selecting)] : []),
     ...(exceptRoutes ? [byExpression(`!has(xds.route_name) || !(${isOfRoutes(exceptRoutes)})`)] : []),
   ];
-  return conditions.length === 0 ? undefined : allOf(conditions);
+  return conditions.length === 0 ? undefined : allLogFilters(conditions);
 }

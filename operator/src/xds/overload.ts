@@ -11,7 +11,7 @@ import { DownstreamConnectionsConfigSchema } from "@gatewright/crd-types/proto/e
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
 import { defaultHeapBytes, heapShare } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 export type OverloadOptions = {
   /** The limit of concurrent client connections; Envoy closes further ones at once. Default: 50,000. */
@@ -90,9 +90,9 @@ export function buildOverloadManager({
     // A worker resets at most 50 streams in each interval, and that must keep up with the streams that it starts.
     refreshInterval: durationFromMs(20),
     resourceMonitors: [
-      typed(connectionMonitor, connections),
-      ...cgroups.map((name) => typed(name, packAny(CgroupMemoryConfigSchema, {}))),
-      ...[withReserve, ...heaps].map(({ name, config }) => typed(name, packAny(FixedHeapConfigSchema, config))),
+      typedFilter(connectionMonitor, connections),
+      ...cgroups.map((name) => typedFilter(name, packAny(CgroupMemoryConfigSchema, {}))),
+      ...[withReserve, ...heaps].map(({ name, config }) => typedFilter(name, packAny(FixedHeapConfigSchema, config))),
     ],
     actions: [
       // The cgroup counts free heap until Envoy returns it.

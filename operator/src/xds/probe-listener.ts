@@ -15,7 +15,7 @@ import { inlineSource } from "../filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { proxyProtocol } from "./proxy-protocol.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 const adminCluster = "gatewright-admin";
 const name = "gatewright-probes";
@@ -94,10 +94,13 @@ function drainRoute(hook: DrainHook): Init<typeof RouteSchema> {
 }
 
 /**
- * The two filters that drain Envoy: a script makes the call, and a fault filter then delays the answer. Both act only
+ * The two filters that drain Envoy: a script makes the call, and a fault filter then delays the response. Both act only
  * on routes that configure them.
  */
-const drainFilters = () => [typed(luaFilter, packAny(LuaSchema, {})), typed(faultFilter, packAny(HTTPFaultSchema, {}))];
+const drainFilters = () => [
+  typedFilter(luaFilter, packAny(LuaSchema, {})),
+  typedFilter(faultFilter, packAny(HTTPFaultSchema, {})),
+];
 
 /** Serves probes and metrics scrapes, by default on all addresses. It does not drain, because probes continue until shutdown. */
 export function probeListener(
@@ -130,11 +133,11 @@ export function probeListener(
         ],
       },
     },
-    // The answer to `drain` may take longer than the 5 minutes that are Envoy's default.
+    // The response to `drain` may take longer than the 5 minutes that are Envoy's default.
     streamIdleTimeout: durationFromMs(0),
     httpFilters: [
       ...(drain === undefined ? [] : drainFilters()),
-      typed("envoy.filters.http.router", packAny(RouterSchema, { suppressEnvoyHeaders: true })),
+      typedFilter("envoy.filters.http.router", packAny(RouterSchema, { suppressEnvoyHeaders: true })),
     ],
   });
   return {
@@ -153,7 +156,7 @@ export function probeListener(
     ignoreGlobalConnLimit: true,
     filterChains: [
       {
-        filters: [typed("envoy.filters.network.http_connection_manager", manager)],
+        filters: [typedFilter("envoy.filters.network.http_connection_manager", manager)],
       },
     ],
   };

@@ -1,10 +1,10 @@
 import type { Graph, Table } from "../core/lib/index.ts";
-import type { Build, ResourceType, XdsProblem } from "./resource.ts";
+import type { ResourceBuild, ResourceType, XdsProblem } from "./resource.ts";
 
 /** The problems of all builds, each by a key of its own: `<type> <number> <key of the build>`. */
 export function createProblems(
   graph: Graph,
-  builds: { readonly [type in ResourceType]?: Table<Build> },
+  builds: { readonly [type in ResourceType]?: Table<ResourceBuild> },
 ): Table<XdsProblem> {
   const tables = new Map(Object.entries(builds));
   const keysOf = [...tables].map(([type, table]) =>

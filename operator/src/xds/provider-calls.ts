@@ -17,8 +17,8 @@ import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/env
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { protoRegistry } from "../core/proto/index.ts";
 import { luaFiles, type NamedFilter, providerCalls, type TokenCluster } from "../filters/index.ts";
-import { aggregate } from "./aggregate.ts";
-import { type Encoded, encodeResource } from "./resource.ts";
+import { aggregate } from "./cluster.ts";
+import { type EncodedResource, encodeResource } from "./resource.ts";
 import { speakingHttp } from "./typed-config.ts";
 import { chainOf } from "./upstream-filters/index.ts";
 
@@ -51,7 +51,7 @@ const routes = [
     cache: typed("config.route.v3.FilterConfig", { disabled: true }),
   }),
   // A client can cause a token refresh with any made-up cookie, and each holds a slot of the cache and a timer. This
-  // limit bounds both. Calls over the limit still go to the provider, but their answers are not shared.
+  // limit bounds both. Calls over the limit still go to the provider, but their responses are not shared.
   route([isStep("redeem")], {
     limit: typed("extensions.filters.http.local_ratelimit.v3.LocalRateLimit", {
       stat_prefix: providerCalls,
@@ -86,7 +86,7 @@ const filters = () => [
   }),
   filter("slots", "lua.v3.Lua", { default_source_code: { inline_string: slots() } }),
   filter("script", "lua.v3.Lua", { default_source_code: { inline_string: script() } }),
-  // The cache merges equal calls, even from different workers: one goes out, and the others wait for its answer.
+  // The cache merges equal calls, even from different workers: one goes out, and the others wait for its response.
   filter("cache", "cache_v2.v3.CacheV2Config", {
     typed_config: typed("extensions.http.cache_v2.simple_http_cache.v3.SimpleHttpCacheV2Config"),
     override_upstream_cluster: providerCalls,
@@ -188,7 +188,7 @@ const optionsWith = (own: readonly NamedFilter[]) =>
  * provider's. Envoy uses the first of the two that it has. The bootstrap of an earlier release lacks the internal
  * listener, so those Envoys call the provider directly.
  */
-export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): Encoded {
+export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): EncodedResource {
   return encodeResource(ClusterSchema, {
     name,
     lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,

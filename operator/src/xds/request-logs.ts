@@ -6,29 +6,29 @@ import {
 import {
   configurationTraits,
   type HttpConnectionManager,
-  type Observation,
   parseRouteTableKey,
+  type RouteObservation,
 } from "../core/ir/index.ts";
 import { buildAccessLog, safeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
 import { cutResponse, statusAtLeast } from "./log-filter.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 /**
  * Unless it drops idle ones, Envoy keeps the series of deleted routes until it exits. One histogram has 22 series.
  */
 const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
-type Logger = Init<typeof AccessLogSchema>;
+type LoggerInit = Init<typeof AccessLogSchema>;
 
 /** The access loggers for metrics, and for the dashboard. */
-export const buildRequestLogs = (http: HttpConnectionManager): Logger[] => [
+export const buildRequestLogs = (http: HttpConnectionManager): LoggerInit[] => [
   ...loggersByRoute(http),
   ...(http.countsOnlyErrors ? [backendErrors(http.observation)] : []),
 ];
 
-function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Logger[] {
+function loggersByRoute({ observation, routeTable }: HttpConnectionManager): LoggerInit[] {
   if (observation === undefined) return [];
   const { logPath: path, logsToOperator, hasDetails } = observation;
   // Adding fields would drain the connections of Envoys that an earlier release has configured. In standalone mode,
@@ -79,11 +79,11 @@ const failureFields = {
 const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
 
 /**
- * The access logger that counts requests by route. Unlike a route's `stat_prefix`, this also counts what Envoy answers
- * itself, and only routes in use take memory.
+ * The access logger that counts requests by route. Unlike a route's `stat_prefix`, this also counts Envoy's local
+ * replies, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
-function counters(observation: Observation): Logger {
+function counters(observation: RouteObservation): LoggerInit {
   const tags = [
     route,
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
@@ -101,7 +101,7 @@ function counters(observation: Observation): Logger {
   });
 }
 
-const cutResponses = (observation: Observation): Logger => ({
+const cutResponses = (observation: RouteObservation): LoggerInit => ({
   ...statsLogger(observation, { counters: [{ stat: { name: "cut_responses", tags: [route] }, valueFixed: 1n }] }),
   filter: cutResponse,
 });
@@ -110,7 +110,7 @@ const cutResponses = (observation: Observation): Logger => ({
  * Replaces the router's own counters by status code, which take 5 % of each request's instructions. Only a failed
  * request pays for this counter.
  */
-function backendErrors(observation: Observation | undefined): Logger {
+function backendErrors(observation: RouteObservation | undefined): LoggerInit {
   const tags = [
     { name: "backend", valueFormat: "%UPSTREAM_CLUSTER%" },
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
@@ -119,7 +119,7 @@ function backendErrors(observation: Observation | undefined): Logger {
   return { ...logger, filter: statusAtLeast(500) };
 }
 
-function statsLogger(observation: Observation | undefined, statistics: Init<typeof ConfigSchema>): Logger {
+function statsLogger(observation: RouteObservation | undefined, statistics: Init<typeof ConfigSchema>): LoggerInit {
   // Shared, so that the counters outlive an update of the listener.
   const statsScope = {
     prefix: "gatewright",
@@ -128,5 +128,5 @@ function statsLogger(observation: Observation | undefined, statistics: Init<type
     enableEviction: observation?.dropsIdleMetrics === true,
   };
   const value = packAny(ConfigSchema, { statsScope, ...statistics });
-  return typed("envoy.access_loggers.stats", value);
+  return typedFilter("envoy.access_loggers.stats", value);
 }

@@ -1,13 +1,13 @@
 import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
-import { deepEqual, type Resource, type ResourceType } from "../core/lib/index.ts";
+import { deepEqual, type ResourceType, type XdsResource } from "../core/lib/index.ts";
 import { encode, typeUrl } from "../core/proto/index.ts";
 import { contentVersion } from "./version.ts";
 
 export type { ResourceType };
 
 /** The types of resources, in the order in which a proxy needs them: a resource comes before those that refer to it. */
-export const resourceTypes = [
+export const xdsResourceTypes = [
   "cluster",
   "endpoint",
   "secret",
@@ -18,22 +18,25 @@ export const resourceTypes = [
 ] as const satisfies readonly ResourceType[];
 
 /** An Envoy resource as it goes over the wire. */
-export type Encoded = Pick<
-  Resource,
+export type EncodedResource = Pick<
+  XdsResource,
   "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt" | "preferred" | "compact"
 >;
 
 /** A resource that a proxy needs. */
-export type ProxyResource = Encoded & {
+export type ProxyResource = EncodedResource & {
   readonly proxy: ConfigurationKey;
   readonly type: ResourceType;
   readonly name: string;
 };
 
-export function resourceOf(encoded: Encoded, place: Omit<ProxyResource, keyof Encoded>): ProxyResource {
-  if (encoded.compact === undefined) return { ...place, ...encoded };
+export function resourceOf(
+  encoded: EncodedResource,
+  identity: Omit<ProxyResource, keyof EncodedResource>,
+): ProxyResource {
+  if (encoded.compact === undefined) return { ...identity, ...encoded };
   // A spread would make a host build its whole `body`, so the getter is copied over this placeholder.
-  const blank = { ...place, version: "", typeUrl: "", body: new Uint8Array() };
+  const blank = { ...identity, version: "", typeUrl: "", body: new Uint8Array() };
   return Object.defineProperties(blank, Object.getOwnPropertyDescriptors(encoded));
 }
 
@@ -60,34 +63,41 @@ export type ProblemDetail = {
 };
 
 /** The result of building a resource. */
-export type Build = {
+export type ResourceBuild = {
   /** The encoded resource. Undefined if it is left out. */
-  readonly encoded: Encoded | undefined;
+  readonly encoded: EncodedResource | undefined;
   readonly problems: readonly XdsProblem[];
 };
 
-export const equalBuilds = (left: Build, right: Build): boolean =>
+export const equalBuilds = (left: ResourceBuild, right: ResourceBuild): boolean =>
   left.encoded?.version === right.encoded?.version && deepEqual(left.problems, right.problems);
 
-export function encodeResource<Desc extends DescMessage>(schema: Desc, message: MessageInitShape<Desc>): Encoded {
+export function encodeResource<Desc extends DescMessage>(
+  schema: Desc,
+  message: MessageInitShape<Desc>,
+): EncodedResource {
   return encodedBody(typeUrl(schema), encode(schema, create(schema, message)));
 }
 
 /** A copy of a resource with more fields. Protobuf merges concatenated messages, so the resource need not be decoded. */
 export const withFields = <Desc extends DescMessage>(
-  resource: Encoded,
+  resource: EncodedResource,
   schema: Desc,
   fields: MessageInitShape<Desc>,
-): Encoded => encodedBody(resource.typeUrl, Buffer.concat([resource.body, encode(schema, create(schema, fields))]));
+): EncodedResource =>
+  encodedBody(resource.typeUrl, Buffer.concat([resource.body, encode(schema, create(schema, fields))]));
 
-export const encodedBody = (url: string, body: Uint8Array): Encoded => ({
+export const encodedBody = (url: string, body: Uint8Array): EncodedResource => ({
   version: contentVersion(body),
   typeUrl: url,
   body,
 });
 
 /** A resource without problems. */
-export const buildOf = <Desc extends DescMessage>(schema: Desc, message: MessageInitShape<Desc>): Build => ({
+export const resourceBuildOf = <Desc extends DescMessage>(
+  schema: Desc,
+  message: MessageInitShape<Desc>,
+): ResourceBuild => ({
   encoded: encodeResource(schema, message),
   problems: [],
 });

@@ -3,9 +3,9 @@ import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
 import { type RetryPolicy, unreachedHeader } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
-export type PolicyInit = Init<typeof RetryPolicySchema>;
+export type RetryPolicyInit = Init<typeof RetryPolicySchema>;
 
 /** The failures after which no endpoint has seen the request, so that a retry is safe for any method. */
 const unseen = ["connect-failure", "refused-stream", "reset-before-request"];
@@ -20,8 +20,10 @@ const stated = [...unseen, "retriable-status-codes", "unavailable"];
  * Retries on an endpoint that has not failed, if there is one. Envoy picks the less busy of two random endpoints, which
  * favors one that refuses connections. So Envoy may need many picks to find another endpoint, and gets up to 1,000.
  */
-const otherEndpoint: PolicyInit = {
-  retryHostPredicate: [typed("envoy.retry_host_predicates.previous_hosts", packAny(PreviousHostsPredicateSchema, {}))],
+const otherEndpoint: RetryPolicyInit = {
+  retryHostPredicate: [
+    typedFilter("envoy.retry_host_predicates.previous_hosts", packAny(PreviousHostsPredicateSchema, {})),
+  ],
   hostSelectionRetryMaxAttempts: 1_000n,
 };
 
@@ -29,7 +31,7 @@ const otherEndpoint: PolicyInit = {
  * No pause between attempts: Envoy waits a random number of whole milliseconds below the interval. During a pause it
  * would go on reading the body, and answer 507 once that exceeds the route's buffer.
  */
-export const atOnce: PolicyInit = {
+export const atOnce: RetryPolicyInit = {
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(1) },
 };
 
@@ -37,14 +39,14 @@ export const atOnce: PolicyInit = {
  * Routes without a retry policy get enough immediate retries to get past several endpoints that refuse connections.
  * More would keep a client waiting too long if a Service's only endpoint is on a dead node.
  */
-export const defaultRetryPolicy: PolicyInit = {
+export const defaultRetryPolicy: RetryPolicyInit = {
   ...otherEndpoint,
   retryOn: unseen.join(","),
   numRetries: 5,
   ...atOnce,
 };
 
-export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPolicy): PolicyInit => ({
+export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPolicy): RetryPolicyInit => ({
   ...otherEndpoint,
   retryOn: stated.join(","),
   retriableStatusCodes: [...statusCodes],
@@ -56,9 +58,9 @@ export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPol
 
 /**
  * The retries of an upgrade, which tries a backend's clusters in turn. They cover what a server that speaks only HTTP/2
- * does with an attempt over HTTP/1.1: it closes the connection, or answers 400 or 505.
+ * does with an attempt over HTTP/1.1: it closes the connection, or returns 400 or 505.
  */
-export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
+export const upgradeRetryPolicy = (attempts: number): RetryPolicyInit => ({
   retryOn: [...unseen, "reset", "retriable-status-codes"].join(","),
   retriableStatusCodes: [400, 505],
   numRetries: attempts - 1,
@@ -69,7 +71,7 @@ export const upgradeRetryPolicy = (attempts: number): PolicyInit => ({
  * Makes a caller with mTLS also retry when the receiver reports that it could not reach its pod. The caller's own
  * connection has succeeded in that case.
  */
-export const alsoIfUnreached = (policy: PolicyInit): PolicyInit => ({
+export const alsoIfUnreached = (policy: RetryPolicyInit): RetryPolicyInit => ({
   ...policy,
   retryOn: `${policy.retryOn},retriable-headers`,
   retriableHeaders: [{ name: unreachedHeader, headerMatchSpecifier: { case: "presentMatch", value: true } }],
@@ -79,7 +81,7 @@ export const alsoIfUnreached = (policy: PolicyInit): PolicyInit => ({
  * The retries of a receiver of mTLS. It has only one pod to try, so it leaves a failed connection for the caller to
  * retry.
  */
-export const receiverRetryPolicy: PolicyInit = {
+export const receiverRetryPolicy: RetryPolicyInit = {
   retryOn: "refused-stream,reset-before-request",
   numRetries: 1,
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },

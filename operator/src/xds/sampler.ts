@@ -18,7 +18,7 @@ import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import type { Tracing } from "../core/ir/index.ts";
 import { packAny, protoRegistry } from "../core/proto/index.ts";
 import { removeHeader, writeHeader } from "../filters/index.ts";
-import { attribute, call, either, has, method, parsed, text } from "./cel-tree.ts";
+import { celAttribute, celCall, celExpression, celHas, celMethod, celOr, celString } from "./cel-tree.ts";
 
 /**
  * Builds Envoy's sampler. A request with a parent span follows the parent's flag, which `decideForParents` has set. Any
@@ -51,10 +51,16 @@ const sampler = (name: string, type: string, config: JsonObject): JsonObject => 
 const drawn = { yes: "gatewright=1", no: "gatewright=0" };
 
 function samplerExcept(prefixes: readonly string[]): JsonObject {
-  const isDrawn = call("_==_", call("_[_]", attribute("request", "headers"), text("tracestate")), text(drawn.yes));
-  const isListed = either(prefixes.map((prefix) => method(attribute("xds", "route_name"), "startsWith", text(prefix))));
-  const isExcepted = call("_&&_", has("xds", "route_name"), isListed);
-  return sampler("cel", "CEL", { expression: parsed(call("_&&_", isDrawn, call("!_", isExcepted))) });
+  const isDrawn = celCall(
+    "_==_",
+    celCall("_[_]", celAttribute("request", "headers"), celString("tracestate")),
+    celString(drawn.yes),
+  );
+  const isListed = celOr(
+    prefixes.map((prefix) => celMethod(celAttribute("xds", "route_name"), "startsWith", celString(prefix))),
+  );
+  const isExcepted = celCall("_&&_", celHas("xds", "route_name"), isListed);
+  return sampler("cel", "CEL", { expression: celExpression(celCall("_&&_", isDrawn, celCall("!_", isExcepted))) });
 }
 
 /** The name of the early header mutation. */

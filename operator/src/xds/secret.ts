@@ -3,10 +3,10 @@ import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Sensitive } from "../core/lib/index.ts";
 import type { Init } from "../core/proto/index.ts";
 import { inlineSource } from "../filters/index.ts";
-import { type Build, buildOf } from "./resource.ts";
+import { type ResourceBuild, resourceBuildOf } from "./resource.ts";
 
-export const secretOf = (name: string, type: NonNullable<Init<typeof SecretSchema>["type"]>): Build =>
-  buildOf(SecretSchema, { name, type });
+export const secretOf = (name: string, type: NonNullable<Init<typeof SecretSchema>["type"]>): ResourceBuild =>
+  resourceBuildOf(SecretSchema, { name, type });
 
 export const keyPairOf = ({ certificateChain, privateKey }: TlsCertificate) => ({
   certificateChain: inlineSource(certificateChain),
@@ -14,9 +14,9 @@ export const keyPairOf = ({ certificateChain, privateKey }: TlsCertificate) => (
 });
 
 /** One resource per Secret, so that an invalid one does not affect others. */
-export const buildSecret = (certificate: TlsCertificate): Build =>
+export const buildSecret = (certificate: TlsCertificate): ResourceBuild =>
   secretOf(certificate.name, { case: "tlsCertificate", value: keyPairOf(certificate) });
 
 /** A password or key of a filter. */
-export const buildGenericSecret = (name: string, value: Sensitive): Build =>
+export const buildGenericSecret = (name: string, value: Sensitive): ResourceBuild =>
   secretOf(name, { case: "genericSecret", value: { secret: inlineSource(value.reveal()) } });

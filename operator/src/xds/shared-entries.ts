@@ -2,7 +2,7 @@ import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/co
 import { type ConfigurationKey, type Ir, parseUseKey, useKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { entriesWithLimits, type FastPath, listenerEntryName, sharedEntries } from "./filters/index.ts";
-import { type Encoded, encodeResource } from "./resource.ts";
+import { type EncodedResource, encodeResource } from "./resource.ts";
 
 /**
  * The ECDS resources of the entries that all filter chains have, by `useKey`. Envoy creates their filters for each
@@ -22,7 +22,7 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
   const limited = graph.index("xds limited entries", needs, (keys) => keys);
   // Hosts read this table, which changes only with the first limit and the last.
   const withBackstops = graph.join("xds entries with backstops", { keysOf: [limited], compute: () => true });
-  const entries: Table<Encoded> = graph.join("xds shared entries", {
+  const entries: Table<EncodedResource> = graph.join("xds shared entries", {
     keysOf: [uses],
     compute: (key) => buildEntry(parseUseKey(key).name, withBackstops.get(key) ?? false),
     equal: Object.is,
@@ -34,9 +34,9 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
 }
 
 /** Caches the encoded entries, which all proxies share. */
-const built = new Map<string, Encoded>();
+const built = new Map<string, EncodedResource>();
 
-function buildEntry(name: string, hasBackstops: boolean): Encoded {
+function buildEntry(name: string, hasBackstops: boolean): EncodedResource {
   const key = `${name} ${hasBackstops}`;
   const encoded =
     built.get(key) ??

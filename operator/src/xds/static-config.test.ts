@@ -4,7 +4,7 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { createIrSources, type IrFragment } from "../../../test/support/ir-fragment.ts";
 import { type RequestFilter, routeTableKey, routeTableName } from "../core/ir/index.ts";
 import { createGraph, Sensitive } from "../core/lib/index.ts";
-import { resourceTypes } from "./resource.ts";
+import { xdsResourceTypes } from "./resource.ts";
 import { dumpByType, staticConfig } from "./static-config.ts";
 import { createXdsTables } from "./tables.ts";
 
@@ -109,7 +109,7 @@ it("staticConfig() has filters of listeners in their order", () => {
 describe("dumpByType()", () => {
   it("shows each resource as the proxy gets it, under its type, and no private key", () => {
     const tables = tablesOf(fragment("vhds"));
-    for (const type of resourceTypes) {
+    for (const type of xdsResourceTypes) {
       const dump = dumpByType(tables, proxy, type);
       assert.equal(dump.length, type === "extension" ? 6 : 1, type);
       for (const resource of dump) assert.equal(Object.keys(resource)[0], "@type");

@@ -93,10 +93,10 @@ function inlineCluster(cluster: Cluster, endpoints: ReadonlyMap<string, ClusterL
   if (assignment !== undefined) cluster.loadAssignment = assignment;
 }
 
-type RouteTables = ReadonlyMap<string, RouteConfiguration>;
-type Extensions = ReadonlyMap<string, Any | undefined>;
+type RouteConfigurations = ReadonlyMap<string, RouteConfiguration>;
+type ExtensionConfigs = ReadonlyMap<string, Any | undefined>;
 
-function inlineListener(listener: Listener, routeTables: RouteTables, extensions: Extensions): void {
+function inlineListener(listener: Listener, routeTables: RouteConfigurations, extensions: ExtensionConfigs): void {
   for (const chain of listener.filterChains) {
     for (const filter of chain.filters) {
       inlineExtension(filter, extensions);
@@ -110,12 +110,12 @@ function inlineListener(listener: Listener, routeTables: RouteTables, extensions
   }
 }
 
-function inlineExtension(filter: Pick<Filter, "name" | "configType">, extensions: Extensions): void {
+function inlineExtension(filter: Pick<Filter, "name" | "configType">, extensions: ExtensionConfigs): void {
   const value = extensions.get(filter.name);
   if (value !== undefined) filter.configType = { case: "typedConfig", value };
 }
 
-function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteTables): void {
+function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteConfigurations): void {
   if (manager.routeSpecifier.case !== "rds") return;
   const table = routeTables.get(manager.routeSpecifier.value.routeConfigName);
   if (table !== undefined) manager.routeSpecifier = { case: "routeConfig", value: table };

@@ -1,18 +1,18 @@
 import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { currentLayout, type Limit, limitsOf, withSmallTable } from "./filters/index.ts";
+import { currentLayout, type LimitInstance, limitsOf, withSmallTable } from "./filters/index.ts";
 
 /** The limits of all hosts of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
-export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly Limit[];
+export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly LimitInstance[];
 
-const keyOf = (host: string, { place, counter }: Limit): string =>
+const limitKey = (host: string, { place, counter }: LimitInstance): string =>
   `${parseVirtualHostKey(host).routeTable} ${place} ${counter}`;
 
 export function createTableLimits(
   graph: Graph,
   ir: Pick<Ir, "virtualHosts" | "smallLimitTables">,
   limitedHosts: Table<unknown>,
-): { readonly limitsIn: TableLimits; readonly limitsOfHost: (key: string) => readonly Limit[] } {
+): { readonly limitsIn: TableLimits; readonly limitsOfHost: (key: string) => readonly LimitInstance[] } {
   const limits = graph.join("xds limits", {
     keysOf: [limitedHosts],
     compute: (key) => {
@@ -20,16 +20,18 @@ export function createTableLimits(
       return host && limitsOf(host, currentLayout(host));
     },
   });
-  const sized = (host: string, limit: Limit): Limit =>
+  const sized = (host: string, limit: LimitInstance): LimitInstance =>
     ir.smallLimitTables?.get(`${parseVirtualHostKey(host).routeTable} ${limit.counter}`)
       ? withSmallTable(limit)
       : limit;
   // A listener's limit is in each of its hosts. The table reads it once, so that a new host does not rebuild the table.
-  const hostsOfLimits = graph.index("xds hosts of limits", limits, (all, host) => all.map((each) => keyOf(host, each)));
+  const hostsOfLimits = graph.index("xds hosts of limits", limits, (all, host) =>
+    all.map((each) => limitKey(host, each)),
+  );
   const distinct = graph.map("xds distinct limits", {
     from: hostsOfLimits,
     compute: ([host = ""], key) => {
-      const limit = limits.get(host)?.find((each) => keyOf(host, each) === key);
+      const limit = limits.get(host)?.find((each) => limitKey(host, each) === key);
       return limit && sized(host, limit);
     },
   });

@@ -4,7 +4,7 @@ import { arbitraryIr } from "../../../test/support/arbitrary-ir.ts";
 import { createIrSources, type IrFragment } from "../../../test/support/ir-fragment.ts";
 import { type Cluster, type Route, routeTableName, useKey, type VirtualHost } from "../core/ir/index.ts";
 import { createGraph, Sensitive } from "../core/lib/index.ts";
-import { resourceTypes } from "./resource.ts";
+import { xdsResourceTypes } from "./resource.ts";
 import { createXdsTables, type XdsTables } from "./tables.ts";
 
 function open(fragment: IrFragment = {}) {
@@ -21,7 +21,7 @@ function open(fragment: IrFragment = {}) {
 
 /** The contents of all tables, sorted. */
 function contents(tables: XdsTables): unknown {
-  return [...resourceTypes, "problems" as const].map((type) => {
+  return [...xdsResourceTypes, "problems" as const].map((type) => {
     const table = tables[type];
     return [type, [...table.keys()].sort().map((key) => [key, table.get(key)])];
   });
@@ -87,7 +87,7 @@ describe("createXdsTables()", () => {
       const before = twoProxies(discovery, hosts);
       const { graph, tables, set } = open(before);
       const bodies = new Map([...tables.virtualHost.keys()].map((key) => [key, tables.virtualHost.get(key)?.body]));
-      const watches = resourceTypes.map((type) => [type, tables[type].watch()] as const);
+      const watches = xdsResourceTypes.map((type) => [type, tables[type].watch()] as const);
       const computations = graph.computations();
       const virtualHosts = before.virtualHosts.with(
         3,
@@ -112,20 +112,20 @@ describe("createXdsTables()", () => {
   it("changes nothing if the translation is equivalent", () => {
     const before = twoProxies("inline", hosts);
     const { tables, set } = open(before);
-    const watches = resourceTypes.map((type) => tables[type].watch());
+    const watches = xdsResourceTypes.map((type) => tables[type].watch());
     // The same route with another origin, which Envoy does not get.
     const moved = route("r", "team-a/app|80", { origin: { kind: "HTTPRoute", namespace: "team-a", name: "other" } });
     set({ ...before, virtualHosts: before.virtualHosts.map((one) => ({ ...one, routes: [moved] })) });
     assert.deepEqual(
       watches.map((watch) => watch.take().size),
-      resourceTypes.map(() => 0),
+      xdsResourceTypes.map(() => 0),
     );
   });
 
   it("updates endpoints without rebuilding anything else", () => {
     const before = twoProxies("inline", hosts);
     const { graph, tables, set } = open(before);
-    const watches = resourceTypes.map((type) => [type, tables[type].watch()] as const);
+    const watches = xdsResourceTypes.map((type) => [type, tables[type].watch()] as const);
     const computations = graph.computations();
     set({ ...before, endpoints: [{ cluster: "team-a/app|80", addresses: [{ address: "192.0.2.9", port: 80 }] }] });
     assert.equal(graph.computations() - computations, 1 + proxies.length);

@@ -16,21 +16,21 @@ import {
   withBounds,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { type BackendSettings, buildCluster, withSettings, withWriteTimeout } from "./cluster.ts";
+import { type BackendSettings, buildCluster, withBackendSettings, withWriteTimeout } from "./cluster.ts";
 import { buildEndpoints } from "./endpoints.ts";
 import { createFastPaths } from "./fast-paths.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
-import { hasLimits, type Limit } from "./filters/index.ts";
+import { hasLimits, type LimitInstance } from "./filters/index.ts";
 import { createListCandidates } from "./list-candidates.ts";
 import { buildListener } from "./listener.ts";
 import { createBlankResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
 import {
-  type Build,
-  type Encoded,
+  type EncodedResource,
   equalBuilds,
   type ProxyResource,
+  type ResourceBuild,
   resourceOf,
   type ResourceType,
   type XdsProblem,
@@ -54,8 +54,7 @@ import {
   type ExtensionGroup,
   networkUsesOf,
 } from "./traffic-extension/index.ts";
-import { buildTrustBundle } from "./trust-bundle.ts";
-import { createTrustBundles } from "./trust-bundles.ts";
+import { buildTrustBundle, createTrustBundles } from "./trust-bundle.ts";
 import { createTunnels } from "./tunnels.ts";
 
 /** All that proxies need, by type; keys are `useKey(proxy, resource name)`. */
@@ -63,7 +62,7 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   /** What was left out, or returns 500 instead, because Envoy would reject it. */
   readonly problems: Table<XdsProblem>;
   readonly limitsIn: TableLimits;
-  readonly limitsOfHost: (key: string) => readonly Limit[];
+  readonly limitsOfHost: (key: string) => readonly LimitInstance[];
   readonly hostsOfPart: TableParts["hostsOf"];
   readonly assemblePart: TableParts["assemble"];
   readonly modulesIn: ReturnType<typeof createTableModules>;
@@ -81,7 +80,7 @@ export function createXdsTables(
   needsHost: (host: string) => boolean = () => true,
   { caFile, socketFolder }: { readonly caFile?: string; readonly socketFolder?: string } = {},
 ): XdsTables {
-  const builds = <B extends Build>(
+  const builds = <B extends ResourceBuild>(
     type: ResourceType,
     keysOf: readonly Table<unknown>[],
     compute: (key: string) => B | undefined,
@@ -91,7 +90,7 @@ export function createXdsTables(
   const resources = (
     type: ResourceType,
     uses: readonly Table<unknown>[],
-    encodedOf: (name: string, key: string) => Encoded | undefined,
+    encodedOf: (name: string, key: string) => EncodedResource | undefined,
   ): Table<ProxyResource> =>
     graph.join<ProxyResource>(`xds ${type}`, {
       keysOf: uses,
@@ -127,14 +126,17 @@ export function createXdsTables(
     compute: (proxy) => backendSettingsOf(proxy),
   });
   const tunnels = createTunnels(graph, ir, socketFolder);
-  function clusterFor(name: string, use: string): Encoded | undefined {
+  function clusterFor(name: string, use: string): EncodedResource | undefined {
     const { proxy } = parseUseKey(use);
     const settings = backendSettings.get(gatewayOf(proxy));
     const [shared, bounds] = [ir.clusters.get(name), ir.clusterBounds?.get(use)];
     const cluster = shared && bounds ? withBounds(shared, bounds) : shared;
     const encoded = (cluster && bounds ? buildCluster(cluster, { hasSecret, caFile }) : clusters.get(name))?.encoded;
     if (encoded === undefined || cluster === undefined) return encoded;
-    const own = tunnels.withTunnel(settings === undefined ? encoded : withSettings(encoded, cluster, settings), use);
+    const own = tunnels.withTunnel(
+      settings === undefined ? encoded : withBackendSettings(encoded, cluster, settings),
+      use,
+    );
     return configurationTraits(proxy).parentKind === "Service" ? own : withWriteTimeout(own, cluster);
   }
   const tokenClusters = createTokenClusters(graph, ir);
@@ -198,7 +200,7 @@ export function createXdsTables(
     map(ir.routeTables.get(key), (table) => routeBuild(key, table)),
   );
 
-  function routeBuild(key: string, table: RouteTable): Build {
+  function routeBuild(key: string, table: RouteTable): ResourceBuild {
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);

@@ -5,16 +5,16 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
 import {
   type AccessLog,
-  bypassing,
+  bypassTimeouts,
   type ClientSettings,
   defaultIdleMs,
   originalDestination,
   type TcpProxy,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
-import { ageJitter } from "./connection-age.ts";
+import { ageJitter } from "./connections.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { nowhere } from "./unresolved-backend.ts";
+import { unresolvedCluster } from "./typed-config.ts";
 
 type ProxyInit = Init<typeof TcpProxySchema>;
 
@@ -56,12 +56,12 @@ export function buildTcpProxy(
     // With standbys, attempts are spaced out, because Envoy's main thread must eject the failed endpoint before one can
     // go to a standby.
     ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
-    idleTimeout: durationFromMs(bypassesRoutes ? bypassing.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
+    idleTimeout: durationFromMs(bypassesRoutes ? bypassTimeouts.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
     ...(clients?.tcpMaxAgeMs !== undefined && {
       maxDownstreamConnectionDuration: durationFromMs(clients.tcpMaxAgeMs),
       maxDownstreamConnectionDurationJitterPercentage: ageJitter,
     }),
-    ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassing.patienceMs) }),
+    ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassTimeouts.patienceMs) }),
     ...(isReceiver && afterHandshake),
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],
   });
@@ -69,9 +69,9 @@ export function buildTcpProxy(
 
 function destination({ backends, failingWeight }: TcpProxy): NonNullable<ProxyInit["clusterSpecifier"]> {
   const clusters = backends.map(({ cluster, weight }) => ({ name: cluster, weight }));
-  if (failingWeight > 0) clusters.push({ name: nowhere, weight: failingWeight });
+  if (failingWeight > 0) clusters.push({ name: unresolvedCluster, weight: failingWeight });
   const [first, ...others] = clusters;
   return others.length === 0
-    ? { case: "cluster", value: first?.name ?? nowhere }
+    ? { case: "cluster", value: first?.name ?? unresolvedCluster }
     : { case: "weightedClusters", value: { clusters } };
 }

@@ -7,12 +7,12 @@ import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { collectorService } from "./access-log.ts";
 import { buildSampler, decideForParents } from "./sampler.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
-type Settings = Init<typeof HttpConnectionManagerSchema>;
+type ManagerInit = Init<typeof HttpConnectionManagerSchema>;
 
 /** Adds tracing to the settings of a connection manager. Envoy's own rates stay at 100 %, so that the sampler alone decides. */
-export function withTracing(settings: Settings, tracing: Tracing | undefined): Settings {
+export function withTracing(settings: ManagerInit, tracing: Tracing | undefined): ManagerInit {
   if (tracing === undefined) return settings;
   const { collector, serviceName, spanName, attributes, integers = [] } = tracing;
   const value = packAny(OpenTelemetryConfigSchema, {
@@ -28,7 +28,7 @@ export function withTracing(settings: Settings, tracing: Tracing | undefined): S
       typedConfig: packAny(UuidRequestIdConfigSchema, { packTraceReason: false, useRequestIdForTraceSampling: false }),
     },
     tracing: {
-      provider: typed("envoy.tracers.opentelemetry", value),
+      provider: typedFilter("envoy.tracers.opentelemetry", value),
       operation: spanName,
       customTags: Object.entries(attributes)
         .toSorted(([left], [right]) => compareText(left, right))

@@ -5,9 +5,11 @@
 import { hash } from "node:crypto";
 import type { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
+import { type Cluster, type Ir, type Listener, parseUseKey, useKey } from "../core/ir/index.ts";
+import type { Graph, Table } from "../core/lib/index.ts";
 import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { inlineSource } from "../filters/index.ts";
-import type { Build } from "./resource.ts";
+import type { ResourceBuild } from "./resource.ts";
 import { secretOf } from "./secret.ts";
 
 const mark = "trust|";
@@ -28,7 +30,7 @@ export function trustBundleName(pem: string): string {
   return name;
 }
 
-export const buildTrustBundle = (name: string, pem: string): Build =>
+export const buildTrustBundle = (name: string, pem: string): ResourceBuild =>
   secretOf(name, { case: "validationContext", value: { trustedCa: inlineSource(pem) } });
 
 /** The peer's certificate must be issued by these CAs and satisfy `rules`. */
@@ -42,3 +44,56 @@ export const validatedBy = (
     validationContextSdsSecretConfig: { name: trustBundleName(pem), sdsConfig: adsConfigSource() },
   },
 });
+
+type TrustBundles = {
+  /** CA certificates in PEM, by `trustBundleName`. */
+  readonly bundles: Table<string>;
+  /** Keyed by `useKey(proxy, name)`. */
+  readonly uses: readonly Table<unknown>[];
+};
+
+/** What listeners and clusters trust, each bundle once. */
+export function createTrustBundles(graph: Graph, { listeners, clusters, clusterUses }: Ir): TrustBundles {
+  const namesOf = (bundles: readonly string[]) => bundles.map(trustBundleName);
+  const ofListeners = graph.index("xds listener trust", listeners, (listener) => namesOf(trustOfListener(listener)));
+  const ofClusters = graph.index("xds cluster trust", clusters, (cluster) => namesOf(trustOfCluster(cluster)));
+
+  const bundles = graph.join<string>("xds trust bundles", {
+    keysOf: [ofListeners, ofClusters],
+    compute: (name) => {
+      const trusting = [
+        ...valuesOfKeys(ofListeners.get(name), listeners).flatMap(trustOfListener),
+        ...valuesOfKeys(ofClusters.get(name), clusters).flatMap(trustOfCluster),
+      ];
+      return trusting.find((pem) => trustBundleName(pem) === name);
+    },
+  });
+
+  const clusterTrust = graph.join<string>("xds cluster trust of proxies", {
+    keysOf: [clusterUses],
+    compute: (key) => {
+      const { proxy, name } = parseUseKey(key);
+      const cluster = clusters.get(name);
+      const [pem] = cluster === undefined ? [] : trustOfCluster(cluster);
+      return pem === undefined ? undefined : useKey(proxy, trustBundleName(pem));
+    },
+  });
+  return {
+    bundles,
+    uses: [
+      graph.index("xds listener trust uses", listeners, (listener) =>
+        namesOf(trustOfListener(listener)).map((name) => useKey(listener.proxy, name)),
+      ),
+      graph.index("xds cluster trust uses", clusterTrust, (use) => [use]),
+    ],
+  };
+}
+
+const trustOfListener = ({ filterChains }: Listener): readonly string[] =>
+  filterChains.flatMap(({ tls, mtls }) => tls?.clients?.authorities ?? mtls?.roots ?? []);
+
+const trustOfCluster = ({ tls, mtls }: Cluster): readonly string[] =>
+  tls?.authorities.kind === "bundle" ? [tls.authorities.pem] : [mtls?.roots ?? []].flat();
+
+const valuesOfKeys = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
+  [...(keys ?? [])].flatMap((key) => table.get(key) ?? []);

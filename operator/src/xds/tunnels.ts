@@ -16,10 +16,10 @@ import { inlineSource, providerCalls } from "../filters/index.ts";
 import { dnsDiscovery, systemResolver } from "./dns-discovery.ts";
 import { tlsParams } from "./downstream-tls.ts";
 import { loadAssignment } from "./endpoints.ts";
-import { type Encoded, encodeResource, withFields } from "./resource.ts";
-import { typed } from "./typed-config.ts";
+import { type EncodedResource, encodeResource, withFields } from "./resource.ts";
+import { typedFilter } from "./typed-config.ts";
 
-type Server = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> & {
+type TunnelledServer = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> & {
   /** The name of the tunnel's listener, and the path of its socket. */
   readonly listener: string;
   readonly path: string;
@@ -28,19 +28,19 @@ type Server = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> & {
 /** The keys are `useKey(proxy, name)`. */
 export type Tunnels = {
   /** One for each server behind the forward proxy. */
-  readonly listener: Table<Encoded>;
+  readonly listener: Table<EncodedResource>;
   /** The forward proxy itself. */
-  readonly cluster: Table<Encoded>;
+  readonly cluster: Table<EncodedResource>;
   /** Gives a cluster its tunnel as its endpoint, if it has one. */
-  readonly withTunnel: (cluster: Encoded, use: string) => Encoded;
+  readonly withTunnel: (cluster: EncodedResource, use: string) => EncodedResource;
 };
 
 const proxyCluster = "gatewright-forward-proxy";
 
-const socketOf = ({ path }: Server) => ({ address: { case: "pipe", value: { path } } }) as const;
+const socketOf = ({ path }: TunnelledServer) => ({ address: { case: "pipe", value: { path } } }) as const;
 
 export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folder: string = ownFolders.work): Tunnels {
-  const servers = graph.join<Server>("xds tunnelled servers", {
+  const servers = graph.join<TunnelledServer>("xds tunnelled servers", {
     keysOf: [graph.index("xds uses of URL servers", clusterUses, (_, use) => (use.includes(urlMark) ? [use] : []))],
     compute: (use) => {
       const { proxy, name } = parseUseKey(use);
@@ -52,12 +52,16 @@ export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folde
       return { ...endpoints, tunnel: endpoints.tunnel, listener, path };
     },
   });
-  const resources = (type: string, nameOf: (server: Server) => string, build: (server: Server) => Encoded) =>
+  const resources = (
+    type: string,
+    nameOf: (server: TunnelledServer) => string,
+    build: (server: TunnelledServer) => EncodedResource,
+  ) =>
     graph.map(`xds tunnel ${type}`, {
       from: graph.index(`xds tunnel ${type} uses`, servers, (server, use) => [
         useKey(parseUseKey(use).proxy, nameOf(server)),
       ]),
-      compute: ([first = ""]): Encoded | undefined => {
+      compute: ([first = ""]): EncodedResource | undefined => {
         const server = servers.get(first);
         return server && build(server);
       },
@@ -75,7 +79,7 @@ export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folde
   };
 }
 
-function buildTunnelListener(server: Server): Encoded {
+function buildTunnelListener(server: TunnelledServer): EncodedResource {
   const value = server.tunnel.authorization?.reveal();
   const tcpProxy = packAny(TcpProxySchema, {
     statPrefix: proxyCluster,
@@ -90,11 +94,11 @@ function buildTunnelListener(server: Server): Encoded {
     // The bootstrap excludes these statistics, so tunnels do not count as connections of clients.
     statPrefix: `${providerCalls}-tunnel`,
     address: socketOf(server),
-    filterChains: [{ filters: [typed("envoy.filters.network.tcp_proxy", tcpProxy)] }],
+    filterChains: [{ filters: [typedFilter("envoy.filters.network.tcp_proxy", tcpProxy)] }],
   });
 }
 
-const buildProxyCluster = ({ tunnel: { hostname, port, authorities } }: Server): Encoded =>
+const buildProxyCluster = ({ tunnel: { hostname, port, authorities } }: TunnelledServer): EncodedResource =>
   encodeResource(ClusterSchema, {
     name: proxyCluster,
     connectTimeout: durationFromMs(5_000),
@@ -112,5 +116,5 @@ function socketTo(host: string, authorities: string) {
     sni: isName ? host : "",
     commonTlsContext: { tlsParams: tlsParams(), validationContextType: { case: "validationContext", value } },
   });
-  return typed("envoy.transport_sockets.tls", context);
+  return typedFilter("envoy.transport_sockets.tls", context);
 }

@@ -3,9 +3,16 @@ import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/ext
 import { type Init, packAny } from "../core/proto/index.ts";
 
 /** Envoy's shape for a filter, socket or other extension with its configuration. */
-export const typed = (name: string, value: Any) => ({ name, configType: { case: "typedConfig", value } }) as const;
+export const typedFilter = (name: string, value: Any) =>
+  ({ name, configType: { case: "typedConfig", value } }) as const;
 
 /** The `typedExtensionProtocolOptions` of a cluster that speaks HTTP. */
 export const speakingHttp = (options: Init<typeof HttpProtocolOptionsSchema>): Record<string, Any> => ({
   [HttpProtocolOptionsSchema.typeName]: packAny(HttpProtocolOptionsSchema, options),
 });
+
+/**
+ * The cluster for an unresolved backend. No real cluster can have this name, because ours contain a `/`. So Envoy answers
+ * its requests with 500, closes its connections, and drops its datagrams.
+ */
+export const unresolvedCluster = "unresolved-backend";

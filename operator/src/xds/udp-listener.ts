@@ -8,12 +8,11 @@ import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filter
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
 import { admitsNobody, type Listener, type UdpProxy, usualWindows } from "../core/ir/index.ts";
 import { admitsSender } from "./address-lists.ts";
-import { action, type MatcherInit, when } from "./filters/index.ts";
+import { matcherAction, type MatcherInit, matcherWhen } from "./filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "./access-log.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { typed } from "./typed-config.ts";
-import { nowhere } from "./unresolved-backend.ts";
+import { typedFilter, unresolvedCluster } from "./typed-config.ts";
 
 /** The largest possible datagram. By default Envoy drops those above 1,500 bytes. */
 const anySize = { maxRxDatagramSize: 65_535n };
@@ -49,13 +48,13 @@ export function buildUdpListener({ name, bind, accessLog }: Listener, udp: UdpPr
     statPrefix: name,
     address: boundAddress(bind, SocketAddress_Protocol.UDP),
     udpListenerConfig: { downstreamSocketConfig: anySize },
-    listenerFilters: [typed("envoy.filters.udp_listener.udp_proxy", proxy)],
+    listenerFilters: [typedFilter("envoy.filters.udp_listener.udp_proxy", proxy)],
   });
 }
 
 /** Envoy drops a datagram for which the matcher has no route. */
-function routeOf({ cluster = nowhere, addressLists = [] }: UdpProxy): MatcherInit {
-  const route = action("route", packAny(RouteSchema, { cluster }));
+function routeOf({ cluster = unresolvedCluster, addressLists = [] }: UdpProxy): MatcherInit {
+  const route = matcherAction("route", packAny(RouteSchema, { cluster }));
   if (addressLists.length === 0) return { onNoMatch: route };
-  return addressLists.some(admitsNobody) ? {} : when(admitsSender(addressLists), route);
+  return addressLists.some(admitsNobody) ? {} : matcherWhen(admitsSender(addressLists), route);
 }

@@ -1,14 +1,19 @@
+import type { TransportSocketSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
+import { ProxyProtocolConfig_Version } from "@gatewright/crd-types/proto/envoy/config/core/v3/proxy_protocol_pb";
+import { ProxyProtocolUpstreamTransportSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/proxy_protocol/v3/upstream_proxy_protocol_pb";
+import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
 import {
-  type SubjectAltNameMatcherSchema,
   SubjectAltNameMatcher_SanType,
+  type SubjectAltNameMatcherSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../core/ir/index.ts";
-import { escapeRegex, usualCaFile } from "../core/lib/index.ts";
+import { defaultCaFile, escapeRegex } from "../core/lib/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { tlsParams } from "./downstream-tls.ts";
+import { callerSocket } from "./mesh/index.ts";
 import { validatedBy } from "./trust-bundle.ts";
-import { typed } from "./typed-config.ts";
+import { typedFilter } from "./typed-config.ts";
 
 const suitesOf = (ciphers: string) =>
   ciphers.split(" ").flatMap((cipher) => [`ECDHE-ECDSA-${cipher}`, `ECDHE-RSA-${cipher}`]);
@@ -31,7 +36,7 @@ const algorithms = {
 export function upstreamTlsSocket(
   { serverName, authorities, subjectAltNames, clientCertificate, parameters }: UpstreamTls,
   protocol: Cluster["protocol"],
-  caFile = usualCaFile,
+  caFile = defaultCaFile,
 ) {
   const systemTrust = { specifier: { case: "filename", value: caFile } } as const;
   const rules = { matchTypedSubjectAltNames: subjectAltNames.map(nameMatcher) };
@@ -51,7 +56,7 @@ export function upstreamTlsSocket(
       }),
     },
   });
-  return typed("envoy.transport_sockets.tls", context);
+  return typedFilter("envoy.transport_sockets.tls", context);
 }
 
 const nameMatcher = ({
@@ -71,3 +76,21 @@ const anyLabel = (wildcard: string) =>
     case: "safeRegex",
     value: { regex: `(?i)[^.]+${escapeRegex(wildcard.slice(1))}` },
   }) as const;
+
+/**
+ * The transport socket to a backend: the mesh's mTLS, or else TLS, the PROXY protocol, or both. Undefined for plain
+ * connections.
+ */
+export function upstreamSocket(
+  { tls, protocol, proxyProtocol, mtls, endpoints }: Cluster,
+  caFile?: string,
+): Init<typeof TransportSocketSchema> | undefined {
+  if (mtls !== undefined) return endpoints.kind === "eds" ? callerSocket(mtls) : undefined;
+  const inner = tls && upstreamTlsSocket(tls, protocol, caFile);
+  if (proxyProtocol === undefined) return inner;
+  const value = packAny(ProxyProtocolUpstreamTransportSchema, {
+    config: { version: ProxyProtocolConfig_Version[proxyProtocol] },
+    transportSocket: inner ?? typedFilter("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
+  });
+  return typedFilter("envoy.transport_sockets.upstream_proxy_protocol", value);
+}

@@ -69,7 +69,7 @@ export function describeMoving(lab: () => FaultLab): void {
       await lab().remove("deployment/second", "service/second");
     }));
 
-  it("answers 503 while a backend has no endpoints, and keeps the route accepted", async () => {
+  it("returns 503 while a backend has no endpoints, and keeps the route accepted", async () => {
     await lab().apply(...backend("lone", 1), route("lone", { gateway: "steady", backend: "lone" }));
     for (let times = 0; times < 2; times++) {
       await lab().kubectl("scale", "deployment/lone", "--replicas=1");

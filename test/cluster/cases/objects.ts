@@ -203,7 +203,7 @@ export function describeObjects(lab: () => FaultLab): void {
       await place.kubectl("delete", "httproute", "admin");
     });
 
-    it("make their rule answer 500 whenever they are missing", () =>
+    it("make their rule return 500 whenever they are missing", () =>
       lab().steadily(async () => {
         const base = route("filtered", { gateway: "objects" });
         await place.apply({ ...base, spec: { ...base.spec, rules: [at_("/a", [extension("late")]), at_("/b", [])] } });

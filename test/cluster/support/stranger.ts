@@ -5,7 +5,7 @@ import {
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { Client, credentials } from "@grpc/grpc-js";
-import { methodPaths } from "../../../operator/src/serve/ads/service.ts";
+import { methodPaths } from "../../../operator/src/serve/ads/request.ts";
 
 export type StrangerOptions = {
   /** `host:port` */

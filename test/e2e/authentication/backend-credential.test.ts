@@ -99,7 +99,7 @@ describe("backendCredential", function () {
     assert.match(gateway.statusOf("HTTPRoute", "private"), /cannot copy to the response a request header/);
   });
 
-  it("answers 500 while the Secret is missing or unusable, and says so without its value", async () => {
+  it("returns 500 while the Secret is missing or unusable, and says so without its value", async () => {
     const [, filter = {}] = headerCredential(toService("broken"), {}, "");
     await gateway.apply(service("broken", [app]), filter, route("broken"));
     await gateway.says("broken", 500);
@@ -292,7 +292,7 @@ describe("backendCredential", function () {
     assert.ok((calls[4] ?? 0) - (calls[0] ?? 0) > 900);
   });
 
-  it("answers 503 while there is no token, and lets requests wait only for the first", async () => {
+  it("returns 503 while there is no token, and lets requests wait only for the first", async () => {
     await gateway.apply(service("tokenless-idp", []), service("tokenless", [app]), ...tokensFor("tokenless"));
     await gateway.apply(route("tokenless"));
     const { status } = await gateway.when("tokenless", (answer) => answer.status !== 404, "/", { timeoutMs: 60_000 });

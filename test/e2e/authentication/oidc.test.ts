@@ -474,7 +474,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     }
   });
 
-  it("answers 500 without its Secret, and says which paths cannot reach it", async () => {
+  it("returns 500 without its Secret, and says which paths cannot reach it", async () => {
     const rules = route("more", ["a"], rule("/other/first", ["other"]), rule("/", ["more"]));
     await gateway.write("more.yaml", joinDocuments(login("more", { clientSecretFrom: { name: "lost" } }), rules));
     await message("more", "False", /spec\.oidc\.clientSecretFrom: Secret team-a\/lost does not exist/);

@@ -168,7 +168,7 @@ describe("JWT keys from a URL", function () {
     await gatewright.remove("targets.yaml");
   });
 
-  it("answers 500 until a provider has started, and says why", async () => {
+  it("returns 500 until a provider has started, and says why", async () => {
     const provider = await provide(edwards);
     provider.stop();
     const token = edwards.tokenOf({ iss: "late" });

@@ -363,7 +363,7 @@ describe("an InferencePool", function () {
     assert.doesNotMatch(JSON.stringify(picker.calls), /model-key/);
   });
 
-  it("answers 503 while its picker is down, unless it fails open", async () => {
+  it("returns 503 while its picker is down, unless it fails open", async () => {
     const [failing, closed] = await Promise.all([startEndpointPicker("failing"), startEndpointPicker("closed")]);
     closers.push(failing.close, closed.close);
     const open = { failureMode: "FailOpen" };
@@ -387,7 +387,7 @@ describe("an InferencePool", function () {
     }
   });
 
-  it("answers 504 after the rule's idle timeout if the picker is silent", async () => {
+  it("returns 504 after the rule's idle timeout if the picker is silent", async () => {
     await apply(httpFilter("hasty", { idleTimeout: "300ms" }), routeTo("silent", toPool("app"), using("hasty")));
     await says("silent", 504, { headers: { "x-silent": "yes" } });
   });

@@ -224,7 +224,7 @@ describe("ServicePolicy", function () {
     ["requests", [503, 503]],
     ["queue", [200, 503]],
   ] as const)
-    it(`answers 503 beyond the circuit breaker's limit for ${host}`, async () => {
+    it(`returns 503 beyond the circuit breaker's limit for ${host}`, async () => {
       const first = ask(host, { path: "/hold" });
       const [held] = (await once(events, "held")) as [ServerResponse];
       const later = [ask(host), ask(host)];

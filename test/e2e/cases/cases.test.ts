@@ -120,7 +120,7 @@ ${listeners}`;
     });
   }
 
-  it("serves a rule when its filter is created, and answers 500 when it is deleted", async () => {
+  it("serves a rule when its filter is created, and returns 500 when it is deleted", async () => {
     const refers = bad(ruleWith(reference("config.aether.io", "HTTPFilter", "late")));
     const resolved = (status: "True" | "False") =>
       gateway.statusWhen("HTTPRoute", "team-a", "bad", (file) =>

@@ -87,7 +87,7 @@ describeWithHttp3("guards", function (protocol) {
     route("rewritten", [{ filters: [rewrite], ...app }]);
     route("whole", [guarded]);
     route("of-backend", [{ backendRefs: [{ ...app.backendRefs[0], filters: guarded.filters }] }]);
-    it("answer 400 to a dot segment wherever the backend must not get every path", async () => {
+    it("return 400 to a dot segment wherever the backend must not get every path", async () => {
       for (const name of ["part", "rewritten", "whole", "of-backend"])
         assert.equal((await ask(name, "/a/%2e%2e;x/admin")).status, 400, name);
     });

@@ -100,7 +100,7 @@ describe("what must not leak", function () {
     const name = `rewrite-${index}`;
     filter(name, { pathRewrite: { pattern, replacement } });
     route(name, [using(name)]);
-    it(`answers 400 if ${replacement} gets a dot segment`, async () => {
+    it(`returns 400 if ${replacement} gets a dot segment`, async () => {
       const headers = { "x-gatewright-path": "/" };
       for (const path of refused) assert.equal((await ask(name, path, { headers })).status, 400, path);
       const { echo } = await ask(name, sent);

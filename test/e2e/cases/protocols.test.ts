@@ -201,7 +201,7 @@ describe("protocols of clients and backends", function () {
     const name = `held-${maxRequestBytes}-${size}`;
     add(httpFilter(name, ["buffer", "BufferPerRoute", { buffer: { maxRequestBytes } }]));
     route(name, [{ filters: [filterRef(name)], ...to("reader") }]);
-    it(`answers ${status} to ${size} bytes that wait for a Service's login before a buffer of ${maxRequestBytes}`, async () => {
+    it(`returns ${status} to ${size} bytes that wait for a Service's login before a buffer of ${maxRequestBytes}`, async () => {
       const options = { method: "POST", body: Buffer.alloc(size), headers: { "transfer-encoding": "chunked" } };
       assert.equal((await ask(name, "/", options)).status, status);
     });

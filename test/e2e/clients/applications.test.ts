@@ -189,7 +189,7 @@ describe("a Gateway without settings for applications", function () {
     assert.deepEqual(await keepalives(), [3, 3]);
   });
 
-  it("answers 502 if a response is framed ambiguously", async () => {
+  it("returns 502 if a response is framed ambiguously", async () => {
     const statusFor = async (head: string) => (await ask(`GET /respond/${encodeURI(`HTTP/1.1 ${head}`)}`)).status;
     assert.equal(await statusFor("204 No Content|content-length: 0"), 204);
     for (const head of [

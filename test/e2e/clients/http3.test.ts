@@ -183,7 +183,7 @@ describe("HTTP/3", function () {
     await bothGet(401, { host: "a.test", headers: { "x-bad": "1" } });
   });
 
-  it("answers 421 for the host of another listener", async () => {
+  it("returns 421 for the host of another listener", async () => {
     for (const host of ["staff.test", "filtered.test", "lost.test", "old.test", "rsa.keys.test"])
       await bothGet(421, { host, serverName: "a.test" });
     await bothGet(421, { host: "a.test", serverName: "filtered.test" });

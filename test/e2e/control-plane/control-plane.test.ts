@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { rejectedFilters } from "../../../operator/src/commands/operator/filter-metrics.ts";
+import { rejectedFiltersMetric } from "../../../operator/src/commands/operator/object-metrics.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
@@ -119,7 +119,7 @@ describe("control plane and Envoy", function () {
     await goodServes("1");
     await eventually({ port, host: "poisoned.example.com" }, "/bad", ({ status }) => status === 500);
     assert.equal(await poisonedSays("/fine"), 200);
-    assert.deepEqual(rejectedFilters(control.reconciler).read(), [{ labels: { reason: "Rejected" }, value: 1 }]);
+    assert.deepEqual(rejectedFiltersMetric(control.reconciler).read(), [{ labels: { reason: "Rejected" }, value: 1 }]);
   });
 
   it("recovers as soon as the object is fixed", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { crashOf, exitCodeOf } from "../../../operator/src/serve/envoy/crash.ts";
-import { directResponse } from "../../../operator/src/serve/envoy/testing/direct-response.ts";
+import { directResponseBootstrap } from "../../../operator/src/serve/envoy/testing/direct-response.ts";
 import { buildBootstrap } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { envoyBinary } from "../../support/envoy.ts";
@@ -27,7 +27,7 @@ describe("an Envoy that hangs", function () {
       worker_watchdog: { kill_timeout: "30s" },
     });
     const port = await freePort();
-    const { static_resources } = JSON.parse(directResponse("", port, "hello"));
+    const { static_resources } = JSON.parse(directResponseBootstrap("", port, "hello"));
     static_resources.listeners[0].filter_chains[0].filters[0].typed_config.http_filters.unshift(endlessLoop);
     // The test waits for a tenth of the time.
     const config = JSON.stringify({ static_resources, watchdogs }).replace('"30s"', '"3s"');

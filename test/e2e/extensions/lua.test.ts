@@ -149,7 +149,7 @@ describe("a TrafficExtension with Lua", function () {
     ],
     ["an error at load time", "\nerror('no key')", "Programmed=False Rejected", /gatewright-system\.bad:2: no key/],
   ] as const)
-    it(`is left out with ${what}, and answers 500 if it is a guard`, async () => {
+    it(`is left out with ${what}, and returns 500 if it is a guard`, async () => {
       await gateway.apply(extension("bad", { lua: { inlineCode } }), extension("good", greeting("good")));
       assert.match(await gateway.reports("bad", condition), message);
       await gateway.stamps("x-greeting", "good");

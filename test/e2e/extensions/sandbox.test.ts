@@ -91,7 +91,7 @@ describe("the sandbox of Lua", function () {
   ];
 
   for (const phase of ["AUTHN", "AUTHZ"])
-    it(`answers 500 after an error in phase ${phase}, and counts it`, async () => {
+    it(`returns 500 after an error in phase ${phase}, and counts it`, async () => {
       const name = phase.toLowerCase();
       await use(name, { phase, ...scriptOf(name, failures, ["error('no')"]) });
       for (const path of [...failures.map((_, at) => `/request${at}`), "/response0"]) {

@@ -447,7 +447,7 @@ describe("cache, by RFC 9111", function () {
     it("stores no response for no-store", async () =>
       assert.equal(await gateway.page({ headers: fresh }).bodies({ "cache-control": "no-store" }, {}), "1 2"));
 
-    it("answers 504 for only-if-cached without a response", async () => {
+    it("returns 504 for only-if-cached without a response", async () => {
       const page = gateway.page({ headers: fresh });
       assert.deepEqual(
         [(await page.ask({ "cache-control": "only-if-cached" })).status, page.requests.length],

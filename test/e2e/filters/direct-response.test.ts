@@ -159,7 +159,7 @@ describe("directResponse", function () {
     assert.deepEqual([headers["content-type"], headers["x-a"]], ["text/csv", undefined]);
   });
 
-  it("follows its ConfigMap, and answers 500 without one that it may read", async () => {
+  it("follows its ConfigMap, and returns 500 without one that it may read", async () => {
     const target = { port, host: "a.example" };
     assert.equal((await ask("/edited")).body, "one");
     await gateway.write("page.yaml", configMap("team-a/edited", "two"));

@@ -204,7 +204,7 @@ describe("typed forms for an edge", function () {
   });
 
   describe("idleTimeout", () => {
-    it("answers 504 when the backend is silent", async () => assert.equal((await ask("idle", "/silent")).status, 504));
+    it("returns 504 when the backend is silent", async () => assert.equal((await ask("idle", "/silent")).status, 504));
 
     it("closes a silent WebSocket", async () => {
       const [, socket] = await once(open("/", { host: "patient", ...upgrade }).end(), "upgrade");

@@ -399,7 +399,7 @@ describe("an external processor", function () {
     });
 
   for (const host of ["two-buffers", "stream-then-buffer", "c.processed"])
-    it(`answers 413 if a processor enlarges a body beyond the buffer of the next at ${host}`, async () =>
+    it(`returns 413 if a processor enlarges a body beyond the buffer of the next at ${host}`, async () =>
       assert.equal((await post(host, "a".repeat(200_000))).status, 413));
 
   for (const mode of ["streamed", "fullduplex"])

@@ -190,7 +190,7 @@ describe(`random lists of filters that are to run as written (seed ${seed})`, fu
     return accepted?.status === "False" && accepted.reason === reason ? accepted.message : undefined;
   }
 
-  it("runs each list as written, or answers 500 and says what to move", () => {
+  it("runs each list as written, or returns 500 and says what to move", () => {
     for (const [id, { question, response }] of observations.entries()) {
       const list = lists[Math.floor(id / probes.length)] ?? assert.fail();
       const check = asked.find(({ headers }) => headers["x-case"] === String(id));

@@ -265,7 +265,7 @@ describe("HTTPFilters of Services, with real traffic", function () {
     await gateway.remove("filter.yaml");
   });
 
-  it("let mirrored requests past a body limit, and answer 500 if it is invalid", async () => {
+  it("let mirrored requests past a body limit, and return 500 if it is invalid", async () => {
     const limit = (config: object) =>
       httpFilter("limit", ["body_size_limit", "BodySizeLimit", config], { targets: ["one"] });
     const mirror = { type: "RequestMirror", requestMirror: { backendRef: to("one") } };

@@ -194,7 +194,7 @@ describe("HTTPFilter, with real traffic", function () {
     });
   }
 
-  it("serves the good and answers 500 for the bad after Envoy was killed, and after a restart of everything", async () => {
+  it("serves the good and returns 500 for the bad after Envoy was killed, and after a restart of everything", async () => {
     await gateway.write(
       "bad.yaml",
       joinDocuments(halfRule, route("poisoned", rule("/bad", "half-rule"), rule("/fine"))),

@@ -178,7 +178,7 @@ describe("an HTTPFilter with Lua", function () {
     assert.equal(answer.echo?.headers["x-called"], "200");
   });
 
-  it("answers 500 to an error, and to all that the sandbox forbids", async () => {
+  it("returns 500 to an error, and to all that the sandbox forbids", async () => {
     const fixed = [
       ":authority",
       "Host",
@@ -278,7 +278,7 @@ describe("an HTTPFilter with Lua", function () {
     });
   });
 
-  it("answers 500 wherever the class does not allow its namespace", async () => {
+  it("returns 500 wherever the class does not allow its namespace", async () => {
     await gateway.write("class.yaml", classAllowing("team-b"));
     for (const host of ["rule", "backendref", "service", "listener.scripted"])
       await eventually({ port, host }, "/", ({ status }) => status === 500);

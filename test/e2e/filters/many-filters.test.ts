@@ -177,7 +177,7 @@ describe("many filters", function () {
     assert.deepEqual(await outcome("door.test", "/", {}), [403, paths]);
   });
 
-  it("answers 500 beyond each limit on the number of filters, and says so in statuses and in check", async () => {
+  it("returns 500 beyond each limit on the number of filters, and says so in statuses and in check", async () => {
     const named = (prefix: string, length: number) => Array.from({ length }, (_, index) => `${prefix}-${index + 10}`);
     const fifteen = named("process", 15);
     const asking = { forwardAuth: { backendRef: { name: "auth", port: 80 } } };

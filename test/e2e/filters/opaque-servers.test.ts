@@ -232,7 +232,7 @@ describe("filters that call a server, in the opaque form", function () {
         assert.deepEqual(found, ["yes", host, "ada", undefined, "http"]);
       });
 
-    it(`${pages[kind]} does not skip the guard behind it, and answers 500 without its Service`, async () => {
+    it(`${pages[kind]} does not skip the guard behind it, and returns 500 without its Service`, async () => {
       assert.deepEqual([(await ask(`denied-${kind}`)).status, (await ask(`lost-${kind}`)).status], [403, 500]);
       assert.equal(secret.seen(), 0);
       await gateway.statusWhen("HTTPFilter", "team-a", `${kind}-lost`, (status) =>
@@ -259,7 +259,7 @@ describe("filters that call a server, in the opaque form", function () {
     assert.equal((await ask("buffered", { method: "POST", body: "x" })).body, "changed");
   });
 
-  it("answers 500 wherever the class does not allow them", async () => {
+  it("returns 500 wherever the class does not allow them", async () => {
     await gateway.write("class.yaml", allowingClass([]));
     for (const kind of kinds) {
       for (const host of [`rule-${kind}`, `share-${kind}`, `service-${kind}`, `listener.${kind}`])

@@ -373,7 +373,7 @@ describe("filters of listeners, with real traffic", function () {
     );
 
   for (const [what, file, type, reason, words] of broken)
-    it(`that cannot be had keep their host and answer 500: ${what}`, async () => {
+    it(`that cannot be had keep their host and return 500: ${what}`, async () => {
       // The route has the Gateway's wide listener for a parent too, and must not be reached by that one.
       await gateway.write("broken.yaml", joinDocuments(...[file].filter(Boolean), brokenSet()));
       assert.match(await listenerConditions("broken", type, "False", reason), words);

@@ -381,7 +381,7 @@ describe("globalRateLimit, with two Envoys and the real service", function () {
     await gateway.remove("classes.yaml");
   });
 
-  it("answers 500 without a service, and keeps its count through another Service and a restart", async () => {
+  it("returns 500 without a service, and keeps its count through another Service and a restart", async () => {
     await answers("lasting", twice);
     await gateway.write("service.yaml", service("counter", [counter], root));
     await until("open", 500);

@@ -132,7 +132,7 @@ endpoints: [${pods.map((pod) => `{ addresses: [${node.network.pod(pod).address}]
       assert.doesNotMatch(JSON.stringify(headers), /admin|forged|192\.0\.2\.1|x-gatewright/);
     });
 
-    it("answers 403 to an unlisted caller, and never lends it the connection of another", async () => {
+    it("returns 403 to an unlisted caller, and never lends it the connection of another", async () => {
       for (const [pod, status] of [
         ["web", 200],
         ["batch", 403],

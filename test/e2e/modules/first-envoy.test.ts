@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readAnswers } from "../../../operator/src/commands/operator/envoy-pods.ts";
+import { readResponseCounts } from "../../../operator/src/commands/operator/envoy-pods.ts";
 import { until } from "../../../operator/src/serve/ads/testing/until.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { envoyFilter } from "../../support/extension-manifests.ts";
@@ -37,7 +37,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
         envoy,
         isReady: true,
         runtime,
-        answers: () => readAnswers("127.0.0.1", probePort),
+        answers: () => readResponseCounts("127.0.0.1", probePort),
       }));
 
     async function start(name: string): Promise<void> {
@@ -154,7 +154,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     });
 
     for (const what of ["build", "configuration"])
-      it(`withdraws a ${what} that answers 500, which the other Envoy never does`, async () => {
+      it(`withdraws a ${what} that returns 500, which the other Envoy never does`, async () => {
         const [macros, v] = what === "build" ? [{ ANSWER_500: "" }, 2] : [{ GREETING: "two" }, "500"];
         await use({ ...(await build(macros)), filterConfig: { v } });
         await reports(/OnFirstEnvoy/);

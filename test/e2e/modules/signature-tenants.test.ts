@@ -4,7 +4,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pause } from "../../../operator/src/core/lib/index.ts";
+import { sleep } from "../../../operator/src/core/lib/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type Target } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
@@ -89,7 +89,7 @@ describe("A tenant's plugin without a signature", function () {
       for (let edit = 2; (await send(target, "/", asked).catch(() => undefined))?.status === 401; edit++) {
         assert.ok(performance.now() < endMs, "the plugin still runs");
         await operator.apply(editOf(edit));
-        await pause(250, undefined);
+        await sleep(250, undefined);
       }
     });
 });

@@ -455,7 +455,7 @@ spec:
     assert.ok(hasCondition(status.parents?.[0]?.conditions, "Accepted", "True", "Accepted"));
   });
 
-  it("answers 500 for invalid backends, and 503 for unavailable ones", async () => {
+  it("returns 500 for invalid backends, and 503 for unavailable ones", async () => {
     assert.equal((await get("empty", "/no-refs")).status, 500);
     assert.equal((await get("empty", "/no-port")).status, 500);
     assert.equal((await get("empty", "/no-endpoints")).status, 503);

@@ -132,7 +132,7 @@ describe("settings of listeners", function () {
     ["lost", "NoValidCACertificate"],
     ["typo", "UnsupportedValue"],
   ] as const)
-    it(`answers 500 for a listener with ${reason}, though a wider one has the route`, async () => {
+    it(`returns 500 for a listener with ${reason}, though a wider one has the route`, async () => {
       assert.deepEqual([await ask(name), await ask(name, { serverName: "public.example" })], ["500", "421"]);
       await gateway.statusWhen("Gateway", "team-a", "gw", ({ status }) =>
         hasCondition(status.listeners?.find((each) => each.name === name)?.conditions, "Accepted", "False", reason),

@@ -4,7 +4,7 @@ import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/ext
 import fc from "fast-check";
 import { maxRegexProgramSize } from "../../../operator/src/core/ir/index.ts";
 import { regexProblem } from "../../../operator/src/core/lib/index.ts";
-import { unicodeClasses } from "../../../operator/src/core/lib/regex-classes.ts";
+import { unicodeClasses } from "../../../operator/src/core/lib/regex.ts";
 import { packAny } from "../../../operator/src/core/proto/index.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { type Judge, startJudge } from "../support/judge.ts";

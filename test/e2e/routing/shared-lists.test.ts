@@ -6,12 +6,12 @@ import { type ClientHttp2Session, connect, type IncomingHttpStatusHeader } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseUseKey } from "../../../operator/src/core/ir/index.ts";
-import { type Resource, silentLogger } from "../../../operator/src/core/lib/index.ts";
+import { silentLogger, type XdsResource } from "../../../operator/src/core/lib/index.ts";
 import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { until } from "../../../operator/src/serve/ads/testing/until.ts";
-import { askAdmin } from "../../../operator/src/serve/envoy/admin.ts";
+import { callAdmin } from "../../../operator/src/serve/envoy/admin.ts";
 import { createTranslation } from "../../../operator/src/gatewayapi/index.ts";
-import { checkExtension, createXdsTables, resourceTypes } from "../../../operator/src/xds/index.ts";
+import { checkExtension, createXdsTables, xdsResourceTypes } from "../../../operator/src/xds/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -102,7 +102,7 @@ describe("a list of filters that many hosts share", function () {
   /** How often Envoy's route tables have this edition of the guard. */
   async function copiesOf(edition: number): Promise<number> {
     const admin = { socketPath: join(folder, "admin.sock") };
-    const dump = await askAdmin(admin, "GET", "/config_dump?resource=dynamic_route_configs", patienceMs);
+    const dump = await callAdmin(admin, "GET", "/config_dump?resource=dynamic_route_configs", patienceMs);
     return (dump?.body ?? "").split(`"${keyOf(edition)["x-key"]}"`).length - 1;
   }
 
@@ -210,9 +210,9 @@ describe("a list of filters that many hosts share", function () {
       }));
       world.apply(manifests(state));
       world.place(proxy);
-      return resourceTypes.flatMap((type) =>
+      return xdsResourceTypes.flatMap((type) =>
         [...world.xds[type].keys()].flatMap((key) => {
-          const resource: Resource | undefined = world.xds[type].get(key);
+          const resource: XdsResource | undefined = world.xds[type].get(key);
           return resource ? { type, name: parseUseKey(key).name, resource } : [];
         }),
       );

@@ -11,7 +11,7 @@ import {
   type Reconciler,
   type ReconcilerOptions,
 } from "../../../operator/src/serve/reconcile/index.ts";
-import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
+import { type Change, storedKindOf, storeKeyOf } from "../../../operator/src/core/store/index.ts";
 import {
   type BootstrapOptions,
   buildBootstrap,
@@ -39,7 +39,7 @@ export function changesOf(yaml: string, generation = 1): readonly Change[] {
     const object = admit(document);
     const kind = storedKindOf(object.apiVersion, object.kind);
     const named = { ...object, metadata: { ...object.metadata, generation } };
-    return kind === undefined ? [] : [{ kind, key: keyOf(named), object: named } as unknown as Change];
+    return kind === undefined ? [] : [{ kind, key: storeKeyOf(named), object: named } as unknown as Change];
   });
 }
 

@@ -7,7 +7,7 @@ import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Change, keyOf, storedKindOf } from "../../../operator/src/core/store/index.ts";
+import { type Change, storedKindOf, storeKeyOf } from "../../../operator/src/core/store/index.ts";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { asnDatabase, countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
@@ -293,7 +293,7 @@ async function startServers(arrivals: Arrival[]) {
 function changeOf(manifest: Manifest, generation: number): Change {
   const admitted = admit({ ...manifest, metadata: { ...manifest.metadata, generation } });
   const kind = storedKindOf(admitted.apiVersion, admitted.kind);
-  return { kind, key: keyOf(admitted), object: admitted } as unknown as Change;
+  return { kind, key: storeKeyOf(admitted), object: admitted } as unknown as Change;
 }
 
 /** They place all clients in Germany. */

@@ -213,7 +213,7 @@ describe("client certificates", function () {
     assert.match(JSON.stringify(status), /ListenerSet of namespace team-b configures the CA/);
   });
 
-  it("tells of all names of a certificate", async () => {
+  it("reports all names of a certificate", async () => {
     const shows = makeCertificate({ dnsNames: ["eve", "eva"], uris: ["urn:a", "urn:b"], issuer: staff });
     assert.match(JSON.stringify(await told("plain", { shows })), /;URI=urn:a;URI=urn:b;DNS=eve;DNS=eva"/);
   });

@@ -147,7 +147,7 @@ describe("HTTPS listeners, with real traffic", function () {
     );
   });
 
-  it("answers 421 on a connection for another listener", async () => {
+  it("returns 421 on a connection for another listener", async () => {
     const tls = { ca: certificates.wild.certificate, serverName: "a.wild.example.com" };
     // Envoy may get the repaired listener before the wildcard listener's new route table.
     const { status } = await eventually({ port, host: names.bad, tls }, "/", (answer) => answer.status !== 404);

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { type Resource, type ResourceType, Sensitive } from "../../../operator/src/core/lib/index.ts";
+import { type ResourceType, Sensitive, type XdsResource } from "../../../operator/src/core/lib/index.ts";
 import { buildDryListener } from "../../../operator/src/xds/index.ts";
 import { until } from "../../lab/testing/until.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
@@ -38,7 +38,7 @@ const hybrid = unknownKinds["hybrid-point"];
 /** Simulates faults that no check of ours knows: Envoy gets each first text as the second, which has the same length. */
 const spoiling = (type: ResourceType, spoiled: ReadonlyMap<string, string>) => ({
   type,
-  apply: (shared: Resource): Resource => {
+  apply: (shared: XdsResource): XdsResource => {
     let text = Buffer.from(shared.body).toString("latin1");
     if (type === "route" && shared.name.includes("/garbled/")) text += spoiled.get("garbled table") ?? "";
     for (const [good, bad] of spoiled) text = text.replaceAll(good, bad);

@@ -2,20 +2,27 @@
 // the rule for POST lacks, it gets such requests too. They are refused if it cannot serve them.
 import { hasValueConditions, matchesByPathAlone } from "../../core/ir/index.ts";
 import { anyMethodBut } from "../../filters/index.ts";
-import { namingMethod, refusingOverrides, withEachOverride, withoutHeaders } from "../override-headers.ts";
-import { pathIsIn, type PlannedRoute, requiring, staysWithin, unchanged, withoutOverride } from "../planned-route.ts";
-import { admitsOthers } from "../rules/guards.ts";
+import { methodOverridePattern, overrideRefusals, withEachOverride, withoutHeaders } from "../override-headers.ts";
+import {
+  pathIsIn,
+  pathStaysWithin,
+  plainRoute,
+  type PlannedRoute,
+  withHeaderTests,
+  withoutOverride,
+} from "../planned-route.ts";
+import { admitsMoreClients } from "../rules/guards.ts";
 import { coversPaths } from "../rules/paths.ts";
-import { bypasses, type Rule, type Rules, sharesBackend } from "../rules/rules.ts";
-import { canServeFor, hasVariants, routeForVariants, whereSkipped } from "./path-variants.ts";
-import { forAnyRequest, limitedTo, maxPairs, type MethodGuard, type Planner } from "./planner.ts";
+import { bypassesGuards, type HostRule, type HostRules, sharesBackend } from "../rules/rules.ts";
+import { canServeFor, hasVariants, routeForVariants, testsForSkippedGuards } from "./path-variants.ts";
+import { maxPairs, type MethodGuard, narrowToRule, type RoutePlanner, withAnyMatch } from "./planner.ts";
 
 /** The rules that would guard the requests of `matched` if these had another method. */
-export function methodGuardsOf(matched: Rule, { near }: Rules): readonly MethodGuard[] {
+export function methodGuardsOf(matched: HostRule, { near }: HostRules): readonly MethodGuard[] {
   const { method: own, path } = matched.route.match;
   return near(matched).flatMap((guarded, index, all) => {
     const { method, path: its } = guarded.route.match;
-    if (method === own || !bypasses(matched, guarded)) return [];
+    if (method === own || !bypassesGuards(matched, guarded)) return [];
     // The methods whose requests never get as far as the guarded rule. Undefined stands for all of them.
     const taken = all
       .slice(0, index)
@@ -23,46 +30,48 @@ export function methodGuardsOf(matched: Rule, { near }: Rules): readonly MethodG
       .filter(({ route: { match } }) => coversPaths(match.path, path) || coversPaths(match.path, its))
       .flatMap((each) => (each === matched || sharesBackend(matched, each) ? [each.route.match.method] : []));
     if (taken.includes(undefined) || taken.includes(method)) return [];
-    if (method !== undefined) return { guarded, pattern: namingMethod(method) };
+    if (method !== undefined) return { guarded, pattern: methodOverridePattern(method) };
     if (guarded.index < matched.index) return [];
     return { guarded, pattern: anyMethodBut([own, ...taken].flatMap((each) => each ?? [])) };
   });
 }
 
 /** The routes for the requests of `matched` whose override names the method of a guarded rule. */
-export function routesForOverrides(matched: Rule, planner: Planner): readonly PlannedRoute[] {
+export function routesForOverrides(matched: HostRule, planner: RoutePlanner): readonly PlannedRoute[] {
   const { rules, hasRoom, charge, protect } = planner;
   const guards = planner.methodGuardsOf(matched);
   if (guards.length === 0) return [];
   if (guards.length > (hasRoom(matched) ? maxPairs : 0))
-    return limitedTo(matched, forAnyRequest(matched), rules).flatMap((each) => refusingOverrides(each));
+    return narrowToRule(matched, withAnyMatch(matched), rules).flatMap((each) => overrideRefusals(each));
   const open = laterOpenRules(matched, rules).slice(0, maxPairs);
   return guards.flatMap(({ guarded, pattern }, at) => {
     // Where an open rule precedes the guarded one, the other method needs no guard either.
     const staying = open
       .filter(({ index }) => index < guarded.index && index > (guards[at - 1]?.guarded.index ?? -1))
-      .map(({ route: { match } }) => requiring(unchanged(matched), pathIsIn(match.path), staysWithin(match.path)));
+      .map(({ route: { match } }) =>
+        withHeaderTests(plainRoute(matched), pathIsIn(match.path), pathStaysWithin(match.path)),
+      );
     const overriding = routesOfGuarded(guarded, matched, planner).flatMap((each) =>
-      charge(matched, withEachOverride(requiring(each, ...whereSkipped(matched, guarded)), pattern)),
+      charge(matched, withEachOverride(withHeaderTests(each, ...testsForSkippedGuards(matched, guarded)), pattern)),
     );
-    return [...charge(matched, staying), ...overriding.flatMap((each) => limitedTo(matched, each, rules))].flatMap(
+    return [...charge(matched, staying), ...overriding.flatMap((each) => narrowToRule(matched, each, rules))].flatMap(
       protect,
     );
   });
 }
 
 /** The guarded rule without its test of the method, and the refusals of what it cannot serve for `matched`. */
-function routesOfGuarded(guarded: Rule, matched: Rule, planner: Planner): readonly PlannedRoute[] {
+function routesOfGuarded(guarded: HostRule, matched: HostRule, planner: RoutePlanner): readonly PlannedRoute[] {
   const { method, ...match } = guarded.route.match;
   const anyMethod = { ...guarded, route: { ...guarded.route, match } };
-  const served = withoutHeaders(unchanged(anyMethod), planner.removedBy(matched));
+  const served = withoutHeaders(plainRoute(anyMethod), planner.removedBy(matched));
   const refused = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "method-override" });
   // A request must not name a second method, whose guards it would bypass.
   const namesNoOther =
     method && planner.methodGuardsOf(matched).length > 1 ? withoutOverride(anyMethodBut([method])) : [];
   const canServe = canServeFor(guarded, matched);
   return [
-    ...(canServe ? [requiring(served, ...namesNoOther)] : []),
+    ...(canServe ? [withHeaderTests(served, ...namesNoOther)] : []),
     ...(hasVariants(guarded) ? [refused(routeForVariants(anyMethod, [matched]))] : []),
     ...(namesNoOther.length > 0 || !canServe ? [refused(served)] : []),
   ];
@@ -72,7 +81,7 @@ function routesOfGuarded(guarded: Rule, matched: Rule, planner: Planner): readon
  * The later rules that take all methods of some paths, and need no guard that `matched` lacks. Only a regex can have
  * the paths of such a rule, since a longer prefix would precede it.
  */
-const laterOpenRules = (matched: Rule, { near }: Rules): readonly Rule[] =>
+const laterOpenRules = (matched: HostRule, { near }: HostRules): readonly HostRule[] =>
   (matched.route.match.path.kind === "regex" ? near(matched) : []).filter(
     (each) =>
       each.index > matched.index &&
@@ -80,5 +89,5 @@ const laterOpenRules = (matched: Rule, { near }: Rules): readonly Rule[] =>
       each.route.action.kind === "forward" &&
       each.route.action.rewrite === undefined &&
       sharesBackend(matched, each) &&
-      !admitsOthers(matched.guards, each.guards),
+      !admitsMoreClients(matched.guards, each.guards),
   );

@@ -17,22 +17,22 @@ import {
 import { deepEqual } from "../../core/lib/index.ts";
 import {
   anyParameters,
-  disguisingSlashes,
   fitsEnvoy,
   ignoringParameters,
   inAnyCase,
+  keptSlashesPattern,
   pathInAnyCase,
   pathPattern,
   skippingParameters,
   wholePathPattern,
 } from "../../filters/index.ts";
 import { allPaths, coversPaths } from "../rules/paths.ts";
-import { admitsOthers, lostGuards, satisfies } from "../rules/guards.ts";
-import { bypasses, type Rule, type Rules, sharesBackend } from "../rules/rules.ts";
-import { pathIsIn, pathMatches, type PlannedRoute, unchanged, withQuery } from "../planned-route.ts";
+import { admitsMoreClients, hasAllGuards, lostGuards } from "../rules/guards.ts";
+import { bypassesGuards, type HostRule, type HostRules, sharesBackend } from "../rules/rules.ts";
+import { pathIsIn, pathMatches, plainRoute, type PlannedRoute, withQuery } from "../planned-route.ts";
 
 /** The later rules that may get a request for the same method. */
-export const laterOverlapping = (own: Rule, { near }: Rules): readonly Rule[] =>
+export const laterOverlappingRules = (own: HostRule, { near }: HostRules): readonly HostRule[] =>
   near(own).filter(({ index, route }) => {
     const [one, other] = [own.route.match.method, route.match.method];
     return index > own.index && (one === undefined || other === undefined || one === other);
@@ -41,29 +41,29 @@ export const laterOverlapping = (own: Rule, { near }: Rules): readonly Rule[] =>
 /**
  * Whether adding path parameters to a path of `guarded` would make it match `matched`, and so bypass a guard or a limit.
  */
-export const bypassesByParameters = (matched: Rule, guarded: Rule): boolean =>
-  !satisfies(matched.guards, guarded.guards) && sharesBackend(matched, guarded, true);
+export const bypassesByParameters = (matched: HostRule, guarded: HostRule): boolean =>
+  !hasAllGuards(matched.guards, guarded.guards) && sharesBackend(matched, guarded, true);
 
 /** Whether the paths of two rules differ only in case. Their authors then mean them to be different paths. */
-const differOnlyInCase = (own: Rule, { start, route: { match } }: Rule): boolean =>
+const differOnlyInCase = (own: HostRule, { start, route: { match } }: HostRule): boolean =>
   start !== own.start && start.toLowerCase() === own.start.toLowerCase() && match.path.kind !== "regex";
 
 /**
  * Whether a guarded rule can serve the requests of `matched` in its place. If it checks clients, it may lack those guards
  * of `matched` that check no clients, such as rate limits and body limits.
  */
-export const canServeFor = (guarded: Rule, matched: Rule): boolean =>
-  satisfies(guarded.guards, matched.guards) ||
-  ((guarded.guards.isGuarded || admitsOthers(matched.guards, guarded.guards)) &&
-    !admitsOthers(guarded.guards, matched.guards));
+export const canServeFor = (guarded: HostRule, matched: HostRule): boolean =>
+  hasAllGuards(guarded.guards, matched.guards) ||
+  ((guarded.guards.isGuarded || admitsMoreClients(matched.guards, guarded.guards)) &&
+    !admitsMoreClients(guarded.guards, matched.guards));
 
 /** The route for the variants of a guarded rule's paths, if one of the `matching` would get them. */
-export function routeForVariants(own: Rule, matching: readonly Rule[]): PlannedRoute {
+export function routeForVariants(own: HostRule, matching: readonly HostRule[]): PlannedRoute {
   const { route } = own;
   const canServeAll = matching.every((matched) => canServeFor(own, matched));
-  if (!hasVariants(own)) return { ...unchanged(own), ...(!canServeAll && { refusal: "ambiguous-path" }) };
+  if (!hasVariants(own)) return { ...plainRoute(own), ...(!canServeAll && { refusal: "ambiguous-path" }) };
   const written = wholePathPattern(route.match.path);
-  const wide = matching.some((matched) => bypasses(matched, own) && !differOnlyInCase(own, matched))
+  const wide = matching.some((matched) => bypassesGuards(matched, own) && !differOnlyInCase(own, matched))
     ? inAnyCase(written)
     : written;
   const pattern = ignoringParameters(wide);
@@ -84,7 +84,7 @@ export function routeForVariants(own: Rule, matching: readonly Rule[]): PlannedR
  * If `matched` has all the guards and only exempts some paths from them, no other path needs the guarded rule. A limit
  * that `matched` lacks adds only the paths with parameters.
  */
-export function whereSkipped(matched: Rule, guarded: Rule): readonly HeaderTest[] {
+export function testsForSkippedGuards(matched: HostRule, guarded: HostRule): readonly HeaderTest[] {
   const patterns = lostGuards(matched.guards, guarded.guards).flatMap(({ id, except, choosesClients }) => {
     const own = matched.guards.certain?.find((each) => each.id === id)?.except;
     const entries = own?.filter((entry) => !except.some((each) => deepEqual(each, entry))) ?? [{}];
@@ -96,7 +96,7 @@ export function whereSkipped(matched: Rule, guarded: Rule): readonly HeaderTest[
   return narrows && fitsEnvoy(pattern) ? [pathMatches(pattern)] : [];
 }
 
-const excludingOtherCases = (own: Rule, later: readonly Rule[]) =>
+const excludingOtherCases = (own: HostRule, later: readonly HostRule[]) =>
   later
     .filter((other) => differOnlyInCase(own, other) && matchesByPathAlone(other.route.match))
     .map(({ route }) => pathIsIn(route.match.path, true));
@@ -113,7 +113,7 @@ export function testsForAmbiguousPaths(regex: string): readonly (readonly Header
   const [hasParameters, genuine] = [pathMatches(anyParameters), ignoringParameters(regex)];
   if (genuine === undefined) return [[hasParameters]];
   // `genuine` wrongly accepts a segment that has only parameters, and slashes that a backend reads differently.
-  const others = ["[^?]*/;[^/?]*/.*", disguisingSlashes(regex) ?? []].flat().join("|");
+  const others = ["[^?]*/;[^/?]*/.*", keptSlashesPattern(regex) ?? []].flat().join("|");
   return [pathMatches(genuine, true), pathMatches(others)].map((test) => [hasParameters, test]);
 }
 
@@ -121,17 +121,17 @@ export function testsForAmbiguousPaths(regex: string): readonly (readonly Header
  * With `paths.case: Insensitive`, the route that matches a rule's path case-insensitively, except where a stricter rule,
  * or one that differs only in case, has that path.
  */
-export function routesForOtherCases(own: Rule, rules: Rules): readonly PlannedRoute[] {
+export function routesForOtherCases(own: HostRule, rules: HostRules): readonly PlannedRoute[] {
   const { route, start, guards } = own;
   const path = pathInAnyCase(route.match.path);
   if (!rules.host.ignoresCase || route.origin.kind !== "HTTPRoute" || path.kind === route.match.path.kind) return [];
-  const [later, change] = [laterOverlapping(own, rules), rewriteOrRedirectOf(route.action)];
+  const [later, change] = [laterOverlappingRules(own, rules), rewriteOrRedirectOf(route.action)];
   // An unguarded `/public` may lie below a guarded `/`, whose backend may have a different page at `/Public`.
-  const isAbove = (other: Rule) =>
-    other.route.match.path.kind === "prefix" && other.start.length < start.length && bypasses(own, other);
+  const isAbove = (other: HostRule) =>
+    other.route.match.path.kind === "prefix" && other.start.length < start.length && bypassesGuards(own, other);
   const hidesCase = change !== undefined && change.kind !== "regex";
   if (!hidesCase && !guards.isGuarded && later.some(isAbove)) return [];
-  const stricter = later.filter((other) => !start.startsWith(other.start) && admitsOthers(guards, other.guards));
+  const stricter = later.filter((other) => !start.startsWith(other.start) && admitsMoreClients(guards, other.guards));
   const action =
     change?.kind === "regex"
       ? withPathChange(route.action, { ...change, pattern: change.pattern.replace(/\(\?:(?:\(\?i\))?/, "(?:(?i)") })
@@ -144,10 +144,10 @@ export function routesForOtherCases(own: Rule, rules: Rules): readonly PlannedRo
 }
 
 /** Whether a rule's paths have variants that a backend may treat as the same path. */
-export const hasVariants = ({ route }: Rule): boolean => !coversPaths(route.match.path, allPaths);
+export const hasVariants = ({ route }: HostRule): boolean => !coversPaths(route.match.path, allPaths);
 
 /** A pattern for all variants of a rule's paths. Undefined if it is too large. */
-export const variantsOf = (rule: Rule): string | undefined =>
+export const pathVariantsPattern = (rule: HostRule): string | undefined =>
   hasVariants(rule) ? ignoringParameters(inAnyCase(wholePathPattern(rule.route.match.path))) : ".*";
 
 /** Undefined if a user's pattern rewrites the path: it might not match, and let the request reach other paths. */

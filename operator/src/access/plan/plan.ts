@@ -4,50 +4,57 @@
 import type { VirtualHost } from "../../core/ir/index.ts";
 import {
   createHeaderRemoval,
-  filtersAt,
+  filtersDecidingOn,
   isExemptByMethod,
   refuseUncheckedOverrides,
   withoutHeaders,
 } from "../override-headers.ts";
-import { type PlannedRoute, unchanged } from "../planned-route.ts";
-import { type Bypass, createBypassFinder } from "../rewrites/bypasses.ts";
+import { plainRoute, type PlannedRoute } from "../planned-route.ts";
+import { createBypassFinder, type RewriteBypass } from "../rewrites/bypasses.ts";
 import { routesOfBypasses } from "../rewrites/routes.ts";
 import { mayHaveGuards } from "../rules/guards.ts";
-import { isClosedBy, type Rule, type Rules, rulesOf } from "../rules/rules.ts";
+import { type HostRule, type HostRules, hostRulesOf, isClosedBy } from "../rules/rules.ts";
 import { methodGuardsOf, routesForOverrides } from "./method-overrides.ts";
-import { laterOverlapping, routesForOtherCases } from "./path-variants.ts";
-import { createRouteLimit, forAnyRequest, limitedTo, maxAdded, maxPairs, type Planner } from "./planner.ts";
+import { laterOverlappingRules, routesForOtherCases } from "./path-variants.ts";
+import {
+  createRouteLimit,
+  maxAddedRoutes,
+  maxPairs,
+  narrowToRule,
+  type RoutePlanner,
+  withAnyMatch,
+} from "./planner.ts";
 import { routesForAmbiguousPaths, routesForGuardedVariants } from "./variant-routes.ts";
 
 /** The routes that Envoy must try for a host, in their order. */
 export function planRoutes(host: VirtualHost): readonly PlannedRoute[] {
   const { routes, filters = [] } = host;
   if (filters.length === 0 && !host.ignoresCase && !routes.some(mayHaveGuards))
-    return routes.map((route, index) => unchanged({ index, route }));
-  const rules = rulesOf(host);
+    return routes.map((route, index) => plainRoute({ index, route }));
+  const rules = hostRulesOf(host);
   const planner = createPlanner(rules);
   const variantsBefore = routesForGuardedVariants(planner);
   // An invalid match fails closed with a broader one. That comes last if it must not block some later rule.
   const deferred = rules.all.filter(
-    (own) => own.route.match.isWidened && laterOverlapping(own, rules).some((each) => !isClosedBy(each, own)),
+    (own) => own.route.match.isWidened && laterOverlappingRules(own, rules).some((each) => !isClosedBy(each, own)),
   );
   const ofAllRoutes = filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute));
   return [
-    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(forAnyRequest(rule), ofAllRoutes)),
+    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(withAnyMatch(rule), ofAllRoutes)),
     ...rules.all.flatMap((rule) => [
       ...routesOfInvalidMatches(rule, deferred, planner),
       ...(variantsBefore.get(rule) ?? []),
       ...routesForAmbiguousPaths(rule, planner),
       ...routesForOverrides(rule, planner),
-      ...(deferred.includes(rule) ? [] : [unchanged(rule), ...routesForOtherCases(rule, rules)]).flatMap(
+      ...(deferred.includes(rule) ? [] : [plainRoute(rule), ...routesForOtherCases(rule, rules)]).flatMap(
         planner.protect,
       ),
     ]),
-    ...deferred.map(unchanged),
+    ...deferred.map(plainRoute),
   ];
 }
 
-function createPlanner(rules: Rules): Planner {
+function createPlanner(rules: HostRules): RoutePlanner {
   const limit = createRouteLimit(rules);
   const bypassesOf = createBypassFinder(rules);
   const headersRemovedBy = createHeaderRemoval(rules);
@@ -66,8 +73,8 @@ function createPlanner(rules: Rules): Planner {
     const { rule, bypasses, removed } = own;
     const planned = withoutHeaders(stated, removed);
     return [
-      ...refuseUncheckedOverrides(planned, filtersAt(rules, rule.route)),
-      ...limit.charge(rule, routesOfBypasses(planned, rule, bypasses, limit.hasRoom(rule) ? maxAdded / 4 : 0)),
+      ...refuseUncheckedOverrides(planned, filtersDecidingOn(rules, rule.route)),
+      ...limit.charge(rule, routesOfBypasses(planned, rule, bypasses, limit.hasRoom(rule) ? maxAddedRoutes / 4 : 0)),
       planned,
     ];
   }
@@ -81,16 +88,20 @@ function createPlanner(rules: Rules): Planner {
   };
 }
 
-const dependsOnMethod = ({ guarded: { route }, paths, exemptions = [] }: Bypass): boolean =>
+const dependsOnMethod = ({ guarded: { route }, paths, exemptions = [] }: RewriteBypass): boolean =>
   paths !== undefined && [{ match: route.match, of: route }, ...exemptions].some(isExemptByMethod);
 
 /** Repeats the `deferred` rules before a rule that they must block. */
-function routesOfInvalidMatches(matched: Rule, deferred: readonly Rule[], { rules, hasRoom, charge }: Planner) {
+function routesOfInvalidMatches(
+  matched: HostRule,
+  deferred: readonly HostRule[],
+  { rules, hasRoom, charge }: RoutePlanner,
+) {
   if (deferred.length === 0 || matched.route.action.kind !== "forward") return [];
   const blocking = rules
     .near(matched)
     .filter((own) => own.index < matched.index && deferred.includes(own) && isClosedBy(matched, own));
   const areTooMany = blocking.length > (hasRoom(matched) ? maxPairs : 1);
-  const routes = areTooMany ? blocking.slice(0, 1).map(forAnyRequest) : blocking.map(unchanged);
-  return routes.flatMap((planned) => charge(matched, limitedTo(matched, planned, rules)));
+  const routes = areTooMany ? blocking.slice(0, 1).map(withAnyMatch) : blocking.map(plainRoute);
+  return routes.flatMap((planned) => charge(matched, narrowToRule(matched, planned, rules)));
 }

@@ -1,18 +1,18 @@
 // What the parts of a host's plan share: its rules, and a limit on the routes that they add.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { fitsEnvoy, pathInAnyCase } from "../../filters/index.ts";
-import { alsoMatching, pathIsIn, type PlannedRoute, requiring } from "../planned-route.ts";
+import { pathIsIn, type PlannedRoute, withHeaderTests, withMatchConditions } from "../planned-route.ts";
 import { allPaths } from "../rules/paths.ts";
-import type { Rule, Rules } from "../rules/rules.ts";
+import type { HostRule, HostRules } from "../rules/rules.ts";
 
 /** A rule that guards another rule's paths under a different method. `pattern` matches the overrides that name it. */
-export type MethodGuard = { readonly guarded: Rule; readonly pattern: string };
+export type MethodGuard = { readonly guarded: HostRule; readonly pattern: string };
 
-export type Planner = ReturnType<typeof createRouteLimit> & {
-  readonly rules: Rules;
-  readonly methodGuardsOf: (rule: Rule) => readonly MethodGuard[];
+export type RoutePlanner = ReturnType<typeof createRouteLimit> & {
+  readonly rules: HostRules;
+  readonly methodGuardsOf: (rule: HostRule) => readonly MethodGuard[];
   /** The headers that all routes of a rule remove. */
-  readonly removedBy: (rule: Rule) => readonly string[];
+  readonly removedBy: (rule: HostRule) => readonly string[];
   /** A route of a rule, after the routes for those of its requests that it must not serve as it is. */
   readonly protect: (planned: PlannedRoute) => readonly PlannedRoute[];
 };
@@ -24,17 +24,17 @@ export const maxPairs = 16;
  * No budget counts the added routes. So once a namespace has this many on a host, in addition to four for each rule,
  * it gets coarser ones.
  */
-export const maxAdded = 1_024;
+export const maxAddedRoutes = 1_024;
 
-export function createRouteLimit({ all }: Rules) {
+export function createRouteLimit({ all }: HostRules) {
   const left = new Map<string, number>();
-  const change = ({ route: { origin } }: Rule, by: number) =>
-    left.set(origin.namespace, (left.get(origin.namespace) ?? maxAdded) + by);
+  const change = ({ route: { origin } }: HostRule, by: number) =>
+    left.set(origin.namespace, (left.get(origin.namespace) ?? maxAddedRoutes) + by);
   for (const rule of all) change(rule, 4);
   return {
-    hasRoom: ({ route }: Rule) => (left.get(route.origin.namespace) ?? 0) > 0,
+    hasRoom: ({ route }: HostRule) => (left.get(route.origin.namespace) ?? 0) > 0,
     /** Counts routes against the namespace of a rule, and returns them. */
-    charge: (rule: Rule, routes: readonly PlannedRoute[]): readonly PlannedRoute[] => {
+    charge: (rule: HostRule, routes: readonly PlannedRoute[]): readonly PlannedRoute[] => {
       change(rule, -routes.length);
       return routes;
     },
@@ -44,18 +44,21 @@ export function createRouteLimit({ all }: Rules) {
 const exceptsRoutes = ({ except = [] }: RequestFilter): boolean => except.some(({ routes }) => routes);
 
 /** Narrows a route to the requests that `matched` would get, so that it takes none from an unrelated rule. */
-export function limitedTo(matched: Rule, planned: PlannedRoute, { host }: Rules): readonly PlannedRoute[] {
+export function narrowToRule(matched: HostRule, planned: PlannedRoute, { host }: HostRules): readonly PlannedRoute[] {
   const { match } = matched.route;
   const paths = pathIsIn(host.ignoresCase ? pathInAnyCase(match.path) : match.path);
   const isNeeded = paths.pattern !== ".*" && fitsEnvoy(paths.pattern);
   // A request gets its marks from the route that it matches first. So a fixed response must take it while it has none,
   // or it would use the exception of the matched route.
   const comesFirst = planned.route.action.kind === "respond" && matched.route.skips?.some(exceptsRoutes);
-  return alsoMatching(isNeeded ? requiring(planned, paths) : planned, comesFirst ? { ...match, marks: [] } : match);
+  return withMatchConditions(
+    isNeeded ? withHeaderTests(planned, paths) : planned,
+    comesFirst ? { ...match, marks: [] } : match,
+  );
 }
 
 /** The route of a rule, with a match for every request. */
-export const forAnyRequest = ({ index, route }: Rule): PlannedRoute => ({
+export const withAnyMatch = ({ index, route }: HostRule): PlannedRoute => ({
   index,
   route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } },
   headerTests: [],

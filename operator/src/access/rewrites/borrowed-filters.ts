@@ -2,7 +2,7 @@
 // `/de/admin` where the guarded rule's own requests have `/admin`.
 import { never } from "../../core/conditions/index.ts";
 import {
-  type Filters,
+  type FilterList,
   filtersOfRoute,
   filtersOfRule,
   pathChangeOf,
@@ -10,21 +10,21 @@ import {
   type Route,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { isEnvoyFilter, isOf, keepsPath, lua, type Mount, movePolicy, traitsOf } from "../../filters/index.ts";
+import { isEnvoyFilter, isFilterOf, keepsPath, lua, type Mount, movePolicy, traitsOf } from "../../filters/index.ts";
 import { asksServer } from "../override-headers.ts";
-import { admitsOthers, type Guard, isPolicy } from "../rules/guards.ts";
-import { overlap, withoutSlash } from "../rules/paths.ts";
-import type { Rule } from "../rules/rules.ts";
+import { admitsMoreClients, type Guard, isPolicy } from "../rules/guards.ts";
+import { pathsOverlap, withoutSlash } from "../rules/paths.ts";
+import type { HostRule } from "../rules/rules.ts";
 import { plainEffectsOf } from "../verdict/effects.ts";
 import { testsDecidingAt } from "../verdict/verdict.ts";
-import { isExact } from "./paths.ts";
+import { isExactRewrite } from "./paths.ts";
 import { backendPathsOf } from "./reach.ts";
 
 /** The filters of the rule `base`, followed by copies of guards. */
-export type Borrowed = { readonly base: Route; readonly added: Filters };
+export type BorrowedFilters = { readonly base: Route; readonly added: FilterList };
 
 /** A route of a rewriting rule with other filters. `explain` and access logs name both rules. */
-export const withBorrowed = (own: Route, guarded: Route, { base, added }: Borrowed): Route => ({
+export const withBorrowedFilters = (own: Route, guarded: Route, { base, added }: BorrowedFilters): Route => ({
   ...own,
   name: `${own.name} like ${guarded.name}`,
   extensions: [...base.extensions, ...added.map((each) => ({ origin: guarded.origin, ...each }))],
@@ -39,11 +39,11 @@ function withRemovalsOf(base: Route, { requestHeaders: own = { set: [], add: [],
   return more.length === 0 ? {} : { requestHeaders: { ...own, remove: [...own.remove, ...more] } };
 }
 
-const isAmong = (filters: Filters, own?: RequestFilter): boolean =>
+const isAmong = (filters: FilterList, own?: RequestFilter): boolean =>
   filters.some((each) => deepEqual(each.origin ?? each, own?.origin ?? own));
 
 /** Whether the filters of `guarded` can replace a rule's own: they must include those, and must not depend on the path. */
-export function canBorrowAll({ route, guards }: Rule, guarded: Rule, lacked: readonly Guard[]): boolean {
+export function canBorrowAll({ route, guards }: HostRule, guarded: HostRule, lacked: readonly Guard[]): boolean {
   const filters = filtersOfRule(guarded.route);
   const ignoresPath = (filter: RequestFilter) =>
     keepsPath(filter) &&
@@ -51,11 +51,11 @@ export function canBorrowAll({ route, guards }: Rule, guarded: Rule, lacked: rea
     !traitsOf(filter).storesResponses &&
     testsDecidingAt(filter).length === 0 &&
     plainEffectsOf(filter).cases.every(({ effect, when }) => effect !== "unknown" || when === never) &&
-    !filter.except?.some(({ path, detours }) => detours ?? (path && overlap(path, route.match.path)));
+    !filter.except?.some(({ path, detours }) => detours ?? (path && pathsOverlap(path, route.match.path)));
   return (
     guarded.route.action.kind === "forward" &&
     guarded.route.origin.namespace === route.origin.namespace &&
-    !admitsOthers(guarded.guards, guards) &&
+    !admitsMoreClients(guarded.guards, guards) &&
     [...filtersOfRule(route), ...lacked.map(({ filter }) => filter)].every((each) => isAmong(filters, each)) &&
     filters.every(ignoresPath)
   );
@@ -65,11 +65,11 @@ export function canBorrowAll({ route, guards }: Rule, guarded: Rule, lacked: rea
  * Copies of these guards of `guarded` that decide on the requests of `own` as if these were already rewritten.
  * Undefined if a guard has no such copy.
  */
-export function copiesOf(guards: readonly Guard[], own: Route, guarded: Route): Filters | undefined {
+export function copyGuards(guards: readonly Guard[], own: Route, guarded: Route): FilterList | undefined {
   const copies = [...new Map(guards.map((guard) => [guard.id, guard])).values()].flatMap((guard) => {
     if (guard.filter === undefined) return undefined;
     // No script gets the responses of another namespace's rule.
-    if (isOf(lua, guard.filter) && guarded.origin.namespace !== own.origin.namespace) return [];
+    if (isFilterOf(lua, guard.filter) && guarded.origin.namespace !== own.origin.namespace) return [];
     const { except: _except, exceptOnHost: _onHost, isEarly: _early, isOfService: _service, ...filter } = guard.filter;
     // The requests for excepted paths have routes of their own.
     const except = guard.except.flatMap(({ path, isByRoute: _isByRoute, ...entry }) => (path ? [] : entry));
@@ -90,7 +90,7 @@ function mountOf(own: Route, other: Route): Mount | undefined {
   const [one, two] = [own, other].map((route) => {
     const [{ path }, change, target] = [route.match, pathChangeOf(route), backendPathsOf(route)];
     if (change === undefined) return { from: "", to: "" };
-    const replacesPrefix = path.kind === "prefix" && target?.kind === "prefix" && isExact(path, change);
+    const replacesPrefix = path.kind === "prefix" && target?.kind === "prefix" && isExactRewrite(path, change);
     return replacesPrefix ? { from: withoutSlash(path.value), to: withoutSlash(target.value) } : undefined;
   });
   return one && two && { sent: one.from + two.to.slice(one.to.length), direct: two.from + one.to.slice(two.to.length) };

@@ -8,25 +8,33 @@
 //                                            and otherwise get 403
 //   rewrites to a part of the guarded rule   are served: the rule exposes that part, as a more specific rule would
 //   rewrites in a way that we cannot follow  are served, and the rule gets a warning
-import { filtersOfRoute, isStandIn, pathChangeOf } from "../../core/ir/index.ts";
+import { filtersOfRoute, isSubstituteResponse, pathChangeOf } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { gatesAnswer } from "../../filters/index.ts";
-import { filtersAt } from "../override-headers.ts";
-import { admitsOthers, type Guard, isIgnoredOn, isLenient, isPolicy, lostClientGuards } from "../rules/guards.ts";
-import { allPaths, coversPaths, literalOf, lower, mayStartWith, overlap, takesPath } from "../rules/paths.ts";
-import { bypasses, type Exemption, exemptionsOf, type Rule, type Rules } from "../rules/rules.ts";
+import { gatesDirectResponse } from "../../filters/index.ts";
+import { filtersDecidingOn } from "../override-headers.ts";
+import { admitsMoreClients, type Guard, isIgnoredOn, isLenient, isPolicy, lostClientGuards } from "../rules/guards.ts";
+import {
+  allPaths,
+  coversPaths,
+  literalPrefixOf,
+  lowerCaseMatch,
+  matchesPath,
+  mayStartWith,
+  pathsOverlap,
+} from "../rules/paths.ts";
+import { bypassesGuards, type Exemption, exemptionsOf, type HostRule, type HostRules } from "../rules/rules.ts";
 import { testsDecidingAt } from "../verdict/verdict.ts";
-import { type Borrowed, canBorrowAll, copiesOf } from "./borrowed-filters.ts";
+import { type BorrowedFilters, canBorrowAll, copyGuards } from "./borrowed-filters.ts";
 import { gapsOfAuthentication, hasOtherAuthentication, openRulesBefore } from "./own-authentication.ts";
-import { backendPathsOf, type Reach, reachOf } from "./reach.ts";
+import { backendPathsOf, type RewriteReach, rewriteReachOf } from "./reach.ts";
 
 /** Each bypass costs Envoy a route or a test. Beyond this number, a rule only gets the warning. */
 export const maxBypasses = 64;
 
-export type Bypass = Remedy & {
-  readonly guarded: Rule;
+export type RewriteBypass = Remedy & {
+  readonly guarded: HostRule;
   /** The paths, as clients send them, that the bypass concerns. If undefined, the requests are served unchanged. */
-  readonly paths?: Reach["paths"];
+  readonly paths?: RewriteReach["paths"];
   /** The guards that ignore their exceptions for these paths, apart from the exceptions that are listed in each. */
   readonly enforced: readonly Guard[];
   /** The requests among these that the host already serves without the guards. The remedy spares them. */
@@ -41,13 +49,13 @@ type Remedy = {
   /** Set if ignoring exceptions is not enough. */
   readonly remedy?: "borrow" | "refuse";
   /** With `refuse`, these filters still serve the paths in the very form in which the guarded rule matches them. */
-  readonly borrowed?: Borrowed;
+  readonly borrowed?: BorrowedFilters;
   /** Set if the missing guards admit unauthenticated clients. */
   readonly isOpen?: boolean;
 };
 
 /** Returns a function for the bypasses of a rule, in the order of the guarded rules. */
-export function createBypassFinder(rules: Rules): (rewriting: Rule) => readonly Bypass[] {
+export function createBypassFinder(rules: HostRules): (rewriting: HostRule) => readonly RewriteBypass[] {
   const byDestination = Map.groupBy(
     rules.all
       .filter(({ guards }) => guards.possible.some(({ choosesClients }) => choosesClients))
@@ -56,15 +64,15 @@ export function createBypassFinder(rules: Rules): (rewriting: Rule) => readonly 
   );
   return (stated) => {
     if (pathChangeOf(stated.route) === undefined) return [];
-    const misled = misledGuardsOf(stated, rules);
+    const misled = guardsSeeingOldPath(stated, rules);
     const certain = stated.guards.certain?.filter(({ id }) => !misled.includes(id));
     const rewriting = { ...stated, guards: { ...stated.guards, certain } };
     return [...new Set(stated.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
       .toSorted((left, right) => left.index - right.index)
       .values()
-      .flatMap((guarded) => (bypasses(rewriting, guarded) ? bypassOf(rewriting, guarded, misled, rules) : []))
+      .flatMap((guarded) => (bypassesGuards(rewriting, guarded) ? bypassOf(rewriting, guarded, misled, rules) : []))
       .take(maxBypasses + 1)
-      .map((each, index): Bypass => (index < maxBypasses ? each : { guarded: each.guarded, enforced: [] }))
+      .map((each, index): RewriteBypass => (index < maxBypasses ? each : { guarded: each.guarded, enforced: [] }))
       .toArray()
       .map((each, index, all) => refusedBelowStricter(each, all.slice(index + 1)));
   };
@@ -76,7 +84,7 @@ const pathTestsOf = ({ filter }: Guard) => (filter ? testsDecidingAt(filter) : [
  * The policies for paths that run on a rule because its rewrite voids their exception. They see `/de/admin` in place of
  * `/admin`, so they count as lost.
  */
-function misledGuardsOf({ route, guards }: Rule, { host }: Rules): readonly Guard["id"][] {
+function guardsSeeingOldPath({ route, guards }: HostRule, { host }: HostRules): readonly Guard["id"][] {
   const voided = [...(host.filters ?? []), ...filtersOfRoute(route)].filter(({ except }) =>
     except?.some((entry) => isIgnoredOn(route, entry)),
   );
@@ -85,10 +93,15 @@ function misledGuardsOf({ route, guards }: Rule, { host }: Rules): readonly Guar
     .flatMap((guard) => (pathTestsOf(guard).length > 0 ? guard.id : []));
 }
 
-function bypassOf(rewriting: Rule, guarded: Rule, misled: readonly Guard["id"][], rules: Rules): readonly Bypass[] {
+function bypassOf(
+  rewriting: HostRule,
+  guarded: HostRule,
+  misled: readonly Guard["id"][],
+  rules: HostRules,
+): readonly RewriteBypass[] {
   const [own, other] = [rewriting.route, guarded.route];
   if (backendPathsOf(other) === undefined || deepEqual(own.origin, other.origin)) return [];
-  const reach = reachOf(own, other);
+  const reach = rewriteReachOf(own, other);
   const { kind, paths } = reach;
   if (kind === "none") return [];
   const isUnusual = needsUnusualRequest(rewriting, guarded, reach, rules);
@@ -101,20 +114,20 @@ function bypassOf(rewriting: Rule, guarded: Rule, misled: readonly Guard["id"][]
 
 /** Finds a remedy for each lost guard. Undefined if none is needed, or possible. */
 function closeBypass(
-  rewriting: Rule,
-  guarded: Rule,
-  kind: Reach["kind"],
+  rewriting: HostRule,
+  guarded: HostRule,
+  kind: RewriteReach["kind"],
   misled: readonly Guard["id"][],
-  rules: Rules,
+  rules: HostRules,
 ) {
   const [own, other, isKnown] = [rewriting.route, guarded.route, kind !== "unknown"];
   const isMisled = ({ id }: Guard) => misled.includes(id);
   const hasException = ({ filter }: Guard) =>
-    filtersAt(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin));
+    filtersDecidingOn(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin));
   const { excepted = [], lacked = [] } = Object.groupBy(lostClientGuards(rewriting.guards, guarded.guards), (guard) =>
     isMisled(guard) || hasException(guard) ? "excepted" : "lacked",
   );
-  const canCopy = (guard: Guard) => isKnown && copiesOf([guard], own, other) !== undefined;
+  const canCopy = (guard: Guard) => isKnown && copyGuards([guard], own, other) !== undefined;
   // If the rewrite reaches all of a guarded rule, exceptions.ts has left only the exceptions that name the rewritten
   // paths. Their author intends this.
   const needed = excepted.filter((guard) => isMisled(guard) || kind !== "whole" || other.match.method);
@@ -140,23 +153,23 @@ function closeBypass(
 
 /** `enforced` guards run on the rule as they are. The `lacked` ones must be borrowed, and the `copied` ones have copies. */
 function remedyOf(
-  rewriting: Rule,
-  guarded: Rule,
+  rewriting: HostRule,
+  guarded: HostRule,
   enforced: readonly Guard[],
   lacked: readonly Guard[],
   copied: readonly Guard[],
 ): Remedy | undefined {
   const [own, other] = [rewriting.route, guarded.route];
   const testsTheirPaths = ({ by, value }: ReturnType<typeof pathTestsOf>[number]) =>
-    [own, other].some(({ match }) => mayStartWith(match.path, literalOf({ kind: by, value })));
+    [own, other].some(({ match }) => mayStartWith(match.path, literalPrefixOf({ kind: by, value })));
   if (enforced.flatMap(pathTestsOf).some(testsTheirPaths)) return { remedy: "refuse" };
   if (lacked.length + copied.length === 0) return undefined;
   const isOpen = lacked.every((guard) => isLenient(guard, other));
   const borrowsAll = lacked.length > 0 && canBorrowAll(rewriting, guarded, lacked);
-  const added = borrowsAll ? copiesOf(copied, own, other) : isOpen && copiesOf([...lacked, ...copied], own, other);
+  const added = borrowsAll ? copyGuards(copied, own, other) : isOpen && copyGuards([...lacked, ...copied], own, other);
   if (!added) return { remedy: "refuse" };
   // The route for an exception of a fixed response has only the requests with its mark.
-  const remedy = other.skips?.some(gatesAnswer) ? "refuse" : "borrow";
+  const remedy = other.skips?.some(gatesDirectResponse) ? "refuse" : "borrow";
   return { remedy, isOpen, borrowed: { base: borrowsAll ? other : own, added } };
 }
 
@@ -164,29 +177,38 @@ function remedyOf(
  * A case-sensitive backend may treat `/admin/HELP` as a page of `/admin`. So the filters of `/admin/help` are not enough
  * if `/admin` has other guards. Two rules that differ only in headers or parameters have no such paths.
  */
-function refusedBelowStricter(bypass: Bypass, later: readonly Bypass[]): Bypass {
+function refusedBelowStricter(bypass: RewriteBypass, later: readonly RewriteBypass[]): RewriteBypass {
   const { borrowed, ...rest } = bypass;
-  const pathsOf = ({ guarded }: Bypass) => lower(backendPathsOf(guarded.route) ?? allPaths);
-  const targetOf = ({ guarded: { route } }: Bypass) => [route.match.path, route.match.method, pathChangeOf(route)];
-  const isStricter = (wider: Bypass) =>
+  const pathsOf = ({ guarded }: RewriteBypass) => lowerCaseMatch(backendPathsOf(guarded.route) ?? allPaths);
+  const targetOf = ({ guarded: { route } }: RewriteBypass) => [
+    route.match.path,
+    route.match.method,
+    pathChangeOf(route),
+  ];
+  const isStricter = (wider: RewriteBypass) =>
     !deepEqual(targetOf(wider), targetOf(bypass)) &&
-    overlap(pathsOf(wider), pathsOf(bypass)) &&
-    admitsOthers(bypass.guarded.guards, wider.guarded.guards);
+    pathsOverlap(pathsOf(wider), pathsOf(bypass)) &&
+    admitsMoreClients(bypass.guarded.guards, wider.guarded.guards);
   if (bypass.remedy !== "borrow" || !later.some(isStricter)) return bypass;
   return { ...rest, remedy: "refuse", ...(borrowed && bypass.isOpen && { borrowed }) };
 }
 
 /** Whether the bypass needs a method override, or a variant of a path whose usual form goes to an earlier rule. */
-function needsUnusualRequest(rewriting: Rule, guarded: Rule, { kind, paths }: Reach, { all }: Rules): boolean {
+function needsUnusualRequest(
+  rewriting: HostRule,
+  guarded: HostRule,
+  { kind, paths }: RewriteReach,
+  { all }: HostRules,
+): boolean {
   const { method } = guarded.route.match;
   if (method !== undefined && (rewriting.route.match.method ?? method) !== method) return true;
   if (kind !== "some" || paths === undefined) return false;
-  return all.slice(0, rewriting.index).some((each) => takesPath(each.route.match.path, paths.example));
+  return all.slice(0, rewriting.index).some((each) => matchesPath(each.route.match.path, paths.example));
 }
 
 /** The usual way to expose a part of a guarded application is a rule for that part. A broken rule has its own status. */
-const isIntended = ({ route }: Rule, { route: guarded }: Rule, kind: Reach["kind"]): boolean =>
-  isStandIn(guarded.action) ||
+const isIntended = ({ route }: HostRule, { route: guarded }: HostRule, kind: RewriteReach["kind"]): boolean =>
+  isSubstituteResponse(guarded.action) ||
   (kind === "part" &&
     !deepEqual(backendPathsOf(guarded), backendPathsOf(route)) &&
     (deepEqual(backendPathsOf(guarded), allPaths) || coversPaths(guarded.match.path, route.match.path)));

@@ -4,12 +4,12 @@ import { preflight } from "../../core/conditions/index.ts";
 import type { FilterException } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { effectOn, type Guard, isIgnoredOn, isLenient, lostClientGuards } from "../rules/guards.ts";
-import { bypasses, type Exemption, type Rule, type Rules } from "../rules/rules.ts";
-import { formatRange, isWide } from "../verdict/assumptions.ts";
+import { bypassesGuards, type Exemption, type HostRule, type HostRules } from "../rules/rules.ts";
+import { formatRange, isWideRange } from "../verdict/assumptions.ts";
 import { plainEffectsOf } from "../verdict/effects.ts";
 
 /** A fixed refusal, and a rule that fails closed, have no alternative. */
-export const hasOtherAuthentication = ({ guards: own }: Rule, { guards: other }: Rule): boolean =>
+export const hasOtherAuthentication = ({ guards: own }: HostRule, { guards: other }: HostRule): boolean =>
   own.isGuarded &&
   other.certain !== undefined &&
   own.possible.some(({ id, choosesClients }) => choosesClients && !other.possible.some((each) => each.id === id));
@@ -17,13 +17,13 @@ export const hasOtherAuthentication = ({ guards: own }: Rule, { guards: other }:
 const allowsPreflights = ({ filter }: Guard): boolean =>
   filter !== undefined && plainEffectsOf(filter).cases.some(({ shown }) => shown === preflight);
 
-const isForAnybody = ({ clients }: FilterException): boolean => clients?.map(formatRange).some(isWide) ?? true;
+const isForAnybody = ({ clients }: FilterException): boolean => clients?.map(formatRange).some(isWideRange) ?? true;
 
 /**
  * How to close the gaps that exceptions and CORS preflights leave in a rule's authentication, as far as the `lacked`
  * guards do not have them too. Undefined if one of its filters has no gap.
  */
-export function gapsOfAuthentication({ route, guards }: Rule, guarded: Rule, lacked: readonly Guard[]) {
+export function gapsOfAuthentication({ route, guards }: HostRule, guarded: HostRule, lacked: readonly Guard[]) {
   const own = (guards.certain ?? []).filter((guard) => guard.choosesClients && effectOn(route, guard) === "guards");
   const exceptionsOf = ({ filter }: Guard) =>
     (filter?.except ?? [])
@@ -43,8 +43,10 @@ export function gapsOfAuthentication({ route, guards }: Rule, guarded: Rule, lac
 }
 
 /** The rules before `guarded` that only turn some clients away. Their paths need no authentication. */
-export const openRulesBefore = (guarded: Rule, rewriting: Rule, { near }: Rules): readonly Exemption[] =>
+export const openRulesBefore = (guarded: HostRule, rewriting: HostRule, { near }: HostRules): readonly Exemption[] =>
   near(guarded)
-    .filter((each) => each.index < guarded.index && each.route.action.kind === "forward" && bypasses(rewriting, each))
+    .filter(
+      (each) => each.index < guarded.index && each.route.action.kind === "forward" && bypassesGuards(rewriting, each),
+    )
     .filter(({ guards, route }) => lostClientGuards(rewriting.guards, guards).every((each) => isLenient(each, route)))
     .map(({ route }) => ({ match: route.match, of: route }));

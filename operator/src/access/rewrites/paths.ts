@@ -7,7 +7,7 @@ import { inAnyCase, pathPattern, wholePathPattern } from "../../filters/index.ts
 import { withoutSlash as bare } from "../rules/paths.ts";
 
 /** Each rewritten path begins with `start`. */
-type Shape = { readonly start: string } & (
+type RewriteShape = { readonly start: string } & (
   | { readonly kind: "fixed" | "other" }
   /** The `start` replaces what the pattern `head` matches. */
   | { readonly kind: "keeps-rest"; readonly head: string }
@@ -16,7 +16,7 @@ type Shape = { readonly start: string } & (
 /** Recognizes a rewrite's regex that ends in a group like `(.*)`, inside the `^.*?(?:...).*$` that `translatePathRewrite` adds. */
 const withRest = /^\^\.\*\?\(\?:(?:\(\?i\))?(\^?)(.*)\(\/?\.[*+]\)\??\$?\)\.\*\$$/;
 
-function shapeOf(match: PathMatch, change: PathChange): Shape {
+function shapeOf(match: PathMatch, change: PathChange): RewriteShape {
   if (change.kind !== "regex")
     return change.kind === "prefix" && match.kind === "prefix"
       ? { kind: "keeps-rest", head: pathPattern(bare(match.value)), start: bare(change.value) }
@@ -42,7 +42,7 @@ function replacedStart({ kind, value }: PathMatch, change: PathChange & { kind: 
 }
 
 /** Whether we know exactly which paths a rewrite maps to which. Otherwise our results are over-approximations. */
-export const isExact = (match: PathMatch, change: PathChange): boolean =>
+export const isExactRewrite = (match: PathMatch, change: PathChange): boolean =>
   change.kind !== "regex" ||
   (shapeOf(match, change).kind === "keeps-rest" && replacedStart(match, change) !== undefined);
 
@@ -65,7 +65,7 @@ export type SentPaths =
 export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: PathChange): SentPaths {
   const shape = shapeOf(match, change);
   const base = bare(shape.start).toLowerCase();
-  const { literal, tail } = partsOf(target);
+  const { literal, tail } = splitLiteralPrefix(target);
   const wanted = literal.toLowerCase();
   if (target.kind === "prefix" && `${base}/`.startsWith(`${bare(wanted)}/`)) return { kind: "all" };
   if (!wanted.startsWith(base) && !base.startsWith(wanted)) return { kind: "none" };
@@ -87,7 +87,7 @@ export function pathsLeadingTo(target: PathMatch, match: PathMatch, change: Path
 }
 
 /** Splits a match into the literal prefix of its paths, and a pattern for the rest. */
-function partsOf({ kind, value }: PathMatch): { readonly literal: string; readonly tail: string } {
+function splitLiteralPrefix({ kind, value }: PathMatch): { readonly literal: string; readonly tail: string } {
   if (kind !== "regex") return { literal: value, tail: kind === "prefix" ? "(?:/.*)?" : "" };
   const pattern = regexTokens(value)
     .filter((token) => token !== "^")

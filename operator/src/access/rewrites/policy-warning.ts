@@ -4,8 +4,6 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import {
-  backendsOf,
-  checksOf,
   destinationsOf,
   filtersOfRoute,
   formatOrigin,
@@ -15,33 +13,41 @@ import {
   type PathMatch,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
 } from "../../core/ir/index.ts";
-import { deepEqual, remembering } from "../../core/lib/index.ts";
+import { deepEqual, memoize } from "../../core/lib/index.ts";
 import { replaceRegex } from "../../core/replay/index.ts";
-import { type FilterWarning, isEnvoyFilter, isReadable, type Passage } from "../../filters/index.ts";
-import { holds, testsIn } from "../../core/conditions/index.ts";
-import { literalOf, takesPath, withoutSlash as bare } from "../rules/paths.ts";
-import { passing } from "../verdict/rbac.ts";
+import { type FilterPassage, type FilterWarning, isEnvoyFilter, isReadable } from "../../filters/index.ts";
+import { holdsForSample, testsIn } from "../../core/conditions/index.ts";
+import { literalPrefixOf, matchesPath, withoutSlash as bare } from "../rules/paths.ts";
+import { allowedRequests } from "../verdict/rbac.ts";
 import { routesServedOn } from "./routes.ts";
 
 /** The most paths of a filter that are tried for each rule. */
 const maxPaths = 32;
 
-const policiesOf = remembering((bytes: Uint8Array) => {
+const policiesOf = memoize((bytes: Uint8Array) => {
   const { action, policies: named = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
   const policies = Object.values(action === RBAC_Action.LOG ? {} : named).map((policy) => ({
     principals: policy.principals,
-    when: passing({ action: RBAC_Action.ALLOW, policies: { policy } }, "someone", { isSecret: false, isByPath: true }),
+    when: allowedRequests({ action: RBAC_Action.ALLOW, policies: { policy } }, "someone", {
+      isSecret: false,
+      isByPath: true,
+    }),
   }));
   const paths = policies
     .flatMap(({ when }) => testsIn(when))
-    .map(({ by, value }) => literalOf({ kind: by, value }).replace(/^\/?/, "/"));
+    .map(({ by, value }) => literalPrefixOf({ kind: by, value }).replace(/^\/?/, "/"));
   return { denies: action === RBAC_Action.DENY, policies, paths: [...new Set(paths)].slice(0, maxPaths) };
 });
 
-export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Passage): FilterWarning | undefined {
+export function warnOfRewrittenPath(
+  filter: RequestFilter,
+  { host, route, lists }: FilterPassage,
+): FilterWarning | undefined {
   const change = pathChangeOf(route);
-  const isOfService = backendsOf(route).flatMap(checksOf).includes(filter);
+  const isOfService = routeBackendsOf(route).flatMap(serviceChecksOf).includes(filter);
   if (change === undefined) return undefined;
   if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
     return undefined;
@@ -49,7 +55,7 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   if (paths.length === 0) return undefined;
 
   const clientsAt = (path: string) =>
-    policies.flatMap(({ when, principals }) => (holds(when, new Map([["path", [path]]])) ? [principals] : []));
+    policies.flatMap(({ when, principals }) => (holdsForSample(when, new Map([["path", [path]]])) ? [principals] : []));
   function admitsMore(sent: string, received: string): boolean {
     const [wider, narrower] = denies ? [clientsAt(received), clientsAt(sent)] : [clientsAt(sent), clientsAt(received)];
     return wider.some(
@@ -57,8 +63,10 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
         !narrower.some((other) => other.some(({ identifier }) => identifier.case === "any") || deepEqual(own, other)),
     );
   }
-  const takerOf = (path: string) =>
-    host.routes.find((each) => (each === route || matchesByPathAlone(each.match)) && takesPath(each.match.path, path));
+  const matchedRuleOf = (path: string) =>
+    host.routes.find(
+      (each) => (each === route || matchesByPathAlone(each.match)) && matchesPath(each.match.path, path),
+    );
   // Unless it targets a Service, a policy names paths of the host, which may belong to another backend.
   const isSamePage = (other: Route | undefined) =>
     other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
@@ -72,8 +80,8 @@ export function warnOfRewrite(filter: RequestFilter, { host, route, lists }: Pas
   const found = rewritesOf(route.match.path, change, paths).find(
     ([sent, received]) =>
       admitsMore(sent, received) &&
-      takerOf(sent) === route &&
-      (isOfService || (isSamePage(takerOf(received)) && isMeantFor(takerOf(received)))),
+      matchedRuleOf(sent) === route &&
+      (isOfService || (isSamePage(matchedRuleOf(received)) && isMeantFor(matchedRuleOf(received)))),
   );
   // The rule may run a second copy of the policy, for the rewritten paths.
   const hasCopy = ({ name, extensions }: Route) =>
@@ -96,9 +104,10 @@ function rewritesOf(
   change: PathChange,
   targets: readonly string[],
 ): readonly (readonly [string, string])[] {
-  const matched = literalOf(match);
+  const matched = literalPrefixOf(match);
   if (change.kind === "fullPath") return [matched, `${bare(matched)}/x`].map((sent) => [sent, change.value]);
-  const start = change.kind === "regex" ? literalOf({ kind: "regex", value: change.pattern }) || matched : matched;
+  const start =
+    change.kind === "regex" ? literalPrefixOf({ kind: "regex", value: change.pattern }) || matched : matched;
   const replacement = bare(change.kind === "regex" ? change.substitution.replace(/\\.*/, "") : change.value);
   // A target below the matched prefix is probably written as clients send it.
   const ofBackend = targets.filter(

@@ -2,13 +2,20 @@
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../../core/ir/index.ts";
 import { deepEqual, parseRegex } from "../../core/lib/index.ts";
 import { ignoringParameters, inAnyCase, isUnambiguousPath, pathInAnyCase, pathPattern } from "../../filters/index.ts";
-import { all, type Condition, conditionOfPath, not, plainSpace, tryFindRequest } from "../../core/conditions/index.ts";
-import { coversPaths, literalOf, lower, overlap, withoutSlash } from "../rules/paths.ts";
-import { isExact, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
+import {
+  all,
+  conditionOfPath,
+  hostRequestSpace,
+  not,
+  type RequestCondition,
+  tryFindRequest,
+} from "../../core/conditions/index.ts";
+import { coversPaths, literalPrefixOf, lowerCaseMatch, pathsOverlap, withoutSlash } from "../rules/paths.ts";
+import { isExactRewrite, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
 
 export const backendPathsOf = (route: Route) => pathsAtBackend(route.match.path, pathChangeOf(route));
 
-export type Reach = {
+export type RewriteReach = {
   /**
    * Which paths of a guarded `/api` a rule reaches:
    * - `some`: it rewrites to `/`, so some of its requests get there.
@@ -21,7 +28,7 @@ export type Reach = {
   readonly paths?: { readonly pattern: string; readonly usual: PathMatch; readonly example: string } | undefined;
 };
 
-export function reachOf(own: Route, guarded: Route): Reach {
+export function rewriteReachOf(own: Route, guarded: Route): RewriteReach {
   const [{ path }, change, result, target] = [
     own.match,
     pathChangeOf(own),
@@ -33,32 +40,33 @@ export function reachOf(own: Route, guarded: Route): Reach {
   // Envoy does not normalize a rewritten path, so a backend may read `/public/..` as `/`.
   const [start = ""] = change.kind === "regex" ? change.substitution.split("\\") : [change.value];
   if (target === undefined || !isUnambiguousPath(start)) return { kind: "unknown" };
-  const reach = lower(result ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" });
-  if (isExact(path, change) && !overlap(reach, lower(target))) return { kind: "none" };
+  const reach = lowerCaseMatch(result ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" });
+  if (isExactRewrite(path, change) && !pathsOverlap(reach, lowerCaseMatch(target))) return { kind: "none" };
   const reached = reachOfPaths(target, path, change);
   if (reached.kind === "unknown" && target.kind === "regex") return intoRegex(target, path, change);
-  if (reached.kind !== "part" && !coversPaths(lower(target), reach)) return reached;
-  if (reach.kind !== "prefix" || !coversPaths(reach, lower(target))) return { kind: "part" };
+  if (reached.kind !== "part" && !coversPaths(lowerCaseMatch(target), reach)) return reached;
+  if (reach.kind !== "prefix" || !coversPaths(reach, lowerCaseMatch(target))) return { kind: "part" };
   const paths = { pattern: ".*", usual: path, example: path.value };
   return result && path.kind === "prefix" ? { kind: "whole", paths } : { kind: "unknown" };
 }
 
-export function reachOfPaths(target: PathMatch, path: PathMatch, change: PathChange): Reach {
+export function reachOfPaths(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
   const sent = pathsLeadingTo(target, path, change);
   if (sent.kind !== "some") return { kind: sent.kind === "all" ? "part" : sent.kind };
   const pattern = ignoringParameters(inAnyCase(sent.pattern));
-  const rest = literalOf(target).slice(pathsAtBackend(path, change)?.value.length);
-  const example = withoutSlash(`${literalOf(path)}/${rest}`.replaceAll(/\/+/g, "/")) || "/";
+  const rest = literalPrefixOf(target).slice(pathsAtBackend(path, change)?.value.length);
+  const example = withoutSlash(`${literalPrefixOf(path)}/${rest}`.replaceAll(/\/+/g, "/")) || "/";
   const usual = { ...target, value: target.kind === "regex" ? sent.pattern : example };
   return pattern ? { kind: "some", paths: { pattern, usual, example } } : { kind: "unknown" };
 }
 
 /** The text of a regex such as `/(api|dav)/.*` does not show what it matches below `/api/hooks`, so we search. */
-function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): Reach {
+function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
   const result = pathsAtBackend(path, change);
-  if (!result || !isExact(path, change) || parseRegex(target.value).kind === "invalid") return { kind: "unknown" };
-  const [space, guarded] = [plainSpace(100_000), conditionOfPath(pathInAnyCase(target))];
-  const isEmpty = (...parts: readonly Condition[]) =>
+  if (!result || !isExactRewrite(path, change) || parseRegex(target.value).kind === "invalid")
+    return { kind: "unknown" };
+  const [space, guarded] = [hostRequestSpace(100_000), conditionOfPath(pathInAnyCase(target))];
+  const isEmpty = (...parts: readonly RequestCondition[]) =>
     tryFindRequest(all([conditionOfPath(result), ...parts]), space) === "none";
   if (isEmpty(guarded)) return { kind: "none" };
   if (isEmpty(not(guarded))) return { kind: "part" };

@@ -1,9 +1,9 @@
 // Turns the remedies of bypasses.ts into routes, or into tests for a guard's exceptions.
 import {
-  type ExceptedDetour,
+  appliesToRule,
+  type ExceptionBypass,
   type FilterException,
   hasValueConditions,
-  holdsFor,
   maxRegexProgramSize,
   pathChangeOf,
   type RequestFilter,
@@ -12,34 +12,34 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, regexProblem } from "../../core/lib/index.ts";
 import {
-  gatesAnswer,
+  dotSegmentPath,
+  gatesDirectResponse,
   hostWideGateOf,
   ignoringParameters,
-  leavingPrefix,
-  markOf,
+  skipMarkOfFilter,
   unambiguousPath,
 } from "../../filters/index.ts";
 import {
-  headersDecidingIn,
-  namingMethod,
+  headersToRemoveFor,
+  methodOverridePattern,
   refuseUncheckedOverrides,
   withEachOverride,
   withoutHeaders,
 } from "../override-headers.ts";
 import {
-  alsoMatching,
   pathMatches,
+  plainRoute,
   type PlannedRoute,
-  requiring,
-  unchanged,
+  withHeaderTests,
+  withMatchConditions,
   withoutOverride,
   withQuery,
 } from "../planned-route.ts";
-import { allPaths, coversPaths, overlap } from "../rules/paths.ts";
-import { type Exemption, type Rule, rulesOf } from "../rules/rules.ts";
-import { withBorrowed } from "./borrowed-filters.ts";
-import { type Bypass, createBypassFinder, maxBypasses } from "./bypasses.ts";
-import { isExact, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
+import { allPaths, coversPaths, pathsOverlap } from "../rules/paths.ts";
+import { type Exemption, type HostRule, hostRulesOf } from "../rules/rules.ts";
+import { withBorrowedFilters } from "./borrowed-filters.ts";
+import { createBypassFinder, maxBypasses, type RewriteBypass } from "./bypasses.ts";
+import { isExactRewrite, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
 import { backendPathsOf, reachOfPaths } from "./reach.ts";
 
 const refused = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "guarded-rewrite" });
@@ -54,8 +54,8 @@ const preflightTests = [
 /** The routes that precede a route of a rewriting rule: for each bypass its exemptions, and then its remedy. */
 export function routesOfBypasses(
   planned: PlannedRoute,
-  rewriting: Rule,
-  all: readonly Bypass[],
+  rewriting: HostRule,
+  all: readonly RewriteBypass[],
   maxExemptions: number,
 ) {
   return all.flatMap((bypass): readonly PlannedRoute[] => {
@@ -64,7 +64,9 @@ export function routesOfBypasses(
     const isAsWritten = planned.headerTests.length === 0 && deepEqual(planned.route.match, rewriting.route.match);
     const start = { ...planned, shown: isAsWritten ? paths?.usual : undefined };
     const { exempt, guarded } = splitRoute(start, rewriting.route, bypass, Math.ceil(maxExemptions / all.length));
-    const preflights = refusesPreflights ? guarded.map((each) => requiring(unshown(each), ...preflightTests)) : [];
+    const preflights = refusesPreflights
+      ? guarded.map((each) => withHeaderTests(unshown(each), ...preflightTests))
+      : [];
     const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? unshown(each) : each)) : [];
     return [
       ...exempt,
@@ -76,18 +78,18 @@ export function routesOfBypasses(
 }
 
 /** The requests of `planned` whose rewrite reaches the guarded rule, and those of them that are exempt from its guards. */
-function splitRoute(planned: PlannedRoute, own: Route, bypass: Bypass, maxExemptions: number) {
+function splitRoute(planned: PlannedRoute, own: Route, bypass: RewriteBypass, maxExemptions: number) {
   const [{ paths, exemptions: stated = [] }, change] = [bypass, pathChangeOf(own)];
   if (paths === undefined || change === undefined) return { exempt: [], guarded: [] };
   const { marks: _marks, method, ...match } = bypass.guarded.route.match;
-  const exemptions = (isExact(own.match.path, change) ? stated : [])
+  const exemptions = (isExactRewrite(own.match.path, change) ? stated : [])
     .flatMap((each) => (each.of ? withoutForeignMarks(each, own) : withMarksOf(bypass.guarded.route, each, own)))
     .slice(0, maxExemptions);
-  const guarded = alsoMatching(requiring(planned, pathMatches(paths.pattern)), match).flatMap((each) =>
+  const guarded = withMatchConditions(withHeaderTests(planned, pathMatches(paths.pattern)), match).flatMap((each) =>
     method
       ? [
-          ...alsoMatching(each, { ...match, method, headers: [], queryParams: [] }),
-          ...withEachOverride(unshown(each), namingMethod(method)),
+          ...withMatchConditions(each, { ...match, method, headers: [], queryParams: [] }),
+          ...withEachOverride(unshown(each), methodOverridePattern(method)),
         ]
       : each,
   );
@@ -98,22 +100,26 @@ function splitRoute(planned: PlannedRoute, own: Route, bypass: Bypass, maxExempt
 }
 
 /** The routes that serve some guarded requests with borrowed filters. */
-function borrowingRoutes(planned: PlannedRoute, own: Route, { remedy, borrowed, guarded: { route: other } }: Bypass) {
+function borrowingRoutes(
+  planned: PlannedRoute,
+  own: Route,
+  { remedy, borrowed, guarded: { route: other } }: RewriteBypass,
+) {
   if (borrowed === undefined) return [];
   const asMatched = withMarksOf(other, { match: { ...other.match, headers: [], queryParams: [], marks: [] } }, own);
   const served = remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowedTo(each, planned, own, other));
   return served.flatMap((each): readonly PlannedRoute[] => [
     ...refuseUncheckedOverrides(unshown(each), borrowed.added),
     withoutHeaders(
-      { ...each, route: withBorrowed(each.route, other, borrowed), hasBorrowed: true },
-      headersDecidingIn(borrowed.added),
+      { ...each, route: withBorrowedFilters(each.route, other, borrowed), hasBorrowed: true },
+      headersToRemoveFor(borrowed.added),
     ),
   ]);
 }
 
 /** The route for an exception of a fixed response has only the requests with its marks, and so have its subsets. */
 const withMarksOf = (guarded: Route, subset: Exemption, own: Route): readonly Exemption[] =>
-  guarded.skips?.some(gatesAnswer)
+  guarded.skips?.some(gatesDirectResponse)
     ? withoutForeignMarks({ match: guarded.match, of: guarded }, own).map(({ match: { marks = [] } }) => ({
         match: { ...subset.match, marks },
       }))
@@ -127,15 +133,18 @@ function withoutForeignMarks(exemption: Exemption, own: Route): readonly Exempti
   const { of, match } = exemption;
   if (of?.skips === undefined) return [exemption];
   const applies = (entry: FilterException, route: Route) =>
-    holdsFor(entry, route.origin) && overlap(entry.path, route.match.path);
+    appliesToRule(entry, route.origin) && pathsOverlap(entry.path, route.match.path);
   // An exception sees the path before the rewrite. Its author can mean that only on a rule that has the filter.
   const isForeign = (entry: FilterException, gate: RequestFilter) =>
     !applies(entry, of) || (entry.path && !own.skips?.some(({ origin }) => deepEqual(origin, gate.origin)));
   const gates = of.skips
-    .filter((gate) => gatesAnswer(gate) && gate.except?.some((entry) => applies(entry, own) && isForeign(entry, gate)))
+    .filter(
+      (gate) =>
+        gatesDirectResponse(gate) && gate.except?.some((entry) => applies(entry, own) && isForeign(entry, gate)),
+    )
     .map(hostWideGateOf);
   if (!gates.every((gate) => gate !== undefined)) return [];
-  return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(markOf)] } }];
+  return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(skipMarkOfFilter)] } }];
 }
 
 /** The paths that the backend gets for the requests of an exemption. Undefined if we cannot tell. */
@@ -156,14 +165,17 @@ function narrowedTo(exemption: Exemption, planned: PlannedRoute, own: Route, gua
   const paths = sent.kind === "some" ? sent.pattern : ".*";
   const pattern = target.kind === "regex" ? ignoringParameters(paths) : withQuery(paths);
   if (pattern === undefined) return [];
-  const isPlain = target.kind === "regex" ? pathMatches(unambiguousPath) : pathMatches(leavingPrefix, true);
+  const isPlain = target.kind === "regex" ? pathMatches(unambiguousPath) : pathMatches(dotSegmentPath, true);
   const overrides = match.method === undefined ? [] : withoutOverride();
   const shown = planned.shown && (reachOfPaths(target, own.match.path, change).paths?.usual ?? planned.shown);
-  return alsoMatching(requiring({ ...planned, shown }, pathMatches(pattern), isPlain, ...overrides), match);
+  return withMatchConditions(
+    withHeaderTests({ ...planned, shown }, pathMatches(pattern), isPlain, ...overrides),
+    match,
+  );
 }
 
 /** The requests of a bypass, in a form that an exception can test. If an exemption has no such form, the guard runs. */
-export function excludedRequestsOf({ index, route }: Rule, bypass: Bypass): readonly ExceptedDetour[] {
+export function excludedRequestsOf({ index, route }: HostRule, bypass: RewriteBypass): readonly ExceptionBypass[] {
   const {
     paths,
     guarded: {
@@ -172,7 +184,10 @@ export function excludedRequestsOf({ index, route }: Rule, bypass: Bypass): read
       },
     },
   } = bypass;
-  const anyRequest = unchanged({ index, route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } } });
+  const anyRequest = plainRoute({
+    index,
+    route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } },
+  });
   const parts = splitRoute({ ...anyRequest, shown: paths?.usual }, route, bypass, maxBypasses / 4);
   const testsOf = (routes: readonly PlannedRoute[]) =>
     routes
@@ -193,12 +208,12 @@ export function excludedRequestsOf({ index, route }: Rule, bypass: Bypass): read
 /** The routes of a host, and their copies with borrowed filters. Each Envoy route is named after one of them. */
 export function routesServedOn(host: VirtualHost): readonly Route[] {
   if (!host.routes.some(pathChangeOf)) return host.routes;
-  const rules = rulesOf(host);
+  const rules = hostRulesOf(host);
   const bypassesOf = createBypassFinder(rules);
   return rules.all.flatMap((rule) => [
     rule.route,
     ...bypassesOf(rule).flatMap(({ guarded, borrowed }) =>
-      borrowed ? withBorrowed(rule.route, guarded.route, borrowed) : [],
+      borrowed ? withBorrowedFilters(rule.route, guarded.route, borrowed) : [],
     ),
   ]);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { configurationOf, type Route } from "../../core/ir/index.ts";
-import { createGuards, satisfies } from "./guards.ts";
+import { createGuards, hasAllGuards } from "./guards.ts";
 
 const origin = { kind: "HTTPRoute", namespace: "a", name: "app" };
 
@@ -18,7 +18,7 @@ describe("a route's own configuration of a module", () => {
     const routes = ["strict", "strict", "lax", undefined].map(configuring);
     const guardsOf = createGuards({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
     assert.deepEqual(
-      routes.map((route) => satisfies(guardsOf(route), guardsOf(configuring("strict")))),
+      routes.map((route) => hasAllGuards(guardsOf(route), guardsOf(configuring("strict")))),
       [true, true, false, false],
     );
   });

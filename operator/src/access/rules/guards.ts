@@ -10,10 +10,18 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { choosesClients, isEnvoyFilter, isOf, knownFilters, lua, shortNameOf, traitsOf } from "../../filters/index.ts";
-import { circumstancesOf } from "../verdict/effects.ts";
-import { coversPaths, lower, overlap } from "./paths.ts";
-import { weakestEffect, whoPasses } from "../verdict/verdict.ts";
+import {
+  choosesClients,
+  isEnvoyFilter,
+  isFilterOf,
+  knownFilters,
+  lua,
+  shortNameOf,
+  traitsOf,
+} from "../../filters/index.ts";
+import { guardContextOf } from "../verdict/effects.ts";
+import { coversPaths, lowerCaseMatch, pathsOverlap } from "./paths.ts";
+import { backendVerdictsOf, weakestEffect } from "../verdict/verdict.ts";
 
 export type Guard = {
   /** A body limit in bytes, or a string that identifies equal guards. */
@@ -28,7 +36,7 @@ export type Guard = {
 };
 
 /** Everything that a route has in order to reject or throttle requests. */
-export type Guards = {
+export type RouteGuards = {
   /** The guards that some of a route's requests pass. */
   readonly possible: readonly Guard[];
   /** The guards that all of a route's requests pass. Undefined if it lets no request through. */
@@ -39,18 +47,19 @@ export type Guards = {
 
 /** The guards of the second route that a request bypasses by matching the first. */
 export const lostGuards = (
-  { certain: given }: Guards,
-  { possible: wanted }: Pick<Guards, "possible">,
+  { certain: given }: RouteGuards,
+  { possible: wanted }: Pick<RouteGuards, "possible">,
 ): readonly Guard[] => (given === undefined ? [] : wanted.filter((guard) => !enforces(given, guard)));
 
-export const satisfies = (own: Guards, other: Pick<Guards, "possible">): boolean => lostGuards(own, other).length === 0;
+export const hasAllGuards = (own: RouteGuards, other: Pick<RouteGuards, "possible">): boolean =>
+  lostGuards(own, other).length === 0;
 
 /** The lost guards that decide who gets through, as opposed to limits. */
-export const lostClientGuards = (own: Guards, other: Pick<Guards, "possible">): readonly Guard[] =>
+export const lostClientGuards = (own: RouteGuards, other: Pick<RouteGuards, "possible">): readonly Guard[] =>
   lostGuards(own, other).filter(({ choosesClients: chooses }) => chooses);
 
 /** Whether a client whom the second route refuses may get through the first. */
-export const admitsOthers = (own: Guards, other: Pick<Guards, "possible">): boolean =>
+export const admitsMoreClients = (own: RouteGuards, other: Pick<RouteGuards, "possible">): boolean =>
   lostClientGuards(own, other).length > 0;
 
 const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
@@ -59,27 +68,27 @@ const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
       (typeof id === "number" && typeof wanted.id === "number" ? id <= wanted.id : id === wanted.id) &&
       except.every(
         (entry) =>
-          (entry.path && !(wanted.path && overlap(lower(entry.path), lower(wanted.path)))) ||
+          (entry.path && !(wanted.path && pathsOverlap(lowerCaseMatch(entry.path), lowerCaseMatch(wanted.path)))) ||
           wanted.except.some((other) => deepEqual(entry, other)),
       ),
   );
 
-const open: Guards = { possible: [], certain: [], isGuarded: false };
+const open: RouteGuards = { possible: [], certain: [], isGuarded: false };
 
 /** A route may return only errors because its guard is invalid. A `directResponse` also blocks clients. */
-const closed: Guards = {
+const closed: RouteGuards = {
   possible: [{ id: "closed", except: [], choosesClients: true }],
   certain: undefined,
   isGuarded: true,
 };
 
 /** Returns a function for the guards of a host's route, without the listener's guards that apply to all its routes. */
-export function createGuards({ routes, filters: ofListener = [] }: VirtualHost): (route: Route) => Guards {
+export function createGuards({ routes, filters: ofListener = [] }: VirtualHost): (route: Route) => RouteGuards {
   const filters = ofListener.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
   const withEachOverride = [
     ...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension))),
   ];
-  const context = { filters, besides: () => [], circumstancesOf: () => circumstancesOf(undefined, {}) };
+  const context = { filters, besides: () => [], circumstancesOf: () => guardContextOf(undefined, {}) };
   return (route) => {
     if (isClosed(route.action)) return closed;
     if (filters.length + withEachOverride.length === 0 && !mayHaveGuards(route)) return open;
@@ -88,7 +97,7 @@ export function createGuards({ routes, filters: ofListener = [] }: VirtualHost):
       const override = route.overrides?.find(({ extension }) => extension === name);
       return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
     });
-    const verdicts = whoPasses(route, context);
+    const verdicts = backendVerdictsOf(route, context);
     const perBackend = verdicts.map(({ passed }) => [
       ...ofModules,
       ...passed.flatMap(({ filter, effect }) =>
@@ -110,7 +119,7 @@ const isOpenOn = ({ match }: Route, { except }: Guard): boolean =>
 
 /** A script refuses a request by a response of its own, by an error, or by replacing the status. */
 export const onlyChanges = (filter: RequestFilter): boolean =>
-  isOf(lua, filter) && !/\b(?:respond|error|assert)\b|(?<!:get\(["']):status/.test(filter.config.inlineCode);
+  isFilterOf(lua, filter) && !/\b(?:respond|error|assert)\b|(?<!:get\(["']):status/.test(filter.config.inlineCode);
 
 export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatch): readonly Guard[] {
   const traits = traitsOf(filter);
@@ -129,11 +138,11 @@ export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatc
 export const isPolicy = ({ filter }: Guard): boolean => filter !== undefined && shortNameOf(filter.filter) === "rbac";
 
 export const effectOn = (route: Route, { filter }: Guard) =>
-  filter ? weakestEffect(filter, route, circumstancesOf(undefined, {})).effect : "guards";
+  filter ? weakestEffect(filter, route, guardContextOf(undefined, {})).effect : "guards";
 
 /** Whether a guard leaves its route open to unauthenticated clients, as a deny list or a script for responses does. */
 export const isLenient = (guard: Guard, route: Route): boolean =>
-  guard.filter && isOf(lua, guard.filter)
+  guard.filter && isFilterOf(lua, guard.filter)
     ? !guard.filter.config.inlineCode.includes("envoy_on_request")
     : ["restricts", "skipped"].includes(effectOn(route, guard));
 

@@ -1,14 +1,14 @@
 // How the paths of two matches relate, as far as their text shows without a search.
 import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../../core/ir/index.ts";
 import { deepEqual, literalPrefix } from "../../core/lib/index.ts";
-import { accepts, conditionOfPath } from "../../core/conditions/index.ts";
+import { acceptsValue, conditionOfPath } from "../../core/conditions/index.ts";
 
 export const allPaths: PathMatch = { kind: "prefix", value: "/" };
 
 export const withoutSlash = (prefix: string): string => prefix.replace(/\/$/, "");
 
 /** Rules and backends may match paths case-insensitively. */
-export const lower = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
+export const lowerCaseMatch = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
 
 /** Whether `outer` is sure to match all paths that `inner` matches. */
 export function coversPaths(outer: PathMatch, inner: PathMatch): boolean {
@@ -16,32 +16,32 @@ export function coversPaths(outer: PathMatch, inner: PathMatch): boolean {
   return outer.value === "/" || (inner.kind !== "regex" && `${inner.value}/`.startsWith(`${outer.value}/`));
 }
 
-export const takesPath = (match: PathMatch, path: string): boolean => accepts(conditionOfPath(match), path);
+export const matchesPath = (match: PathMatch, path: string): boolean => acceptsValue(conditionOfPath(match), path);
 
 /** Whether a match is sure to match all requests for these paths. */
-export const takesAll = (match: RouteMatch, paths: PathMatch = allPaths): boolean =>
+export const matchesAllRequests = (match: RouteMatch, paths: PathMatch = allPaths): boolean =>
   matchesByPathAlone(match) && coversPaths(match.path, paths);
 
 /** Whether some path may match both. */
-export const overlap = (left: PathMatch | undefined, right: PathMatch): boolean =>
+export const pathsOverlap = (left: PathMatch | undefined, right: PathMatch): boolean =>
   left === undefined ||
   [left.kind, right.kind].includes("regex") ||
   coversPaths(left, right) ||
   coversPaths(right, left);
 
 /** The literal prefix of a match's paths, in the case in which it is written. */
-export const literalOf = ({ kind, value }: { readonly kind: string; readonly value: string }): string =>
+export const literalPrefixOf = ({ kind, value }: { readonly kind: string; readonly value: string }): string =>
   kind === "regex" ? literalPrefix(value.replace("(?i)", "")) : value;
 
 /** Whether a path of this match may start with `text`, case-insensitively. No path of the prefix `/de` starts with `/debug`. */
 export function mayStartWith(match: PathMatch, text: string): boolean {
-  const [literal, start] = [literalOf(match).toLowerCase(), text.toLowerCase()];
+  const [literal, start] = [literalPrefixOf(match).toLowerCase(), text.toLowerCase()];
   if (!start.startsWith(literal)) return literal.startsWith(start);
   return match.kind === "regex" || literal.endsWith("/") || !/^[\w-]/.test(start.slice(literal.length));
 }
 
 /** The common prefix of all paths of a match, after a slash is appended to each. */
-export const startOf = ({ kind, value }: PathMatch): string =>
+export const commonPathPrefix = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;
 
 /**

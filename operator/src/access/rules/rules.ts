@@ -1,28 +1,35 @@
 // The rules of a host with their guards and backends. A backend may interpret a request in several ways. The request
-// must pass the guards of each interpretation, and no others. `bypasses` says whether an interpretation matters:
+// must pass the guards of each interpretation, and no others. `bypassesGuards` says whether an interpretation matters:
 // docs/reference/protections.md
 import {
-  backendsOf,
   destinationsOf,
   type FilterException,
   gatewayOf,
-  isStandIn,
+  isSubstituteResponse,
   namespaceOfDestination,
   type Route,
+  routeBackendsOf,
   type RouteMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
-import { coversPaths, indexByStart, lower, overlap, startOf, takesAll } from "./paths.ts";
-import { admitsOthers, createGuards, type Guards, lostGuards } from "./guards.ts";
+import {
+  commonPathPrefix,
+  coversPaths,
+  indexByStart,
+  lowerCaseMatch,
+  matchesAllRequests,
+  pathsOverlap,
+} from "./paths.ts";
+import { admitsMoreClients, createGuards, lostGuards, type RouteGuards } from "./guards.ts";
 
-export type Rule = {
+export type HostRule = {
   readonly route: Route;
   /** Its position on the host. The rule with the lowest one wins. */
   readonly index: number;
   /** The literal text with which all its paths start. */
   readonly start: string;
-  readonly guards: Guards;
+  readonly guards: RouteGuards;
   /** The backends that the rule's guards protect. */
   readonly destinations: readonly string[];
   /**
@@ -32,14 +39,14 @@ export type Rule = {
   readonly named: readonly string[];
 };
 
-export type Rules = {
+export type HostRules = {
   readonly host: VirtualHost;
-  readonly all: readonly Rule[];
+  readonly all: readonly HostRule[];
   /** The rules that may share a path with this one, itself included, in their order. */
-  readonly near: (rule: Rule) => readonly Rule[];
+  readonly near: (rule: HostRule) => readonly HostRule[];
 };
 
-export function rulesOf(host: VirtualHost): Rules {
+export function hostRulesOf(host: VirtualHost): HostRules {
   const guardsOf = createGuards(host);
   const all = host.routes.map((route, index) => {
     // The callback and logout paths of an OIDC filter do not correspond to any path of a backend.
@@ -54,26 +61,26 @@ export function rulesOf(host: VirtualHost): Rules {
         later.filter(({ origin }) => origin.namespace === route.origin.namespace),
         host,
       );
-    return { route, index, start: startOf(route.match.path), guards: guardsOf(route), destinations, named };
+    return { route, index, start: commonPathPrefix(route.match.path), guards: guardsOf(route), destinations, named };
   });
-  let near: Rules["near"] | undefined;
+  let near: HostRules["near"] | undefined;
   return { host, all, near: (rule) => (near ??= indexByStart(all))(rule) };
 }
 
 const isRefusal = ({ action }: Route): boolean =>
-  action.kind === "respond" && (isStandIn(action) || [401, 403, 404].includes(action.status));
+  action.kind === "respond" && (isSubstituteResponse(action) || [401, 403, 404].includes(action.status));
 
 /**
  * A fixed 401, 403 or 404, or a rule that fails closed, counts as a guard of the backends that would otherwise get its
  * paths, unless they are another team's.
  */
 function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
-  const later = routes.filter((each) => overlap(lower(each.match.path), lower(match.path)));
+  const later = routes.filter((each) => pathsOverlap(lowerCaseMatch(each.match.path), lowerCaseMatch(match.path)));
   // A rule for all these paths hides only the later rules of its own namespace, so that no neighbour can lift the guard.
   const reached = Map.groupBy(later, (each) => each.origin.namespace)
     .values()
     .flatMap((own) => {
-      const end = own.findIndex((each) => each.action.kind === "forward" && takesAll(each.match, match.path));
+      const end = own.findIndex((each) => each.action.kind === "forward" && matchesAllRequests(each.match, match.path));
       return own.slice(0, end + 1 || undefined);
     });
   const owners = (route: Route, destination: string) => [
@@ -86,13 +93,13 @@ function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }
     .toArray();
 }
 
-export const newHostOf = ({ route }: Pick<Rule, "route">): string | undefined =>
-  route.action.kind === "forward" ? (backendsOf(route)[0]?.hostRewrite ?? route.action.rewrite?.host) : undefined;
+export const newHostOf = ({ route }: Pick<HostRule, "route">): string | undefined =>
+  route.action.kind === "forward" ? (routeBackendsOf(route)[0]?.hostRewrite ?? route.action.rewrite?.host) : undefined;
 
 /** Whether `matched` forwards to a backend of `guarded`. With `sharesPods`, the Services of one owner count as one. */
 export function sharesBackend(
-  matched: Pick<Rule, "route" | "destinations">,
-  guarded: Rule,
+  matched: Pick<HostRule, "route" | "destinations">,
+  guarded: HostRule,
   sharesPods = false,
 ): boolean {
   const [one, other] = [newHostOf(matched), newHostOf(guarded)];
@@ -107,14 +114,14 @@ export function sharesBackend(
 }
 
 /** Whether `matched` lets clients reach a backend that `guarded` blocks them from. */
-export const bypasses = (matched: Rule, guarded: Rule): boolean =>
-  admitsOthers(matched.guards, guarded.guards) && sharesBackend(matched, guarded);
+export const bypassesGuards = (matched: HostRule, guarded: HostRule): boolean =>
+  admitsMoreClients(matched.guards, guarded.guards) && sharesBackend(matched, guarded);
 
 /**
  * Whether the fail-closed replacement of an invalid match precedes a rule. It never precedes other teams' rules for
  * other backends, or their fixed responses.
  */
-export const isClosedBy = (matched: Rule, { route: { origin }, destinations }: Rule): boolean =>
+export const isClosedBy = (matched: HostRule, { route: { origin }, destinations }: HostRule): boolean =>
   matched.route.origin.namespace === origin.namespace ||
   (matched.route.action.kind === "forward" &&
     matched.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace));
@@ -130,9 +137,9 @@ export type Exemption = { readonly match: RouteMatch; readonly of?: Route };
  * exceptions. For paths with parameters, rate limits, body limits, module overrides and other Services count too.
  */
 export function exemptionsOf(
-  matched: Rule,
-  guarded: Rule,
-  { near }: Rules,
+  matched: HostRule,
+  guarded: HostRule,
+  { near }: HostRules,
   ofParameters = false,
 ): readonly Exemption[] {
   const earlier = near(guarded).filter(
@@ -141,7 +148,7 @@ export function exemptionsOf(
       each.index !== matched.index &&
       each.route.action.kind === "forward" &&
       sharesBackend(matched, each, ofParameters) &&
-      !admitsOthers(matched.guards, each.guards),
+      !admitsMoreClients(matched.guards, each.guards),
   );
   const [first, ...others] = lostGuards(matched.guards, guarded.guards).filter(
     (each) => ofParameters || each.choosesClients,

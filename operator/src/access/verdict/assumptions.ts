@@ -14,7 +14,7 @@ export type Assumption = {
 };
 
 /** How requests get to a Gateway's Envoys. */
-export type Network = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> & {
+export type ClientNetwork = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> & {
   /** Whether nodes replace the source of connections with their own address. */
   readonly hasSourceNat?: boolean;
   /** Whether the Gateway's Service has the type ClusterIP, or accepts only narrow source ranges. */
@@ -22,23 +22,23 @@ export type Network = Pick<ClientSettings, "trustedProxies" | "proxyProtocol"> &
 };
 
 /** Even without `proxy`, the result has everything needed to decide whether an assumption is false. */
-export function networkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}, proxy?: Proxy): Network {
+export function clientNetworkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}, proxy?: Proxy): ClientNetwork {
   const stated = { ...(trustedProxies && { trustedProxies }), ...(proxyProtocol && { proxyProtocol }) };
   if (proxy === undefined || (proxy.deployment.network ?? "Pod") !== "Pod") return stated;
   const { type, externalTrafficPolicy, loadBalancerSourceRanges: sources = [] } = proxy.deployment.service ?? {};
   return {
     ...stated,
     hasSourceNat: type !== "ClusterIP" && externalTrafficPolicy !== "Local",
-    isFenced: type === "ClusterIP" || (sources.length > 0 && !sources.some(isWide)),
+    isFenced: type === "ClusterIP" || (sources.length > 0 && !sources.some(isWideRange)),
   };
 }
 
 export const formatRange = ({ address, prefixLength }: AddressRange): string => `${address}/${prefixLength}`;
 
 /** Whether a range is so large that it may well include arbitrary clients, as with `0.0.0.0/0` or `2000::/3`. */
-export const isWide = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
+export const isWideRange = (range: string): boolean => /\/[0-6]$|^::ffff:.*\/(9[6-9]|10[0-2])$/.test(range);
 
-function overlap(left: readonly string[], right: readonly string[]): boolean {
+function rangesOverlap(left: readonly string[], right: readonly string[]): boolean {
   const others = right.map(parseIpRange);
   return left
     .map(parseIpRange)
@@ -116,27 +116,27 @@ export type AddressSource = "socket" | "connection" | "request";
 export function assumptionsOfAddresses(
   source: AddressSource,
   ranges: readonly string[],
-  network: Network,
+  network: ClientNetwork,
 ): readonly Assumption[] {
   const header = source === "socket" ? undefined : network.proxyProtocol;
   const proxies = source === "request" ? network.trustedProxies : undefined;
   const listed = proxies?.kind === "addresses" ? proxies : undefined;
   const trusted = listed?.ranges.map(formatRange) ?? [];
-  if (trusted.some(isWide)) return [everyoneTrusted];
+  if (trusted.some(isWideRange)) return [everyoneTrusted];
   if (header === "optional") return [optionalHeader];
   if (proxies?.kind === "hops") return [network.isFenced ? onlyProxies : countedHops];
   return [
     ...(header ? [onlyProxies] : assumptionsOfNat(ranges, trusted, network)),
-    ...(overlap(ranges, trusted) && !listed?.header?.isRequired ? [proxiesNameClients] : []),
+    ...(rangesOverlap(ranges, trusted) && !listed?.header?.isRequired ? [proxiesNameClients] : []),
   ];
 }
 
 function assumptionsOfNat(
   ranges: readonly string[],
   trusted: readonly string[],
-  network: Network,
+  network: ClientNetwork,
 ): readonly Assumption[] {
-  if (!network.hasSourceNat || !overlap([...ranges, ...trusted], privateRanges)) return [];
+  if (!network.hasSourceNat || !rangesOverlap([...ranges, ...trusted], privateRanges)) return [];
   const isWhole = ranges.some((range) => privateRanges.includes(range) || range === "fd00::/8");
   return [isWhole && !network.isFenced ? nodesMayBeInside : nodesAreOutside];
 }

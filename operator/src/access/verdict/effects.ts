@@ -19,31 +19,38 @@ import { CannotSay } from "../../core/replay/index.ts";
 import {
   all,
   always,
-  type Condition,
   conditionOfMatch,
-  type Described,
+  type DescribedCondition,
   never,
   not,
   operandsOf,
   preflight,
+  type RequestCondition,
 } from "../../core/conditions/index.ts";
 import {
   type AddressSource,
+  type Assumption,
+  assumptionsOfAddresses,
+  assumptionsOfTokens,
+  type ClientNetwork,
   codeRefuses,
   formatRange,
   genuineSenders,
   guardLabel,
-  isWide,
-  type Network,
-  type Assumption,
-  assumptionsOfAddresses,
-  assumptionsOfTokens,
+  isWideRange,
 } from "./assumptions.ts";
-import { admittedAddresses, type Client, decidesByAddress, type MethodTest, methodTestsOf, passing } from "./rbac.ts";
+import {
+  admittedAddresses,
+  allowedRequests,
+  type ClientKind,
+  decidesByAddress,
+  type MethodTest,
+  methodTestsOf,
+} from "./rbac.ts";
 import {
   buildFilter,
   isEnvoyFilter,
-  isOf,
+  isFilterOf,
   isReadable,
   oidc,
   respond,
@@ -61,19 +68,19 @@ import {
  * - `skipped`: it lets the request pass, whoever sends it.
  * - `refuses`: it returns an error, whoever sends the request.
  */
-export type Effect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
+export type GuardEffect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
 
 /**
  * An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. Released
  * programs know the assumptions as `premises`.
  */
-export type Judgement = { readonly effect: Effect; readonly premises?: readonly Assumption[] };
+export type Judgement = { readonly effect: GuardEffect; readonly premises?: readonly Assumption[] };
 
 /** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
-export type Case = Described & Judgement & { readonly isUnusual?: boolean };
+export type EffectCase = DescribedCondition & Judgement & { readonly isUnusual?: boolean };
 
 /** Adds assumptions to a judgement that says unauthenticated clients are blocked. */
-export function assuming<J extends Judgement>(added: readonly Assumption[], judgement: J): J {
+export function withAssumptions<J extends Judgement>(added: readonly Assumption[], judgement: J): J {
   const { effect, premises: own = [] } = judgement;
   if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
   const premises = [...new Set([...own, ...added])];
@@ -82,42 +89,45 @@ export function assuming<J extends Judgement>(added: readonly Assumption[], judg
 }
 
 /** What the effects of a filter depend on, besides its configuration. */
-export type Circumstances = {
+export type GuardContext = {
   /** Whether the filter has values from a Secret, which must not appear in a displayed condition. */
   readonly isSecret: boolean;
   /** Whether the filter has the `guardLabel`. */
   readonly isDeclared: boolean;
-  readonly network: Network;
+  readonly network: ClientNetwork;
 };
 
-export const circumstancesOf = (object: HTTPFilter | undefined, network: Network): Circumstances => ({
+export const guardContextOf = (object: HTTPFilter | undefined, network: ClientNetwork): GuardContext => ({
   isSecret: object?.spec.valuesFrom !== undefined,
   isDeclared: object?.metadata.labels?.[guardLabel] === "true",
   network,
 });
 
-export type Effects = {
+export type GuardEffects = {
   /** The first case that holds for a request applies. The last one always holds. */
-  readonly cases: readonly Case[];
+  readonly cases: readonly EffectCase[];
   /** The status of the effect `refuses`. */
   readonly status?: number;
   /** For a policy: the requests that it admits. If this condition is not exact, the policy may refuse some of them. */
-  readonly admits?: { readonly when: Condition; readonly isExact: boolean };
+  readonly admits?: { readonly when: RequestCondition; readonly isExact: boolean };
   /** For a policy: the parts that depend on the method. */
   readonly methodTests?: readonly MethodTest[];
 };
 
-export const everywhere = (judgement: Judgement): readonly Case[] => [{ when: always, shown: always, ...judgement }];
+export const forAllRequests = (judgement: Judgement): readonly EffectCase[] => [
+  { when: always, shown: always, ...judgement },
+];
 
-export const only = (effect: Effect): readonly Case[] => everywhere({ effect });
+export const only = (effect: GuardEffect): readonly EffectCase[] => forAllRequests({ effect });
 
-const guardsIf = (premises: readonly Assumption[]): Judgement => assuming<Judgement>(premises, { effect: "guards" });
+const guardsIf = (premises: readonly Assumption[]): Judgement =>
+  withAssumptions<Judgement>(premises, { effect: "guards" });
 
 /** The judgement on code that has the `guardLabel`. */
 export const declaredGuard = guardsIf([codeRefuses]);
 
 /** The configuration that Envoy gets for this filter, if it has this type. */
-function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
+function builtConfigOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
   const found = buildFilter(filter).filters.find(({ typedConfig }) => typedConfig?.typeUrl?.endsWith(schema.typeName));
   return found && fromBinary(schema, found.typedConfig?.value ?? new Uint8Array());
 }
@@ -125,52 +135,53 @@ function builtOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc):
 /** The authentication filters that cannot be configured to allow a request without credentials. */
 const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
-const known = new WeakMap<object, Map<string, Effects>>();
+const known = new WeakMap<object, Map<string, GuardEffects>>();
 
 /** The effects of a filter on the requests that its exceptions do not cover. */
-export function effectsOf(filter: RequestFilter, circumstances: Circumstances): Effects {
+export function guardEffectsOf(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
   const { config, except = [] } = filter;
   // All uses of an HTTPFilter share its configuration.
   const shared = typeof config === "object" && config !== null ? config : filter;
   const [variants, id] = [
-    known.get(shared) ?? new Map<string, Effects>(),
+    known.get(shared) ?? new Map<string, GuardEffects>(),
     JSON.stringify([filter.filter, circumstances]),
   ];
   const own = variants.get(id) ?? effectsOfConfig(filter, circumstances);
   known.set(shared, variants.set(id, own));
-  const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWide(range));
+  const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWideRange(range));
   if (ranges.length === 0) return own;
   const premises = assumptionsOfAddresses("request", ranges, circumstances.network);
-  return { ...own, cases: own.cases.map((each) => assuming(premises, each)) };
+  return { ...own, cases: own.cases.map((each) => withAssumptions(premises, each)) };
 }
 
 /** The effects of a filter's configuration alone. */
-export const plainEffectsOf = (filter: RequestFilter): Effects =>
-  effectsOf({ ...filter, except: [] }, circumstancesOf(undefined, {}));
+export const plainEffectsOf = (filter: RequestFilter): GuardEffects =>
+  guardEffectsOf({ ...filter, except: [] }, guardContextOf(undefined, {}));
 
-function effectsOfConfig(filter: RequestFilter, circumstances: Circumstances): Effects {
+function effectsOfConfig(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
   const type = shortNameOf(filter.filter);
-  if (isOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
-  if (isOf(oidc, filter))
+  if (isFilterOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
+  if (isFilterOf(oidc, filter))
     return {
-      cases: everywhere(guardsIf(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true)))),
+      cases: forAllRequests(guardsIf(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true)))),
     };
   if (strictLogins.has(type)) return { cases: only("guards") };
   if (!isReadable(filter)) return { cases: only(traitsOf(filter).isGuard ? "unknown" : "changes") };
   try {
     if (type === "rbac") return effectsOfRbac(filter, circumstances);
-    if (type === "jwt") return { cases: casesOfJwt(builtOf(filter, JwtAuthenticationSchema), circumstances.isSecret) };
+    if (type === "jwt")
+      return { cases: casesOfJwt(builtConfigOf(filter, JwtAuthenticationSchema), circumstances.isSecret) };
   } catch (error) {
     if (!(error instanceof CannotSay)) throw error;
     return { cases: only("unknown") };
   }
-  const asked = type === "ext_authz" ? builtOf(filter, ExtAuthzSchema) : undefined;
+  const asked = type === "ext_authz" ? builtConfigOf(filter, ExtAuthzSchema) : undefined;
   if (asked && !(asked.failureModeAllow || asked.shadowMode || asked.filterEnabled || asked.filterEnabledMetadata))
     return { cases: only("guards") };
-  return { cases: everywhere(judgeByTraits(filter, circumstances)) };
+  return { cases: forAllRequests(judgeByTraits(filter, circumstances)) };
 }
 
-function judgeByTraits(filter: RequestFilter, { isDeclared }: Circumstances): Judgement {
+function judgeByTraits(filter: RequestFilter, { isDeclared }: GuardContext): Judgement {
   const traits = traitsOf(filter);
   if (traits.authenticates) return { effect: "unknown" };
   if (traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
@@ -179,18 +190,22 @@ function judgeByTraits(filter: RequestFilter, { isDeclared }: Circumstances): Ju
 }
 
 function failsOpen(filter: RequestFilter): boolean {
-  const processor = builtOf(filter, ExternalProcessorSchema);
+  const processor = builtConfigOf(filter, ExternalProcessorSchema);
   return processor !== undefined && (processor.failureModeAllow || processor.observabilityMode);
 }
 
-function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Effects {
-  const { rules, matcher } = builtOf(filter, RBACSchema) ?? {};
+function effectsOfRbac(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
+  const { rules, matcher } = builtConfigOf(filter, RBACSchema) ?? {};
   const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
   if (matcher !== undefined) return { cases: only("unknown") };
   if (rules === undefined || written === undefined) return { cases: only("skipped") };
-  const casesOf = (client: Client, effect: Effect, forged: readonly AddressSource[] = []): readonly Case[] => {
+  const casesOf = (
+    client: ClientKind,
+    effect: GuardEffect,
+    forged: readonly AddressSource[] = [],
+  ): readonly EffectCase[] => {
     const conditionIn = (form: RBAC) => {
-      const passes = passing(form, client, { ...circumstances, forged });
+      const passes = allowedRequests(form, client, { ...circumstances, forged });
       return effect === "refuses" ? not(passes) : passes;
     };
     const [when, shown] = [conditionIn(rules), conditionIn(written)];
@@ -209,7 +224,7 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
     .filter(({ premises }) => premises.length > 0);
   const byAddress = doubted.flatMap(({ premises }, index) => {
     const forged = doubted.slice(0, index + 1).map(({ source }) => source);
-    return casesOf("clever stranger", "guards", forged).map((each) => assuming(premises, each));
+    return casesOf("clever stranger", "guards", forged).map((each) => withAssumptions(premises, each));
   });
   const cases = [
     ...casesOf("someone", "refuses"),
@@ -223,14 +238,14 @@ function effectsOfRbac(filter: RequestFilter, circumstances: Circumstances): Eff
   return {
     cases,
     status: 403,
-    admits: { when: passing(rules, "sender", circumstances), isExact },
+    admits: { when: allowedRequests(rules, "sender", circumstances), isExact },
     methodTests: methodTestsOf(rules),
   };
 }
 
-function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly Case[] {
+function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly EffectCase[] {
   if (config === undefined || config.filterStateRules !== undefined) return only("unknown");
-  const ofRules = config.rules.map(({ match, requirementType: type }): Case => {
+  const ofRules = config.rules.map(({ match, requirementType: type }): EffectCase => {
     const when = match ? conditionOfMatch(match) : never;
     if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
     const requirement = type.case === "requirementName" ? config.requirementMap[type.value] : type.value;
@@ -265,10 +280,14 @@ function assumptionsOfJwt(requirement: JwtRequirement | undefined, config: JwtAu
 }
 
 /** The `rbac` filter of a TCP, TLS or UDP port blocks unauthenticated clients if it admits only narrow ranges. */
-export function judgeAddressList({ action, ranges, except }: AddressList, isUdp: boolean, network: Network): Judgement {
+export function judgeAddressList(
+  { action, ranges, except }: AddressList,
+  isUdp: boolean,
+  network: ClientNetwork,
+): Judgement {
   const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
-  if (!refusesRest || admitted.some(isWide)) return { effect: "restricts" };
+  if (!refusesRest || admitted.some(isWideRange)) return { effect: "restricts" };
   if (admitted.length === 0) return guardsIf([]);
   const premises = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
   return guardsIf(isUdp ? [...premises, genuineSenders] : premises);

@@ -1,27 +1,27 @@
 // Who gets through a rule: docs/reference/commands/exposure.md#open-or-guarded
 import {
-  backendsOf,
   exceptedRouteKey,
   type FilterException,
+  filterPathsOf,
+  filtersInOrder,
   isSkippedOnRule,
   type PathMatch,
   type RequestFilter,
   type Route,
-  sequenceOf,
+  routeBackendsOf,
   type VirtualHost,
-  waysOf,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { deepEqual, parseRegex, remembering } from "../../core/lib/index.ts";
-import { everyPath, holdsFor, preflight, testsIn } from "../../core/conditions/index.ts";
-import { formatRange, isWide, type Assumption } from "./assumptions.ts";
-import { type Circumstances, effectsOf, type Judgement, plainEffectsOf, assuming } from "./effects.ts";
+import { deepEqual, memoize, parseRegex } from "../../core/lib/index.ts";
+import { anyPathTest, holdsForMatch, preflight, testsIn } from "../../core/conditions/index.ts";
+import { type Assumption, formatRange, isWideRange } from "./assumptions.ts";
+import { type GuardContext, guardEffectsOf, type Judgement, plainEffectsOf, withAssumptions } from "./effects.ts";
 
 /** Whether an unauthenticated client reaches a backend. */
-export type Access = "guarded" | "unknown" | "open";
+export type ClientAccess = "guarded" | "unknown" | "open";
 
-export type Verdict<J extends Judgement> = {
-  readonly access: Access;
+export type AccessVerdict<J extends Judgement> = {
+  readonly access: ClientAccess;
   /**
    * The guards that block unauthenticated clients only if their assumptions hold. Empty if some guard blocks them
    * unconditionally.
@@ -30,7 +30,7 @@ export type Verdict<J extends Judgement> = {
 };
 
 /** Whether an unauthenticated client passes all checks of a request: those of its connection, and its filters. */
-export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J> {
+export function accessVerdictOf<J extends Judgement>(passed: readonly J[]): AccessVerdict<J> {
   const guards = passed.filter(({ effect }) => effect === "guards");
   const isCertain = guards.some(({ premises }) => premises === undefined);
   const doubted = isCertain
@@ -40,15 +40,15 @@ export function verdictOn<J extends Judgement>(passed: readonly J[]): Verdict<J>
   return { access: passed.some(({ effect }) => effect === "unknown") ? "unknown" : "open", doubted };
 }
 
-type Listener = Pick<VirtualHost, "filters">;
+type ListenerFilterList = Pick<VirtualHost, "filters">;
 
 /**
- * The filters on the way to each of a route's backends. Those `inEffect` have only the exceptions that apply to this
+ * The filters that run for each of a route's backends. Those `inEffect` have only the exceptions that apply to this
  * route. The `skipped` ones are skipped by all its requests.
  */
-const filtersPerBackend = (listener: Listener, route: Route) =>
-  waysOf(listener, route).map((way) => {
-    const all = sequenceOf(way).map((filter) => atRoute(filter, route));
+const filtersPerBackend = (listener: ListenerFilterList, route: Route) =>
+  filterPathsOf(listener, route).map((path) => {
+    const all = filtersInOrder(path).map((filter) => atRoute(filter, route));
     return { inEffect: all.filter((each) => !isSkippedOnRule(each)), skipped: all.filter(isSkippedOnRule) };
   });
 
@@ -65,13 +65,13 @@ function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
 /** Whether an exception matches unauthenticated clients, whatever they request. */
 const isForEverybody = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
   (hostnames ?? methods ?? unless) === undefined &&
-  (path === undefined || takesAnyPath(path)) &&
-  (clients?.map(formatRange).some(isWide) ?? true);
+  (path === undefined || matchesAnyPath(path)) &&
+  (clients?.map(formatRange).some(isWideRange) ?? true);
 
 /** A regex that matches these arbitrary paths is treated as matching every path. */
 const arbitraryPaths = ["/zq9", "/Qz/x-7/j.k_"];
 
-function takesAnyPath({ kind, value }: PathMatch): boolean {
+function matchesAnyPath({ kind, value }: PathMatch): boolean {
   if (kind !== "regex") return kind === "prefix" && value === "/";
   const regex = parseRegex(value);
   return regex.kind !== "invalid" && arbitraryPaths.every(regex.matches);
@@ -80,25 +80,25 @@ function takesAnyPath({ kind, value }: PathMatch): boolean {
 /** The path and method tests by which a filter's own policies decide who gets through. */
 export const testsDecidingAt = (filter: RequestFilter) => testsDecidingIn(plainEffectsOf(filter));
 
-const testsDecidingIn = remembering(({ cases }: ReturnType<typeof effectsOf>) =>
+const testsDecidingIn = memoize(({ cases }: ReturnType<typeof guardEffectsOf>) =>
   cases
     .flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)))
     .flatMap(({ on, ...test }) => (on === "path" || on === "method" ? ({ ...test, on } as const) : []))
-    .filter((test) => !deepEqual(test, everyPath)),
+    .filter((test) => !deepEqual(test, anyPathTest)),
 );
 
 /** What a rule's requests pass at one listener. */
-export type RuleContext = Listener & {
+export type VerdictContext = ListenerFilterList & {
   /** What the requests to a backend pass besides filters: the check of certificates, and TrafficExtensions. */
   readonly besides: (backend: WeightedBackend | undefined) => readonly Judgement[];
   /** Undefined for a filter that replaces a missing one, and is assumed to be a guard. */
-  readonly circumstancesOf: (filter: RequestFilter) => Circumstances | undefined;
+  readonly circumstancesOf: (filter: RequestFilter) => GuardContext | undefined;
 };
 
-export type Passed = Judgement & { readonly filter?: RequestFilter };
+export type PassedCheck = Judgement & { readonly filter?: RequestFilter };
 
-export type BackendVerdict = Verdict<Passed> & {
-  readonly passed: readonly Passed[];
+export type BackendVerdict = AccessVerdict<PassedCheck> & {
+  readonly passed: readonly PassedCheck[];
   /** Whether a filter would refuse unauthenticated clients, but exempts the whole route. */
   readonly isExcepted: boolean;
 };
@@ -107,12 +107,12 @@ export type BackendVerdict = Verdict<Passed> & {
  * Who gets through a route to each of its backends. It ignores the requests that a guard's author has deliberately
  * exempted: by `except`, or as CORS preflights.
  */
-export const whoPasses = (route: Route, context: RuleContext): readonly BackendVerdict[] =>
+export const backendVerdictsOf = (route: Route, context: VerdictContext): readonly BackendVerdict[] =>
   filtersPerBackend(context, route).map(({ inEffect, skipped }, index) => {
     const judge = (filter: RequestFilter) => weakestEffect(filter, route, context.circumstancesOf(filter));
-    const passed: readonly Passed[] = [
-      ...context.besides(backendsOf(route)[index]),
-      ...inEffect.map((filter): Passed => {
+    const passed: readonly PassedCheck[] = [
+      ...context.besides(routeBackendsOf(route)[index]),
+      ...inEffect.map((filter): PassedCheck => {
         const own = judge(filter);
         return {
           filter,
@@ -120,21 +120,21 @@ export const whoPasses = (route: Route, context: RuleContext): readonly BackendV
         };
       }),
     ];
-    return { ...verdictOn(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
+    return { ...accessVerdictOf(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
   });
 
 /** A filter that refuses everybody counts as a guard. */
 export function weakestEffect(
   filter: RequestFilter,
   { match }: Pick<Route, "match">,
-  circumstances: Circumstances | undefined,
+  circumstances: GuardContext | undefined,
 ): Judgement {
   let weakest: Judgement = { effect: "guards" };
-  for (const each of circumstances ? effectsOf(filter, circumstances).cases : []) {
-    const isMet = each.shown !== preflight && holdsFor(each.shown, match);
+  for (const each of circumstances ? guardEffectsOf(filter, circumstances).cases : []) {
+    const isMet = each.shown !== preflight && holdsForMatch(each.shown, match);
     if (isMet === false) continue;
     if (each.effect !== "guards" && each.effect !== "refuses") return each;
-    weakest = assuming(each.premises ?? [], weakest);
+    weakest = withAssumptions(each.premises ?? [], weakest);
     if (isMet) break;
   }
   return weakest;

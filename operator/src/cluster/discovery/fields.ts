@@ -1,7 +1,7 @@
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import { isFields, listOf } from "../../core/lib/index.ts";
-import { type FieldPlace, type OptionalField, optionalFields } from "../../core/store/index.ts";
+import { type OptionalField, type OptionalFieldPath, optionalFields } from "../../core/store/index.ts";
 
 /**
  * Finds out which optional fields the installed CRDs lack. CRDs are large, so they are read again only after a change.
@@ -73,7 +73,7 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
  * Whether a version in a CustomResourceDefinition has a field. `path` has only field names, and no steps for the items
  * of lists.
  */
-function hasField(definition: unknown, version: string, { path, value }: FieldPlace): boolean {
+function hasField(definition: unknown, version: string, { path, value }: OptionalFieldPath): boolean {
   const versions = at(definition, ["spec", "versions"]);
   const found: unknown = Array.isArray(versions)
     ? versions.find((each: unknown) => isFields(each) && each["name"] === version)

@@ -12,7 +12,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import { extensionsOf, Sensitive, type Term, termOf } from "../../core/lib/index.ts";
+import { Sensitive, type TimePeriod, validityPeriodOf, x509ExtensionsOf } from "../../core/lib/index.ts";
 
 export type KeyPair = {
   readonly certificate: string;
@@ -46,9 +46,11 @@ export const validityFrom = (now: number, durationMs: number): ValidityPeriod =>
  * The period during which a certificate needs no renewal: `share` of its lifetime. A certificate that expires together
  * with `authority` is never due, since a new one would last no longer.
  */
-export function renewalPeriodOf(pem: string, share: number, authority: string): Term {
-  const period = termOf(pem, share);
-  return termOf(pem).untilMs < termOf(authority).untilMs ? period : { ...period, untilMs: Infinity };
+export function renewalPeriodOf(pem: string, share: number, authority: string): TimePeriod {
+  const period = validityPeriodOf(pem, share);
+  return validityPeriodOf(pem).untilMs < validityPeriodOf(authority).untilMs
+    ? period
+    : { ...period, untilMs: Infinity };
 }
 
 /** Creates a self-signed CA that may sign end-entity certificates only. */
@@ -138,7 +140,7 @@ const subjectKeyIdentifier = "551d0e";
  */
 async function keyIdentifierOf(issuer: X509Certificate): Promise<AuthorityKeyIdentifierExtension> {
   // The library's `getExtension` decodes all extensions, and throws for a form of name that it does not know.
-  const stated = extensionsOf(new NodeCertificate(Buffer.from(issuer.rawData))).get(subjectKeyIdentifier)?.value;
+  const stated = x509ExtensionsOf(new NodeCertificate(Buffer.from(issuer.rawData))).get(subjectKeyIdentifier)?.value;
   return stated === undefined
     ? await AuthorityKeyIdentifierExtension.create(issuer, false)
     : new AuthorityKeyIdentifierExtension(stated.content.toString("hex"), false);

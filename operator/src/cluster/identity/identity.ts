@@ -1,5 +1,5 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { isDue, type Term, termOf } from "../../core/lib/index.ts";
+import { isDue, type TimePeriod, validityPeriodOf } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, renewalPeriodOf, validityFrom } from "./authority.ts";
 import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
@@ -40,7 +40,7 @@ export async function createIdentity(options: OperatorIdentityOptions): Promise<
   const { serverNames, now = Date.now } = options;
   const listeners = new Set<() => void>();
   const reloadable = createReloadableCredentials();
-  let serverRenewalPeriod: Term;
+  let serverRenewalPeriod: TimePeriod;
   let asReplica: KeyPair | undefined;
   const { current, ...upkeep } = await openStoredTrust(options, {
     purpose: "operator and proxies",
@@ -91,7 +91,11 @@ export const isReplicaCertificate = (subjectAltName: string | undefined): boolea
  * over, otherwise a new one.
  */
 async function replicaCertificate(trust: CaTrust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
-  if (existing && !isDue(termOf(existing.certificate, 1 / 2), now) && isTrusted(existing.certificate, trust, now))
+  if (
+    existing &&
+    !isDue(validityPeriodOf(existing.certificate, 1 / 2), now) &&
+    isTrusted(existing.certificate, trust, now)
+  )
     return existing;
   const subject = { commonName: "gatewright", uris: [replicaUri], use: "client" } as const;
   return issueCertificate(trust.authority, subject, validityFrom(now, replicaCertificateMs));

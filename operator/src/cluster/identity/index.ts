@@ -1,11 +1,15 @@
 export { type CertificateSubject, createAuthority, issueCertificate, type KeyPair, validityFrom } from "./authority.ts";
 export { nodeClusterOf } from "../../core/ir/index.ts";
 export { authorizeProxy, type ConnectingProxy } from "./authorize-proxy.ts";
-export { createIdentity, type OperatorIdentity, type OperatorIdentityOptions } from "./identity.ts";
+export {
+  createIdentity,
+  isReplicaCertificate,
+  type OperatorIdentity,
+  type OperatorIdentityOptions,
+} from "./identity.ts";
 export { isProxyCertificate, proxyRenewalPeriod, proxyUri } from "./proxy-identity.ts";
-export { isReplicaCertificate } from "./identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
-export { ageOf, certificatesIn, isIssuedBy } from "../../core/lib/index.ts";
+export { isIssuedBy, lifetimeElapsed, splitCertificates } from "../../core/lib/index.ts";
 export { type ObservedSecret, openStoredTrust, type SecretDamage, type TrustUpkeep } from "./stored-trust.ts";
 export { type CaTrust, parseTrust, type SecretData } from "./trust.ts";
 export { testCaHandshake } from "./try-authority.ts";

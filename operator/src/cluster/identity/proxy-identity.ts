@@ -1,6 +1,6 @@
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { isDue, type Term } from "../../core/lib/index.ts";
+import { isDue, type TimePeriod } from "../../core/lib/index.ts";
 import { issueCertificate, renewalPeriodOf, signCertificate, validityFrom } from "./authority.ts";
 import { type CaTrust, fromBase64, isTrusted, readKeyPair, type SecretData, toBase64 } from "./trust.ts";
 
@@ -44,7 +44,7 @@ export async function proxySecretData(
 /**
  * The period during which the result of `proxySecretData` needs no renewal. The first of its CAs is the one that signs.
  */
-export const proxyRenewalPeriod = (data: SecretData): Term =>
+export const proxyRenewalPeriod = (data: SecretData): TimePeriod =>
   renewalPeriodOf(fromBase64(data["tls.crt"] ?? ""), renewalFraction, fromBase64(data["ca.crt"] ?? ""));
 
 /** A single Envoy that asks for a certificate. It sends only its public key. */

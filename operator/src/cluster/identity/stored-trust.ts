@@ -1,5 +1,5 @@
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
-import { ageOf, isValidAt, type Logger, termOf } from "../../core/lib/index.ts";
+import { isValidAt, lifetimeElapsed, type Logger, validityPeriodOf } from "../../core/lib/index.ts";
 import {
   type CaTrust,
   createTrust,
@@ -68,7 +68,7 @@ const formatDate = (ms: number): string => new Date(ms).toISOString();
 
 /** Why the signing CA is not valid now, if it is not. */
 function invalidityOf({ authority }: CaTrust, nowMs: number): string | undefined {
-  const { fromMs, untilMs } = termOf(authority.certificate);
+  const { fromMs, untilMs } = validityPeriodOf(authority.certificate);
   if (nowMs < fromMs) return `its CA is not valid before ${formatDate(fromMs)}`;
   return nowMs >= untilMs ? `its CA expired at ${formatDate(untilMs)}` : undefined;
 }
@@ -230,8 +230,8 @@ export async function openStoredTrust(
     if (isOurs) return;
     const { certificate } = trust.authority;
     const ending =
-      ageOf(certificate, now()) > takeOverAt
-        ? `its CA expires at ${formatDate(termOf(certificate).untilMs)}`
+      lifetimeElapsed(certificate, now()) > takeOverAt
+        ? `its CA expires at ${formatDate(validityPeriodOf(certificate).untilMs)}`
         : undefined;
     const problem = invalidityOf(trust, now()) ?? ending;
     if (problem !== undefined && problem !== warned)

@@ -1,5 +1,12 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { ageOf, certificatesIn, isIssuedBy, isValidAt, Sensitive, termOf } from "../../core/lib/index.ts";
+import {
+  isIssuedBy,
+  isValidAt,
+  lifetimeElapsed,
+  Sensitive,
+  splitCertificates,
+  validityPeriodOf,
+} from "../../core/lib/index.ts";
 import { backdatingMs, createAuthority, type KeyPair, signingKeyProblem, validityFrom } from "./authority.ts";
 
 /** The CA of the operator and its proxies, with the next one while it is rotated. */
@@ -37,10 +44,10 @@ export async function renewTrust(trust: CaTrust, now: number, durationMs = autho
     // The cause is an old backup, a long pause or a wrong clock. Since our own clock may be the wrong one, all CAs stay
     // trusted.
     const successor = next ?? (await create());
-    const bundle = [...new Set([successor.certificate, ...certificatesIn(trust.bundle)])].join("");
+    const bundle = [...new Set([successor.certificate, ...splitCertificates(trust.bundle)])].join("");
     return { authority: successor, bundle };
   }
-  const age = ageOf(authority.certificate, now);
+  const age = lifetimeElapsed(authority.certificate, now);
   if (age < announceAt) return trust;
   if (next === undefined) {
     const announced = await create();
@@ -50,19 +57,19 @@ export async function renewTrust(trust: CaTrust, now: number, durationMs = autho
       bundle: bundleOf([authority.certificate, announced.certificate], trust.bundle, now),
     };
   }
-  const announcedMs = termOf(next.certificate).fromMs + backdatingMs(durationMs);
+  const announcedMs = validityPeriodOf(next.certificate).fromMs + backdatingMs(durationMs);
   if (age < takeOverAt || now < announcedMs + noticeMs) return trust;
   return { authority: next, bundle: bundleOf([next.certificate, authority.certificate], trust.bundle, now) };
 }
 
 /** Whether a certificate is from the signing CA, or from another trusted one that is valid now. */
 export function isTrusted(pem: string, { authority, bundle }: CaTrust, now: number): boolean {
-  const others = () => certificatesIn(bundle).filter((each) => isValidAt(each, now));
+  const others = () => splitCertificates(bundle).filter((each) => isValidAt(each, now));
   return isIssuedBy(pem, authority.certificate) || isIssuedBy(pem, others().join(""));
 }
 
 const bundleOf = (first: readonly string[], previous: string, now: number): string =>
-  [...new Set([...first, ...certificatesIn(previous)])].filter((pem) => ageOf(pem, now) < 1).join("");
+  [...new Set([...first, ...splitCertificates(previous)])].filter((pem) => lifetimeElapsed(pem, now) < 1).join("");
 
 /** `data` of a Secret, in base64. */
 export type SecretData = Readonly<Record<string, string>>;
@@ -93,7 +100,7 @@ export function parseTrust(data: SecretData): ParsedTrust {
   if (keyProblem !== undefined) return bad(`tls.key ${keyProblem}`);
   const next = data["next.crt"] === undefined ? undefined : readKeyPair(data, "next");
   if (typeof next === "string") return bad(next);
-  const others = data["ca.crt"] === undefined ? [] : certificatesIn(fromBase64(data["ca.crt"]));
+  const others = data["ca.crt"] === undefined ? [] : splitCertificates(fromBase64(data["ca.crt"]));
   const unreadable = others.findIndex((pem) => !isCertificate(pem));
   if (unreadable !== -1) return bad(`ca.crt: certificate ${unreadable + 1} cannot be read`);
   const bundle = [...new Set([signing.certificate, ...(next ? [next.certificate] : []), ...others])].join("");
@@ -104,7 +111,7 @@ export function parseTrust(data: SecretData): ParsedTrust {
 export function readKeyPair(data: SecretData, name: string): KeyPair | string {
   const [certificate, key] = [`${name}.crt`, `${name}.key`].map((field) => data[field] ?? "");
   if (!certificate || !key) return `it has no ${certificate ? `${name}.key` : `${name}.crt`}`;
-  const pem = certificatesIn(fromBase64(certificate))[0] ?? "";
+  const pem = splitCertificates(fromBase64(certificate))[0] ?? "";
   if (!isCertificate(pem)) return `${name}.crt is not a certificate in PEM`;
   const privateKey = new Sensitive(fromBase64(key));
   try {

@@ -7,7 +7,7 @@ import type {
   ResourceRequirements,
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
-import { concurrencyOf, type FurtherContainer, ownFolders, type Proxy } from "../../core/ir/index.ts";
+import { concurrencyOf, type ExtraContainer, ownFolders, type Proxy } from "../../core/ir/index.ts";
 import { testedEnvoy } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
 import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
@@ -275,7 +275,7 @@ const asTexts = (amounts: Readonly<Record<string, string | number>>) =>
  */
 function extraContainers(proxy: Proxy): readonly Container[] {
   const { initContainers = [], sidecars = [] } = proxy.deployment;
-  const containerOf = ({ resources = {}, securityContext, ...rest }: FurtherContainer): Container => {
+  const containerOf = ({ resources = {}, securityContext, ...rest }: ExtraContainer): Container => {
     // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
     const missing = Object.entries(extraContainerRequests).filter(([name]) => resources.limits?.[name] === undefined);
     return {

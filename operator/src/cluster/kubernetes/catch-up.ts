@@ -1,6 +1,6 @@
 // A watch never says that it is up to date, and Kubernetes promises no bookmarks. Only a list without a resourceVersion
 // shows all that was stored before it. So we compare such a list with what we know.
-import { type Clock, pause, sumOf } from "../../core/lib/index.ts";
+import { type Clock, sleep, sumOf } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 import { createPagedList, createPageSize, type ListPage } from "./listing.ts";
@@ -160,7 +160,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
         delayMs !== undefined &&
         [own, wanted.notBefore, isSeparateEtcd ? undefined : wanted.likelyNotBefore].some(isBehind)
       ) {
-        await pause(delayMs, closed, clock);
+        await sleep(delayMs, closed, clock);
         continue;
       }
       // The list-watch may have noticed the restore of etcd meanwhile, through a full list.

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { decode } from "@gatewright/crd-types/text";
 import { messageOf } from "../../core/lib/index.ts";
-import { readYaml, type Spot } from "../../core/text/index.ts";
+import { readYaml, type YamlPosition } from "../../core/text/index.ts";
 import { ClusterError } from "./cluster-error.ts";
 import {
   base64,
@@ -127,7 +127,7 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
  */
 const withoutQuotes = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 
-function offsetOf(root: Spot | undefined, path: InvalidFieldError["path"]): number {
+function offsetOf(root: YamlPosition | undefined, path: InvalidFieldError["path"]): number {
   let spot = root;
   let offset = 0;
   for (const part of path) {

@@ -10,7 +10,7 @@
 import { lookup } from "node:dns/promises";
 import { get } from "node:http";
 import { reportPath } from "../../core/ir/index.ts";
-import { type Logger, messageOf, pause } from "../../core/lib/index.ts";
+import { type Logger, messageOf, sleep } from "../../core/lib/index.ts";
 import { serveHealth } from "../../core/telemetry/index.ts";
 import { createDialTest } from "./dial-test.ts";
 
@@ -58,7 +58,7 @@ export async function runCaptureTest({
     const outcome = await test();
     if (outcome !== problem) logger[outcome ? "warn" : "info"]({}, outcome ?? "the node captures this pod's requests");
     problem = outcome;
-    await pause(intervalMs, ending);
+    await sleep(intervalMs, ending);
   }
   await health.close();
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { captureIo } from "../../../../test/support/capture-io.ts";
-import { resourceTypes } from "../../xds/index.ts";
+import { xdsResourceTypes } from "../../xds/index.ts";
 import { runCli } from "./program.ts";
 
 async function run(args: readonly string[], stdin = "", env?: NodeJS.ProcessEnv) {
@@ -59,7 +59,7 @@ describe("gatewright", () => {
     const { out } = await run(["translate", "--help"]);
     const choices = /--kind.*?choices:\s+(.*?)\)/s.exec(out)?.[1] ?? "";
     const offered = [...choices.matchAll(/"(\w+)"/g)].map(([, kind]) => kind);
-    assert.deepEqual(new Set(offered), new Set(resourceTypes));
+    assert.deepEqual(new Set(offered), new Set(xdsResourceTypes));
   });
 
   const misuses: readonly [string[], RegExp][] = [

@@ -1,5 +1,5 @@
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { standInProvider } from "../../filters/index.ts";
+import { placeholderProvider } from "../../filters/index.ts";
 import { entryText } from "../../gatewayapi/index.ts";
 
 /** A value shorter than this is hidden only where it makes up a whole string, not inside longer ones. */
@@ -10,7 +10,7 @@ const redacted = "[redacted]";
 function placeholdersIn({
   objects: { HTTPFilter, TrafficExtension, Secret },
 }: Store): readonly (readonly [string, string])[] {
-  const noKeys = standInProvider({ issuer: "" }).keys;
+  const noKeys = placeholderProvider({ issuer: "" }).keys;
   const readers = [HTTPFilter, TrafficExtension].flatMap((table) => [...table.keys()].map((key) => table.get(key)));
   const found = readers.flatMap((reader) => {
     const { metadata, spec } = reader ?? {};

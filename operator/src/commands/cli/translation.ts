@@ -1,11 +1,11 @@
-import { assumedAddresses, type Settings } from "../../gatewayapi/index.ts";
+import { assumedAddresses, type TranslationSettings } from "../../gatewayapi/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createReconciler, type Reconciler, type ReconcilerOptions } from "../../serve/reconcile/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 
 export type TranslationOptions = Pick<ReconcilerOptions, "modules" | "needsHost"> & {
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   readonly logger: Logger;
   /** The address on which Envoy listens; the Gateways determine the ports. */
   readonly bindAddress: string;

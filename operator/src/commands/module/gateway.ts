@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { text } from "node:stream/consumers";
 import { loadText } from "../../cluster/source/index.ts";
-import { fieldOf, type Fields, listOf, type Logger, pause, silentLogger, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, listOf, type Logger, silentLogger, sleep, textOf } from "../../core/lib/index.ts";
 import { statusKey } from "../../gatewayapi/index.ts";
-import { askAdmin, createWatchdog, type Outputs } from "../../serve/envoy/index.ts";
+import { callAdmin, createWatchdog, type Outputs } from "../../serve/envoy/index.ts";
 import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../standalone/index.ts";
 import type { ExtensionManifest } from "./extension.ts";
 
@@ -57,13 +57,13 @@ export async function withTestGateway<T>(
     const [member] = session.members().values();
     const socketPath = member?.adminSocketPath;
     if (fieldOf(programmed, "status") !== "True" || socketPath === undefined) return false;
-    return (await askAdmin({ socketPath }, "GET", "/listeners"))?.body.includes(`:${port}\n`) === true;
+    return (await callAdmin({ socketPath }, "GET", "/listeners"))?.body.includes(`:${port}\n`) === true;
   }
 
   const errors = () => session.board.problems().filter(({ isWarning }) => !isWarning);
 
   async function untilDecided(port: number): Promise<readonly string[]> {
-    for (const deadline = Date.now() + maxWaitMs; Date.now() < deadline; await pause(20, undefined)) {
+    for (const deadline = Date.now() + maxWaitMs; Date.now() < deadline; await sleep(20, undefined)) {
       // A trial that has timed out is repeated.
       const final = errors().filter(({ reason }) => reason !== "Pending" && reason !== "TimedOut");
       if (final.length > 0) return final.map(({ message }) => message);

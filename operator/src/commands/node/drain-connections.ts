@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
+import { type AdminAddress, callAdmin } from "../../serve/envoy/index.ts";
 import type { HandoverFlags } from "./handover-flags.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
@@ -19,8 +19,8 @@ export async function stopAccepting(admin: AdminAddress, flags: HandoverFlags): 
   await flags.set("closing", true);
   const deadline = performance.now() + closing.maxMs;
   await sleep(closing.acceptMs);
-  await askAdmin(admin, "POST", "/drain_listeners");
-  const stopped = () => askAdmin(admin, "GET", "/stats?usedonly&filter=%5Elistener_manager.listener_stopped");
+  await callAdmin(admin, "POST", "/drain_listeners");
+  const stopped = () => callAdmin(admin, "GET", "/stats?usedonly&filter=%5Elistener_manager.listener_stopped");
   while (performance.now() < deadline && (await stopped())?.body === "") await sleep(closing.pollMs);
   await flags.set("closing", false);
 }
@@ -31,7 +31,7 @@ export async function stopAccepting(admin: AdminAddress, flags: HandoverFlags): 
  */
 export async function drainConnections(admin: AdminAddress, awaited: "all" | "tcp", drainMs: number): Promise<void> {
   const deadline = performance.now() + drainMs;
-  await askAdmin(admin, "POST", "/healthcheck/fail");
+  await callAdmin(admin, "POST", "/healthcheck/fail");
   do await sleep(pollMs);
   while (performance.now() < deadline && (await countConnections(admin))[awaited] > 0);
 }
@@ -40,7 +40,7 @@ export async function drainConnections(admin: AdminAddress, awaited: "all" | "tc
  * Counts Envoy's open connections. Envoy has no gauge of TCP connections, so this subtracts HTTP connections from all.
  */
 async function countConnections(admin: AdminAddress): Promise<{ readonly all: number; readonly tcp: number }> {
-  const response = await askAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
+  const response = await callAdmin(admin, "GET", "/stats?usedonly&filter=downstream_cx_active%24", 10_000);
   const sum = (gauges: RegExp) => sumOf([...(response?.body ?? "").matchAll(gauges)], ([, value]) => Number(value));
   const all = sum(/^listener\.(?!admin\.|.*\.(?:worker_\d+|main_thread)\.).* (\d+)$/gm);
   return { all, tcp: all - sum(/^http\.(?!admin\.).* (\d+)$/gm) };

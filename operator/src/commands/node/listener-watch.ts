@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AdminAddress, askAdmin } from "../../serve/envoy/index.ts";
+import { type AdminAddress, callAdmin } from "../../serve/envoy/index.ts";
 import { type Capture, readCaptures } from "./captures.ts";
 import { callersPath, type Enforcement, readEnforcement } from "./enforcement.ts";
 
@@ -24,7 +24,7 @@ const retryMs = 1_000;
  * Envoy hangs: this process or the whole node may have stalled.
  */
 async function getWithRetry(admin: AdminAddress, path: string) {
-  const ask = () => askAdmin(admin, "GET", path, timeoutMs);
+  const ask = () => callAdmin(admin, "GET", path, timeoutMs);
   return (await ask()) ?? (await sleep(retryMs).then(ask));
 }
 

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { reportPath, silentReport } from "../../core/ir/index.ts";
 import { fieldOf, messageOf } from "../../core/lib/index.ts";
-import { type Endpoints, serveHealth, serveMetrics } from "../../core/telemetry/index.ts";
+import { type HttpEndpoints, serveHealth, serveMetrics } from "../../core/telemetry/index.ts";
 import { createHandoverFlags } from "./handover-flags.ts";
 import { applyRules, listTable } from "./nft.ts";
 import { routeReplies } from "./reply-routing.ts";
@@ -120,7 +120,7 @@ async function openNodePorts(
   { healthPort, metricsPort }: { readonly healthPort: number; readonly metricsPort: number },
   { problem, metrics, report }: Pick<RunningNode, "problem" | "metrics" | "report">,
 ): Promise<NodePorts> {
-  const open: Endpoints[] = [];
+  const open: HttpEndpoints[] = [];
   const close = () => Promise.all(open.splice(0).map((each) => each.close()));
   try {
     open.push(await serveHealth(healthPort, [{ name: "envoy", problem }], { [reportPath]: report }));

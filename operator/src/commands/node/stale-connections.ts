@@ -1,5 +1,5 @@
 import { networkInterfaces } from "node:os";
-import { bypassing, consumerOf } from "../../core/ir/index.ts";
+import { bypassTimeouts, consumerOf } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { Capture, CaptureChain } from "./captures.ts";
 import { listConnections, type TrackedConnection } from "./conntrack.ts";
@@ -167,5 +167,8 @@ function isDue(
   // A connection of a former TCPRoute is reset at once, because no rule of the kernel stops it from bypassing the
   // port's filters.
   if (taken?.isHttp === false && chainFor(chains, connection)?.isFiltered === true) return true;
-  return connection.idleSeconds * 1000 >= bypassing.idleMs || performance.now() - staleSinceMs >= bypassing.patienceMs;
+  return (
+    connection.idleSeconds * 1000 >= bypassTimeouts.idleMs ||
+    performance.now() - staleSinceMs >= bypassTimeouts.patienceMs
+  );
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { defaultHeapBytes, nodeClusterOf, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
-import { askAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
+import { callAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
 import { buildBootstrap } from "../../xds/index.ts";
 import { type CaptureKeeper, type CaptureKeeperOptions, createCaptureKeeper } from "./capture-keeper.ts";
 import type { Capture } from "./captures.ts";
@@ -123,7 +123,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   return {
     problem: () => own?.problem() ?? problem ?? keeper?.problem() ?? lapses.problem(),
     metrics: async () =>
-      lapses.metrics() + ((await askAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
+      lapses.metrics() + ((await callAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
     report: () => {
       const trouble = own?.problem() ?? problem ?? keeper?.problem();
       return { ...enforcer.report(), isSettled: stale.isSettled(), ...(trouble !== undefined && { problem: trouble }) };

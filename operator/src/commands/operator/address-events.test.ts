@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createWorld } from "../../../../test/support/translation.ts";
-import { tellChangedAddresses } from "./address-events.ts";
+import { reportChangedAddresses } from "./address-events.ts";
 
 const gateway = JSON.stringify({
   apiVersion: "gateway.networking.k8s.io/v1",
@@ -14,14 +14,14 @@ function notesFor(...steps: readonly (readonly string[] | undefined)[]) {
   const world = createWorld(() => ({}));
   world.apply(gateway);
   const notes: string[] = [];
-  const place = tellChangedAddresses(world.inputs.store, { tell: (_, { note }) => void notes.push(note) });
+  const place = reportChangedAddresses(world.inputs.store, { tell: (_, { note }) => void notes.push(note) });
   for (const values of steps)
     place("team-a/gw", values && { addresses: values.map((value) => ({ type: "IPAddress", value })) });
   return notes;
 }
 
-describe("tellChangedAddresses()", () => {
-  it("tells of a Service that comes back with another address", () => {
+describe("reportChangedAddresses()", () => {
+  it("reports a Service that comes back with another address", () => {
     const [note = "", ...more] = notesFor(["192.0.2.1"], [], ["192.0.2.2"], ["192.0.2.2"]);
     assert.match(note, /has moved from 192\.0\.2\.1 to 192\.0\.2\.2;/);
     assert.deepEqual(more, []);

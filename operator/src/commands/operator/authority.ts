@@ -12,7 +12,7 @@ import { type OperatorOptions, StartError } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
 
 /** Reads or creates the CA of the operator and its proxies. */
-export async function findIdentity(
+export async function loadOperatorIdentity(
   { logger, identitySecret }: Pick<OperatorOptions, "logger" | "identitySecret">,
   api: ApiServer,
   { namespace, serverNames }: { readonly namespace: string; readonly serverNames: readonly string[] },
@@ -65,7 +65,7 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
   }
 
   function renew(): void {
-    // Ticks must not pile up behind an API server that does not answer.
+    // Ticks must not pile up behind an API server that does not respond.
     if (isRenewing) return;
     isRenewing = true;
     enqueue("renewing certificates failed", () =>
@@ -76,26 +76,26 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
     );
   }
 
-  function mendNow(): void {
+  function repairNow(): void {
     cancelRetry?.();
     cancelRetry = undefined;
-    enqueue("restoring the CA failed", mend);
+    enqueue("restoring the CA failed", repair);
   }
 
-  async function mend(): Promise<void> {
+  async function repair(): Promise<void> {
     const damage = identity.damage();
     if (damage === undefined || !damage.isOurs || !isLeader()) return;
     try {
       const stored = await identity.mend(isLeader());
-      if (stored !== undefined) tellOf(stored, damage.message);
+      if (stored !== undefined) report(stored, damage.message);
     } finally {
       // Try again if the Secret still looks damaged. If another replica has restored it first, the next watch event
       // shows that.
-      if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, mendNow);
+      if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, repairNow);
     }
   }
 
-  function tellOf({ metadata: { uid = "", resourceVersion = "" } }: ObservedSecret, problem: string): void {
+  function report({ metadata: { uid = "", resourceVersion = "" } }: ObservedSecret, problem: string): void {
     logger.info({ secret }, "restored the CA's Secret with its last content");
     events.tell(
       { apiVersion: "v1", kind: "Secret", key: secret, uid, resourceVersion },
@@ -113,11 +113,11 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
       for (const { kind, key, object } of changes) {
         if (kind !== "Secret" || key !== secret) continue;
         enqueue("reading the CA failed", () => identity.observe(object));
-        mendNow();
+        repairNow();
       }
     },
     update: () => {
-      mendNow();
+      repairNow();
       renew();
     },
     close: () => {

@@ -34,7 +34,7 @@ const forbiddenGraceMs = 10_000;
 /** Tracks whether the cluster has these kinds and lets us read them. */
 export function createAvailability(options: AvailabilityOptions): Availability {
   const { clock = systemClock, now = Date.now } = options;
-  let told: ReadonlyMap<StoredKind | OptionalField, Unavailability> | undefined;
+  let lastReported: ReadonlyMap<StoredKind | OptionalField, Unavailability> | undefined;
   let cancel: (() => void) | undefined;
   let isClosed = false;
 
@@ -51,17 +51,17 @@ export function createAvailability(options: AvailabilityOptions): Availability {
       const state = options.served().has(kind) ? stateOf(kind, states.get(kind)) : ({ kind: "absent" } as const);
       if (state !== undefined) unavailable.set(kind, state);
     }
-    if (told !== undefined && deepEqual([...told], [...unavailable])) return;
-    told = unavailable;
+    if (lastReported !== undefined && deepEqual([...lastReported], [...unavailable])) return;
+    lastReported = unavailable;
     options.onChange(unavailable);
   }
 
   /**
    * Why a kind that the cluster serves is unavailable, or undefined if it is available. Until the kind's objects have
-   * been listed, the previous answer stands.
+   * been listed, the previous result is kept.
    */
   function stateOf(kind: StoredKind, state: KindState | undefined): Unavailability | undefined {
-    const before = told === undefined ? ({ kind: "absent" } as const) : told.get(kind);
+    const before = lastReported === undefined ? ({ kind: "absent" } as const) : lastReported.get(kind);
     if (state === undefined) return before;
     const { isListed, trouble } = state;
     if (trouble?.kind !== "forbidden") return isListed ? undefined : before;

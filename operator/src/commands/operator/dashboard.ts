@@ -1,9 +1,9 @@
 import type { DashboardServer } from "../../inspect/dashboard/kubernetes/index.ts";
 import { managementPort } from "../../cluster/infra/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import { instanceOf } from "./election.ts";
+import { replicaNameOf } from "./election.ts";
 import { describeLag } from "./envoy-health/envoy-health.ts";
-import type { RollCall } from "./envoy-health/roll-call.ts";
+import type { LagMonitor } from "./envoy-health/lag-monitor.ts";
 import type { Prerequisites } from "./prerequisites.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
 import type { Pipeline } from "./parts/pipeline.ts";
@@ -13,7 +13,7 @@ export async function prepareDashboard(
   options: OperatorOptions,
   { api, namespace, identity }: Prerequisites,
   { ads, logs, reconciler }: Pipeline,
-  behind: RollCall["behind"],
+  behind: LagMonitor["behind"],
 ): Promise<DashboardServer | undefined> {
   const { dashboardPort: port } = options;
   if (port === undefined) return undefined;
@@ -26,7 +26,7 @@ export async function prepareDashboard(
     logs,
     reconciler,
     port,
-    replica: instanceOf(options),
+    replica: replicaNameOf(options),
     clients: ads.clients,
     behind: () =>
       [...behind()].flatMap(([proxy, envoys]) =>

@@ -2,13 +2,13 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { EventRecorder } from "../../cluster/writer/kubernetes/index.ts";
 import { lostProtections } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
-import { regarding } from "./regarding.ts";
+import { eventSubjectOf } from "./regarding.ts";
 
 /**
  * Returns a listener for rounds, which reports a class whose new `parametersRef` drops protections. The class's status
  * says so too, but only while the former MeshConfig exists.
  */
-export function tellDroppedProtections(
+export function reportDroppedProtections(
   { store, translation: { classes } }: Pick<Reconciler, "store" | "translation">,
   events: Pick<EventRecorder, "tell">,
 ): () => void {
@@ -23,7 +23,7 @@ export function tellDroppedProtections(
       const lost = lostProtections(before.spec, after.spec).join(", ");
       const note = `the class now refers to MeshConfig ${after.metadata.name}, which lacks ${lost} of MeshConfig ${before.metadata.name}`;
       if (lost !== "")
-        events.tell(regarding(name, object), {
+        events.tell(eventSubjectOf(name, object), {
           type: "Warning",
           action: "ChangeParameters",
           reason: "ProtectionDropped",

@@ -1,9 +1,15 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type Ir, membersOf } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
-import { backendOfCluster, listed, parseRouteKey, type RulesView, type Translation } from "../../gatewayapi/index.ts";
+import {
+  backendOfCluster,
+  formatList,
+  parseRouteKey,
+  type RulesView,
+  type Translation,
+} from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
-import { regarding } from "./regarding.ts";
+import { eventSubjectOf } from "./regarding.ts";
 
 export type EndpointEventsOptions = {
   readonly reconciler: Pick<Reconciler, "store" | "read"> & {
@@ -25,7 +31,7 @@ export type EndpointEvents = {
  * The time between two checks for missing endpoints. They are reported only when two checks in a row find none, because
  * the endpoints of a new Service appear a moment after it.
  */
-const lookMs = 3_000;
+const checkIntervalMs = 3_000;
 
 /**
  * Gives a route an event when a backend has no ready endpoint. This is not in the route's status, because each change
@@ -37,7 +43,7 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
   /** The backends of the clusters without endpoints, by cluster. */
   const empty = new Map<string, string>();
   /** For each route, by `routeKey`: its backends without endpoints, as the text of its event. */
-  const lacks = new Map<string, { readonly backends: string; readonly isTold: boolean }>();
+  const missingByRoute = new Map<string, { readonly backends: string; readonly isReported: boolean }>();
   let due = new Set<string>();
   let areAllDue = false;
   let isClosed = false;
@@ -57,39 +63,41 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
       return;
     }
     if (empty.size > 0) for (const route of changed) due.add(route);
-    if (areAllDue || due.size > 0) cancel ??= clock.after(lookMs, () => void reconciler.read(look));
+    if (areAllDue || due.size > 0) cancel ??= clock.after(checkIntervalMs, () => void reconciler.read(check));
   }
 
-  function look(): void {
-    const routes = areAllDue ? new Set([...lacks.keys(), ...(empty.size > 0 ? translation.rules.keys() : [])]) : due;
+  function check(): void {
+    const routes = areAllDue
+      ? new Set([...missingByRoute.keys(), ...(empty.size > 0 ? translation.rules.keys() : [])])
+      : due;
     [due, areAllDue, cancel] = [new Set(), false, undefined];
     const destinations = new Set(empty.values());
     for (const route of routes) {
       const view = translation.rules.get(route);
-      note(route, view ? describeLacks(route, view, (name) => destinations.has(destinationOf(name))) : "");
+      note(route, view ? describeMissingEndpoints(route, view, (name) => destinations.has(destinationOf(name))) : "");
     }
     update();
   }
 
   function note(route: string, backends: string): void {
-    const before = lacks.get(route);
+    const before = missingByRoute.get(route);
     if (backends === "") {
-      lacks.delete(route);
-      if (before?.isTold) tell(route, "Normal", "EndpointsReady", "all backends have ready endpoints again");
+      missingByRoute.delete(route);
+      if (before?.isReported) report(route, "Normal", "EndpointsReady", "all backends have ready endpoints again");
     } else if (before?.backends !== backends) {
-      lacks.set(route, { backends, isTold: false });
+      missingByRoute.set(route, { backends, isReported: false });
       due.add(route);
-    } else if (!before.isTold) {
-      lacks.set(route, { backends, isTold: true });
-      tell(route, "Warning", "NoEndpoints", backends);
+    } else if (!before.isReported) {
+      missingByRoute.set(route, { backends, isReported: true });
+      report(route, "Warning", "NoEndpoints", backends);
     }
   }
 
-  function tell(route: string, type: "Warning" | "Normal", reason: string, text: string): void {
+  function report(route: string, type: "Warning" | "Normal", reason: string, text: string): void {
     const { kind, key } = parseRouteKey(route);
     const object = store.objects[kind].get(key);
     if (object === undefined) return;
-    events.tell(regarding(key, object), { type, action: "FindEndpoints", reason, note: text });
+    events.tell(eventSubjectOf(key, object), { type, action: "FindEndpoints", reason, note: text });
   }
 
   return {
@@ -111,7 +119,7 @@ const destinationOf = (cluster: string): string => JSON.stringify(backendOfClust
  * Describes the backends of a route that have no endpoints; empty if there are none. A standby (a backend used only for
  * failover) does no harm without endpoints, and is never named.
  */
-function describeLacks(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
+function describeMissingEndpoints(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
   const members = new Set<string>();
   const replaced = new Set<string>();
   for (const cluster of view.clusters) {
@@ -119,10 +127,13 @@ function describeLacks(route: string, view: RulesView, isEmpty: (cluster: string
     if (!membersOf(cluster).every(isEmpty)) replaced.add(cluster.name);
   }
   const lacking = view.clusters.map(({ name }) => name).filter((name) => !members.has(name) && isEmpty(name));
-  const say = (clusters: readonly string[], effect: string) =>
+  const describeMember = (clusters: readonly string[], effect: string) =>
     clusters.length === 0 ? [] : [`no ready endpoint at ${describeAll(route, view, clusters)}, so ${effect}`];
   const { failing = [], served = [] } = Object.groupBy(lacking, (name) => (replaced.has(name) ? "served" : "failing"));
-  return [...say(failing, "requests to it fail"), ...say(served, "a standby gets its requests")].join("; ");
+  return [
+    ...describeMember(failing, "requests to it fail"),
+    ...describeMember(served, "a standby gets its requests"),
+  ].join("; ");
 }
 
 function describeAll(route: string, view: RulesView, clusters: readonly string[]): string {
@@ -133,7 +144,7 @@ function describeAll(route: string, view: RulesView, clusters: readonly string[]
     const shares = view.weighted?.find(({ cluster }) => cluster.name === name)?.shares;
     return (shares?.map(({ cluster }) => cluster) ?? [name]).flatMap(describe);
   });
-  return listed([...new Set(names)]);
+  return formatList([...new Set(names)]);
 }
 
 /**

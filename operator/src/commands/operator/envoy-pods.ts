@@ -1,7 +1,7 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
-import type { Answers, EnvoyPod } from "../../serve/delivery/index.ts";
+import type { EnvoyPod, ResponseCounts } from "../../serve/delivery/index.ts";
 import type { RuntimeOf } from "./proxy-crashes.ts";
 import { getText, sumOf } from "../../core/lib/index.ts";
 
@@ -10,18 +10,18 @@ export type EnvoyPods = {
   readonly podsOf: (gateway: string) => readonly EnvoyPod[];
 };
 
-type Known = Omit<EnvoyPod, "runtime"> & { readonly spec: unknown };
+type TrackedPod = Omit<EnvoyPod, "runtime"> & { readonly spec: unknown };
 
 const timeoutMs = 2_000;
-/** Limits the statistics that we read from a pod, since the owner of a Gateway may control what answers there. */
+/** Limits the statistics that we read from a pod, since the owner of a Gateway may control what responds there. */
 const maxBytes = 1_000_000;
-/** For this long, all extensions that watch an Envoy share one reading of its statistics. */
+/** For this long, all extensions that watch an Envoy share one scrape of its statistics. */
 const sharedMs = 500;
 
 /** Keeps track of the running pods of each Gateway. */
 export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
   /** The pods, grouped by their namespace and Gateway label, and then by their key. */
-  const groups = new Map<string, Map<string, Known>>();
+  const groups = new Map<string, Map<string, TrackedPod>>();
   const groupOf = new Map<string, string>();
 
   function put(key: string, pod: Pod | undefined): void {
@@ -33,7 +33,7 @@ export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
     if (pod?.status?.phase !== "Running" || label === undefined || deletionTimestamp !== undefined) return;
     const group = `${namespace}/${label}`;
     groupOf.set(key, group);
-    groups.set(group, (groups.get(group) ?? new Map<string, Known>()).set(key, envoyPodOf(key, pod)));
+    groups.set(group, (groups.get(group) ?? new Map<string, TrackedPod>()).set(key, envoyPodOf(key, pod)));
   }
 
   return {
@@ -48,12 +48,12 @@ export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
   };
 }
 
-function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
+function envoyPodOf(envoy: string, { spec, status }: Pod): TrackedPod {
   const { ports = [] } = spec?.containers.find(({ name }) => name === "envoy") ?? {};
   const { containerPort, hostIP } = ports.find(({ name }) => name === "management") ?? {};
   // A pod that binds the port to its node's loopback address cannot be reached.
   const host = hostIP === undefined ? status?.podIP : undefined;
-  let last: { readonly atMs: number; readonly answers: Promise<Answers | undefined> } | undefined;
+  let last: { readonly atMs: number; readonly answers: Promise<ResponseCounts | undefined> } | undefined;
   return {
     envoy,
     isReady: status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true,
@@ -63,22 +63,22 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): Known {
     answers: async () => {
       if (host === undefined || containerPort === undefined) return undefined;
       if (last === undefined || performance.now() - last.atMs > sharedMs)
-        last = { atMs: performance.now(), answers: readAnswers(host, containerPort) };
+        last = { atMs: performance.now(), answers: readResponseCounts(host, containerPort) };
       return last.answers;
     },
   };
 }
 
 /** Reads an Envoy's counts of responses from its statistics. */
-export async function readAnswers(host: string, port: number): Promise<Answers | undefined> {
+export async function readResponseCounts(host: string, port: number): Promise<ResponseCounts | undefined> {
   const text = await readStatistics(host, port, "/stats/prometheus?filter=downstream_rq_.xx");
-  return text === undefined ? undefined : parseAnswers(text);
+  return text === undefined ? undefined : parseResponseCounts(text);
 }
 
 const readStatistics = (host: string, port: number, path: string): Promise<string | undefined> =>
   getText({ host, port, path }, timeoutMs, maxBytes).catch(() => undefined);
 
-function parseAnswers(text: string): Answers {
+function parseResponseCounts(text: string): ResponseCounts {
   const lines = text
     .split("\n")
     .filter((line) => line.startsWith("envoy_http_downstream_rq_xx{") && !/prefix="(admin|gatewright-)/.test(line));

@@ -1,27 +1,27 @@
 import assert from "node:assert/strict";
 import { createManualTime } from "../../cluster/kubernetes/testing/index.ts";
-import type { Attendee } from "../../serve/ads/index.ts";
-import { connectMs, letEnvoysGoFirst, longestMs, lookEveryMs, manyRoutes } from "./envoys-first.ts";
+import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
+import { connectMs, longestMs, manyRoutes, pollMs, waitForEnvoysToSync } from "./envoys-first.ts";
 
-const loading: Attendee = { proxy: "team/gw", nodeId: "a", waitingMs: 0, isSynced: false };
-const synced: Attendee = { ...loading, isSynced: true };
+const loading: ConnectedEnvoy = { proxy: "team/gw", nodeId: "a", waitingMs: 0, isSynced: false };
+const synced: ConnectedEnvoy = { ...loading, isSynced: true };
 
 /** When the wait ends on a clock that the test moves. Each entry gives the Envoys from a time on. */
-async function endOf(routes: number, ...history: (readonly [fromMs: number, ...Attendee[]])[]) {
+async function endOf(routes: number, ...history: (readonly [fromMs: number, ...ConnectedEnvoy[]])[]) {
   const clock = createManualTime();
-  function attendees(): readonly Attendee[] {
+  function attendees(): readonly ConnectedEnvoy[] {
     const [, ...envoys] = history.findLast(([fromMs]) => fromMs <= clock.now()) ?? [0];
     return envoys;
   }
   let endMs: number | undefined;
   let timers: number | undefined;
-  void letEnvoysGoFirst({ routes, attendees, clock }).then(() => ([endMs, timers] = [clock.now(), clock.waiting()]));
+  void waitForEnvoysToSync({ routes, attendees, clock }).then(() => ([endMs, timers] = [clock.now(), clock.waiting()]));
   await clock.advance(2 * longestMs);
   assert.equal(timers, 0);
   return endMs;
 }
 
-describe("letEnvoysGoFirst()", () => {
+describe("waitForEnvoysToSync()", () => {
   it("does not wait with few routes", async () => {
     assert.equal(await endOf(manyRoutes - 1), 0);
     assert.equal(await endOf(manyRoutes - 1, [0, loading]), 0);
@@ -31,7 +31,7 @@ describe("letEnvoysGoFirst()", () => {
     assert.equal(await endOf(manyRoutes, [500, loading, loading], [3_000, synced, loading], [4_000, synced]), 4_000));
 
   it("hardly waits for an Envoy that comes back with its configuration", async () =>
-    assert.equal(await endOf(manyRoutes, [1, synced]), lookEveryMs));
+    assert.equal(await endOf(manyRoutes, [1, synced]), pollMs));
 
   it("gives up early if no Envoy connects, or only one that is too old", async () => {
     assert.equal(await endOf(manyRoutes), connectMs);

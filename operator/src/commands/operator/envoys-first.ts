@@ -1,7 +1,7 @@
 // A replica with many routes leaves its CPU to the Envoys that wait for their configuration, before it computes
 // statuses and joins the election. Every wait has a bound: an Envoy may itself need something that only a leader does.
 import type { Clock } from "../../core/lib/index.ts";
-import type { Attendee } from "../../serve/ads/index.ts";
+import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
 
 /** The statuses of fewer routes take too little time to delay an Envoy. */
 export const manyRoutes = 1_000;
@@ -9,28 +9,28 @@ export const manyRoutes = 1_000;
 export const connectMs = 2_000;
 /** No longer than the replicas wait for a leader that hangs. */
 export const longestMs = 15_000;
-export const lookEveryMs = 100;
+export const pollMs = 100;
 
 export type EnvoysFirstOptions = {
   readonly routes: number;
-  readonly attendees: () => readonly Attendee[];
+  readonly attendees: () => readonly ConnectedEnvoy[];
   readonly clock: Clock;
 };
 
 /** Resolves once the connected Envoys have their configuration, none has connected in time, or `longestMs` are over. */
-export async function letEnvoysGoFirst({ routes, attendees, clock }: EnvoysFirstOptions): Promise<void> {
+export async function waitForEnvoysToSync({ routes, attendees, clock }: EnvoysFirstOptions): Promise<void> {
   if (routes < manyRoutes) return;
   const { promise, resolve } = Promise.withResolvers<void>();
   let mayConnect = true;
-  let cancelLook: (() => void) | undefined;
-  function look(): void {
+  let cancelPoll: (() => void) | undefined;
+  function poll(): void {
     const envoys = attendees().filter(({ tooOld }) => tooOld === undefined);
     const isWaiting = envoys.length === 0 ? mayConnect : envoys.some(({ isSynced }) => !isSynced);
-    if (isWaiting) cancelLook = clock.after(lookEveryMs, look);
+    if (isWaiting) cancelPoll = clock.after(pollMs, poll);
     else resolve();
   }
   const bounds = [clock.after(connectMs, () => (mayConnect = false)), clock.after(longestMs, resolve)];
-  look();
+  poll();
   await promise;
-  for (const cancel of [cancelLook, ...bounds]) cancel?.();
+  for (const cancel of [cancelPoll, ...bounds]) cancel?.();
 }

@@ -1,19 +1,19 @@
 // The metrics for the expiry of certificates, CAs and revocation lists, which the alerts use.
 import { X509Certificate } from "node:crypto";
 import { secretOfCertificate, type TlsCertificate } from "../../core/ir/index.ts";
-import { certificatesIn } from "../../core/lib/index.ts";
-import type { MetricDefinition, Sample } from "../../core/telemetry/index.ts";
-import { firstToExpire, titleOf, warningTimeOf } from "../../gatewayapi/index.ts";
+import { splitCertificates } from "../../core/lib/index.ts";
+import type { MetricDefinition, MetricSample } from "../../core/telemetry/index.ts";
+import { firstToExpire, subjectTitleOf, warningTimeOf } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type Tables = Pick<Reconciler, "ir"> & {
+type ExpirySources = Pick<Reconciler, "ir"> & {
   readonly translation: Pick<Reconciler["translation"], "authorityDates" | "listDates">;
 };
 
 /** The bundles of the operator's own CAs, by the key of their Secret. Each begins with the CA that signs. */
 export type OwnAuthorities = () => ReadonlyMap<string, string>;
 
-export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly MetricDefinition[] => [
+export const expiryMetrics = (tables: ExpirySources, own: OwnAuthorities): readonly MetricDefinition[] => [
   {
     name: "gatewright_certificate_expiry_timestamp_seconds",
     help: "When the certificate of a Secret that Envoys present expires, or an intermediate CA in its chain.",
@@ -33,7 +33,7 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
     help: "When a CA that Envoys trust, or that the operator signs with, expires. Of certificates with the same subject, the latest counts.",
     kind: "gauge",
     labels: ["object", "subject"],
-    read: () => [...authorityEnds(tables), ...ownEnds(own)],
+    read: () => [...caExpiries(tables), ...ownCaExpiries(own)],
   },
   {
     name: "gatewright_revocation_list_expiry_timestamp_seconds",
@@ -51,12 +51,12 @@ export const expiryMetrics = (tables: Tables, own: OwnAuthorities): readonly Met
   },
 ];
 
-type Times = { readonly expiryMs: number; readonly warningMs: number };
+type ExpiryTimes = { readonly expiryMs: number; readonly warningMs: number };
 
-const parsedTimes = new WeakMap<TlsCertificate, Times>();
+const parsedTimes = new WeakMap<TlsCertificate, ExpiryTimes>();
 
-function timesOf({ certificateChain }: TlsCertificate): Times {
-  const issuers = certificatesIn(certificateChain)
+function timesOf({ certificateChain }: TlsCertificate): ExpiryTimes {
+  const issuers = splitCertificates(certificateChain)
     .slice(1)
     .map((pem) => new X509Certificate(pem));
   const leaf = new X509Certificate(certificateChain);
@@ -64,12 +64,12 @@ function timesOf({ certificateChain }: TlsCertificate): Times {
   const validity = {
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: ending.validToDate.getTime(),
-    ...(ending !== leaf && { endingIssuer: titleOf(ending) }),
+    ...(ending !== leaf && { endingIssuer: subjectTitleOf(ending) }),
   };
   return { expiryMs: validity.notAfterMs, warningMs: warningTimeOf(validity) };
 }
 
-const certificateTimes = ({ ir: { secrets } }: Tables, time: keyof Times): readonly Sample[] =>
+const certificateTimes = ({ ir: { secrets } }: ExpirySources, time: keyof ExpiryTimes): readonly MetricSample[] =>
   [...secrets.keys()].flatMap((name) => {
     const secret = secrets.get(name);
     if (secret === undefined) return [];
@@ -78,7 +78,7 @@ const certificateTimes = ({ ir: { secrets } }: Tables, time: keyof Times): reado
     return [{ labels: { secret: secretOfCertificate(name) }, value: times[time] / 1000 }];
   });
 
-const authorityEnds = ({ translation: { authorityDates } }: Tables): readonly Sample[] =>
+const caExpiries = ({ translation: { authorityDates } }: ExpirySources): readonly MetricSample[] =>
   [...(authorityDates?.keys() ?? [])].flatMap((object) =>
     [...Map.groupBy(authorityDates?.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
       labels: { object, subject },
@@ -86,14 +86,14 @@ const authorityEnds = ({ translation: { authorityDates } }: Tables): readonly Sa
     })),
   );
 
-const ownEnds = (own: OwnAuthorities): readonly Sample[] =>
+const ownCaExpiries = (own: OwnAuthorities): readonly MetricSample[] =>
   [...own()].map(([secret, pem]) => {
     const authority = new X509Certificate(pem);
-    const labels = { object: `Secret ${secret}`, subject: titleOf(authority) };
+    const labels = { object: `Secret ${secret}`, subject: subjectTitleOf(authority) };
     return { labels, value: authority.validToDate.getTime() / 1000 };
   });
 
-const listTimes = ({ translation: { listDates } }: Tables, time: keyof Times): readonly Sample[] =>
+const listTimes = ({ translation: { listDates } }: ExpirySources, time: keyof ExpiryTimes): readonly MetricSample[] =>
   [...(listDates?.keys() ?? [])].flatMap((object) => {
     const dates = listDates?.get(object);
     return dates === undefined ? [] : [{ labels: { object }, value: dates[time] / 1000 }];

@@ -5,8 +5,7 @@ import type { ViewFreshness } from "../../cluster/source/kubernetes/index.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
 import { createAdsServer } from "../../serve/ads/index.ts";
 import { createHandOver } from "./hand-over.ts";
-import { askPeer } from "./peer-view.ts";
-import { viewMethods } from "./view-service.ts";
+import { askPeer, viewMethods } from "./peer-view.ts";
 
 describe("createHandOver()", () => {
   function replica() {

@@ -31,7 +31,7 @@ const maxMisses = 2;
 export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logger }: HandOverOptions): HandOver {
   let reason: string | undefined;
   /** The current period with a stale view. Answers that arrive after it has ended are ignored. */
-  let spell: { misses: number; cancel?: () => void } | undefined;
+  let stalePeriod: { misses: number; cancel?: () => void } | undefined;
 
   function set(now: string | undefined): void {
     if ((now === undefined) === (reason === undefined)) return;
@@ -41,26 +41,26 @@ export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logg
     onChange(now);
   }
 
-  async function ask(own: NonNullable<typeof spell>): Promise<void> {
+  async function ask(own: NonNullable<typeof stalePeriod>): Promise<void> {
     const isCurrent = await isPeerCurrent();
     const view = freshness.view();
-    if (spell !== own || view.kind === "current") return;
+    if (stalePeriod !== own || view.kind === "current") return;
     own.misses = isCurrent ? 0 : own.misses + 1;
     if (isCurrent) set(view.reason);
     else if (own.misses >= maxMisses) set(undefined);
     own.cancel = clock.after(askAgainMs, () => void ask(own));
   }
 
-  function endSpell(): void {
-    spell?.cancel?.();
-    spell = undefined;
+  function endStalePeriod(): void {
+    stalePeriod?.cancel?.();
+    stalePeriod = undefined;
   }
 
   freshness.onChange(() => {
-    endSpell();
+    endStalePeriod();
     if (freshness.view().kind === "current") set(undefined);
-    else void ask((spell = { misses: 0 }));
+    else void ask((stalePeriod = { misses: 0 }));
   });
 
-  return { reason: () => reason, close: endSpell };
+  return { reason: () => reason, close: endStalePeriod };
 }

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Proxy } from "../../core/ir/index.ts";
-import type { Runtime } from "../../serve/delivery/index.ts";
+import type { EnvoyRuntime } from "../../serve/delivery/index.ts";
 import { createHeldRuntimes } from "./held-runtimes.ts";
 
 describe("createHeldRuntimes()", () => {
   it("keeps the image and environment of a Gateway until its modules have passed, unless it has its own", () => {
-    let waiting = [{ proxy: "a/gw", isHeld: ({ image }: Runtime) => image === "new" }];
+    let waiting = [{ proxy: "a/gw", isHeld: ({ image }: EnvoyRuntime) => image === "new" }];
     const { apply, takeReleased } = createHeldRuntimes({
       trials: { heldBack: () => waiting },
       podSpecOf: () => ({ containers: [{ name: "envoy", image: "old", env: [{ name: "A", value: "b" }] }] }),

@@ -24,10 +24,10 @@ export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImag
         .heldBack()
         .some((each) => each.proxy === configurationOf(gateway) && each.isHeld({ image, env }));
       const spec = waits ? podSpecOf(gateway) : undefined;
-      const standing = spec === undefined ? undefined : runtimeOf(withoutPatchedEnv(spec, proxy));
-      if (standing === undefined) return proxy;
+      const current = spec === undefined ? undefined : runtimeOf(withoutPatchedEnv(spec, proxy));
+      if (current === undefined) return proxy;
       held.add(gateway);
-      return { ...proxy, deployment: { ...proxy.deployment, ...standing } };
+      return { ...proxy, deployment: { ...proxy.deployment, ...current } };
     },
     /** The Gateways that no longer wait. Each is returned once. */
     takeReleased: (): readonly GatewayKey[] => {

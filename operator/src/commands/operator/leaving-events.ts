@@ -1,13 +1,13 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { describeLeaving, type Translation } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
-import { regarding } from "./regarding.ts";
+import { eventSubjectOf } from "./regarding.ts";
 
 /**
  * Gives a Service an event for each step of a port that leaves mTLS, since the ServicePolicy may be gone by then.
  * Returns the function to call after each round.
  */
-export function tellLeavingPorts(
+export function reportLeavingPorts(
   { store, translation }: Pick<Reconciler, "store"> & { readonly translation: Pick<Translation, "enrolments"> },
   events: Pick<EventRecorder, "tell">,
 ): () => void {
@@ -19,7 +19,7 @@ export function tellLeavingPorts(
   function tell(key: string, type: "Normal", reason: string, note: string): void {
     const object = store.objects.Service.get(key);
     if (object === undefined) return;
-    events.tell(regarding(key, object), { type, action: "LeaveMTLS", reason, note });
+    events.tell(eventSubjectOf(key, object), { type, action: "LeaveMTLS", reason, note });
   }
 
   return () => {

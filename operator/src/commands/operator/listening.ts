@@ -1,11 +1,11 @@
 import type { AdsServer } from "../../serve/ads/index.ts";
 import type { OperatorIdentity } from "../../cluster/identity/index.ts";
-import type { Endpoints } from "../../core/telemetry/index.ts";
+import type { HttpEndpoints } from "../../core/telemetry/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { StartError } from "./options.ts";
 
 /** Throws a `StartError` that names the option if it cannot listen on the port. */
-export async function listenOn(option: string, listen: () => Promise<Endpoints>): Promise<Endpoints> {
+export async function listenOn(option: string, listen: () => Promise<HttpEndpoints>): Promise<HttpEndpoints> {
   try {
     return await listen();
   } catch (error) {

@@ -5,7 +5,7 @@ import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { createLostGuards } from "./lost-guards.ts";
-import type { Data } from "./saved-data.ts";
+import type { ConfigMapData } from "./saved-data.ts";
 
 const apiVersion = "gateway.networking.k8s.io/v1";
 const gateway = JSON.stringify({
@@ -31,8 +31,8 @@ const route = (rules: readonly object[] = [rule()], labels: object = {}) =>
 /** Applies each edit, or deletes the object that it names. Gives the number of events and of samples after each. */
 const follow = (...edits: readonly string[]) => followWith(new Map(), edits);
 
-function followWith(stored: Map<string, Data>, edits: readonly string[]) {
-  const due = new Map<string, Data | undefined>();
+function followWith(stored: Map<string, ConfigMapData>, edits: readonly string[]) {
+  const due = new Map<string, ConfigMapData | undefined>();
   const flush = () => due.forEach((data, id) => (data ? stored.set(id, data) : stored.delete(id)));
   const world = createWorld((graph, inputs) => createTranslation(graph, { ...inputs, checkExtension }));
   const notes: string[] = [];
@@ -52,7 +52,7 @@ function followWith(stored: Map<string, Data>, edits: readonly string[]) {
 
 describe("createLostGuards()", () => {
   for (const [kind, name] of Object.entries({ HTTPRoute: "shop", Gateway: "gw", Service: "app" }))
-    it(`tells of the deleted guard of a ${kind} until there is one again`, () => {
+    it(`reports the deleted guard of a ${kind} until there is one again`, () => {
       const own = guard("a", { targetRefs: [{ kind, name }] });
       const { counts, notes } = follow(route(), own, "HTTPFilter team-a/a", own);
       assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
@@ -62,13 +62,16 @@ describe("createLostGuards()", () => {
       );
     });
 
-  it("hands a loss to the next replica, which tells of it no second time", () => {
-    const [stored, own] = [new Map<string, Data>(), guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] })];
+  it("hands a loss to the next replica, which reports it no second time", () => {
+    const [stored, own] = [
+      new Map<string, ConfigMapData>(),
+      guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] }),
+    ];
     followWith(stored, [route(), own, "HTTPFilter team-a/a"]);
     assert.deepEqual([followWith(stored, [route(), own]).counts, stored.size], [["0 1", "0 0"], 0]);
   });
 
-  it("tells of a removed label until the route is declared public", () => {
+  it("reports a removed label until the route is declared public", () => {
     const own = guard("a", { targetSelectors: [{ kind: "HTTPRoute", matchLabels: { access: "office" } }] });
     const labelled = (labels: object) => route([rule()], labels);
     const { counts } = follow(
@@ -80,7 +83,7 @@ describe("createLostGuards()", () => {
     assert.deepEqual(counts, ["0 0", "0 0", "1 1", "1 0"]);
   });
 
-  it("tells of a route that has left the Gateway's guard, and loses its own", () => {
+  it("reports a route that has left the Gateway's guard, and loses its own", () => {
     const common = guard("all", {
       targetRefs: [{ kind: "Gateway", name: "gw" }],
       except: [{ routes: [{ name: "shop" }] }],
@@ -91,7 +94,7 @@ describe("createLostGuards()", () => {
     assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);
   });
 
-  it("tells of a public route whose guarded rule loses its name, until the guard is deleted", () => {
+  it("reports a public route whose guarded rule loses its name, until the guard is deleted", () => {
     const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop", sectionName: "admin" }] });
     const admin = { ...rule(), matches: [{ path: { value: "/admin" } }] };
     const open = (...rules: readonly object[]) => route([rule(), ...rules], { "gatewright.dev/public": "true" });
@@ -117,7 +120,7 @@ describe("createLostGuards()", () => {
     assert.match(notes.join(), /guard: spec\.rules\[0\] at listener web of Gateway team-a\/gw is now closed\. /);
   });
 
-  it("tells of a rule that forwards again without its missing guard, until the route is deleted", () => {
+  it("reports a rule that forwards again without its missing guard, until the route is deleted", () => {
     const { counts } = follow(guard("a"), route([rule("a")]), "HTTPFilter team-a/a", route(), "HTTPRoute team-a/shop");
     assert.deepEqual(counts, ["0 0", "0 0", "0 0", "1 1", "1 0"]);
   });

@@ -2,7 +2,7 @@ import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { fieldsOf, parseJson, sumOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import {
-  listed,
+  formatList,
   type ParentView,
   parseRouteKey,
   publicLabel,
@@ -11,8 +11,8 @@ import {
   type Translation,
 } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
-import { regarding } from "./regarding.ts";
-import { type Data, joinText, type SavedData, splitText } from "./saved-data.ts";
+import { eventSubjectOf } from "./regarding.ts";
+import { type ConfigMapData, joinText, type SavedData, splitText } from "./saved-data.ts";
 
 export type LostGuards = {
   /** Call it after each round. */
@@ -20,20 +20,20 @@ export type LostGuards = {
   readonly metric: MetricDefinition;
 };
 
-type Tables = Pick<Reconciler, "store"> & {
+type GuardSources = Pick<Reconciler, "store"> & {
   readonly translation: Pick<Translation, "rules" | "attachments" | "clientSettings" | "guards">;
 };
 
-type Kind = RuleAccess["kind"];
+type AccessKind = RuleAccess["kind"];
 
 /**
  * How many rules of a route have each kind of access at one listener. Unlike indexes, counts survive a reordering of
  * rules.
  */
-type Counts = Readonly<Record<Kind, number>>;
+type Counts = Readonly<Record<AccessKind, number>>;
 
 /** `counts` are from the last time that the route had lost no guard. */
-type Memory = { readonly counts: Counts; readonly isLost: boolean };
+type GuardHistory = { readonly counts: Counts; readonly isLost: boolean };
 
 /** The number of routes that fit into one ConfigMap. */
 const maxSaved = 500;
@@ -45,7 +45,7 @@ const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"
  * route looks like one that was always public. So the losses are saved, for the next replica and for `doctor`.
  */
 export function createLostGuards(
-  { store, translation }: Tables,
+  { store, translation }: GuardSources,
   events: Pick<EventRecorder, "tell">,
   saved: Pick<SavedData, "stored" | "due" | "flush">,
 ): LostGuards {
@@ -54,52 +54,52 @@ export function createLostGuards(
   const changedParents = [guards?.listeners.watch(), guards?.extensions?.watch(), clientSettings?.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** The state of each route that has had a guard, by `routeKey` and then by listener. */
-  const memories = new Map<string, ReadonlyMap<string, Memory>>();
+  const histories = new Map<string, ReadonlyMap<string, GuardHistory>>();
   const lost = new Set<string>();
   /** The copy that was last read. Another replica may write it after this one has started. */
-  let known: Data | undefined;
+  let known: ConfigMapData | undefined;
   let isUnsaved = false;
 
   function takeDue(): ReadonlySet<string> {
     const due = new Set(changedRoutes.flatMap((each) => [...each.take()]));
     // Adding a label changes no other table.
     for (const { kind, changes } of changedObjects)
-      for (const key of changes.take()) if (memories.has(routeKey(kind, key))) due.add(routeKey(kind, key));
-    const places = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
+      for (const key of changes.take()) if (histories.has(routeKey(kind, key))) due.add(routeKey(kind, key));
+    const listeners = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
     const isConcerned = ({ parent, gateway }: ParentView) =>
-      [parent, gateway, `Gateway ${gateway}`].some((key) => places.has(key));
-    if (places.size > 0)
+      [parent, gateway, `Gateway ${gateway}`].some((key) => listeners.has(key));
+    if (listeners.size > 0)
       for (const route of attachments.keys()) if (attachments.get(route)?.parents.some(isConcerned)) due.add(route);
     return due;
   }
 
-  function look(route: string): void {
-    const before = memories.get(route);
-    const after = new Map<string, Memory>();
+  function check(route: string): void {
+    const before = histories.get(route);
+    const after = new Map<string, GuardHistory>();
     const losses = new Set<string>();
     const missesGuard = rules.get(route)?.missesGuard === true;
     // A route that is declared public also counts as unprotected while a guard's `sectionName` matches none of its
     // rules. That happens when an older CRD prunes the names of rules.
-    const open: readonly Kind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
+    const open: readonly AccessKind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
       for (const [listener, own] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
-        const memory = remember(before?.get(id), own, open);
-        if (memory.counts.guarded > 0) after.set(id, memory);
-        if (!memory.isLost || before?.get(id)?.isLost) continue;
+        const history = updateHistory(before?.get(id), own, open);
+        if (history.counts.guarded > 0) after.set(id, history);
+        if (!history.isLost || before?.get(id)?.isLost) continue;
         const lacking = own.filter(({ kind }) => open.includes(kind));
         for (const loss of lossesAt(listener, parent, lacking)) losses.add(loss);
       }
     }
     record(route, after);
-    if (losses.size > 0) tell(route, listed([...losses], "; "), missesGuard);
+    if (losses.size > 0) tell(route, formatList([...losses], "; "), missesGuard);
   }
 
-  function record(route: string, own: ReadonlyMap<string, Memory>): void {
-    if (own.size > 0) memories.set(route, own);
-    else memories.delete(route);
+  function record(route: string, own: ReadonlyMap<string, GuardHistory>): void {
+    if (own.size > 0) histories.set(route, own);
+    else histories.delete(route);
     const isLost = own.values().some((each) => each.isLost);
     isUnsaved ||= isLost || lost.has(route);
     if (isLost) lost.add(route);
@@ -108,10 +108,10 @@ export function createLostGuards(
 
   function lossesAt(listener: string, { gateway }: ParentView, lacking: readonly RuleAccess[]): readonly string[] {
     const isRequired = guards?.requirements.get(gateway) !== undefined;
-    const fateOf = ({ kind }: RuleAccess) =>
+    const describeLoss = ({ kind }: RuleAccess) =>
       isRequired && kind === "unguarded" ? "closed" : "open to unauthenticated clients";
-    return [...Map.groupBy(lacking, fateOf)].map(([fate, alike]) => {
-      const fields = listed(alike.map(({ rule }) => `spec.rules[${rule}]`));
+    return [...Map.groupBy(lacking, describeLoss)].map(([fate, alike]) => {
+      const fields = formatList(alike.map(({ rule }) => `spec.rules[${rule}]`));
       return `${fields} at listener ${listener} of Gateway ${gateway} is now ${fate}`;
     });
   }
@@ -124,22 +124,22 @@ export function createLostGuards(
       ? "A guard names a rule that the route lacks, as the route's status says"
       : `If that is intended, give the route the label ${publicLabel}: "true"`;
     const note = `a rule has lost its last guard: ${losses}. ${advice}`;
-    events.tell(regarding(key, object), { type: "Warning", action: "FindGuards", reason: "GuardLost", note });
+    events.tell(eventSubjectOf(key, object), { type: "Warning", action: "FindGuards", reason: "GuardLost", note });
   }
 
   function restore(): void {
     known = saved.stored.get("");
     isUnsaved = true;
     for (const [route, own] of parseLosses(known)) {
-      if (memories.has(route)) continue;
-      memories.set(route, own);
-      look(route);
+      if (histories.has(route)) continue;
+      histories.set(route, own);
+      check(route);
     }
   }
 
   function save(): void {
     const routes = [...lost].toSorted().slice(0, maxSaved);
-    const losses = Object.fromEntries(routes.map((route) => [route, Object.fromEntries(memories.get(route) ?? [])]));
+    const losses = Object.fromEntries(routes.map((route) => [route, Object.fromEntries(histories.get(route) ?? [])]));
     saved.due.set("", routes.length === 0 ? undefined : splitText(JSON.stringify(losses)));
     saved.flush();
   }
@@ -147,7 +147,7 @@ export function createLostGuards(
   return {
     update: () => {
       if (saved.stored.get("") !== known) restore();
-      for (const route of takeDue()) look(route);
+      for (const route of takeDue()) check(route);
       if (isUnsaved) save();
       isUnsaved = false;
     },
@@ -163,16 +163,20 @@ export function createLostGuards(
 
 const noCounts: Counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
 
-const parseLosses = (data: Data = {}) =>
+const parseLosses = (data: ConfigMapData = {}) =>
   Object.entries(fieldsOf(parseJson(joinText(data)))).map(([route, listeners]) => {
-    const own = Object.entries(fieldsOf(listeners)).map(([id, memory]): [string, Memory] => {
-      const { counts, isLost } = fieldsOf(memory);
+    const own = Object.entries(fieldsOf(listeners)).map(([id, history]): [string, GuardHistory] => {
+      const { counts, isLost } = fieldsOf(history);
       return [id, { counts: { ...noCounts, ...fieldsOf(counts) }, isLost: isLost === true }];
     });
     return [route, new Map(own)] as const;
   });
 
-function remember(before: Memory | undefined, rules: readonly RuleAccess[], open: readonly Kind[]): Memory {
+function updateHistory(
+  before: GuardHistory | undefined,
+  rules: readonly RuleAccess[],
+  open: readonly AccessKind[],
+): GuardHistory {
   const counts = { ...noCounts };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };

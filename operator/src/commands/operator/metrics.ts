@@ -2,10 +2,9 @@ import type { AdsServer } from "../../serve/ads/index.ts";
 import type { LeaderElection } from "../../cluster/lease/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { KubernetesSource } from "../../cluster/source/index.ts";
-import type { MetricDefinition, Metrics, Sample } from "../../core/telemetry/index.ts";
+import type { MetricDefinition, Metrics, MetricSample } from "../../core/telemetry/index.ts";
 import type { Applier, EventRecorder, StatusWriter } from "../../cluster/writer/index.ts";
-import { rejectedFilters } from "./filter-metrics.ts";
-import { objectMetrics } from "./object-metrics.ts";
+import { objectMetrics, rejectedFiltersMetric } from "./object-metrics.ts";
 
 export type MetricSources = {
   readonly version: string;
@@ -24,14 +23,14 @@ export type MetricSources = {
  */
 const roundBuckets = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
-const one = (value: number): readonly Sample[] => [{ value }];
-const flag = (is: boolean): readonly Sample[] => one(is ? 1 : 0);
+const one = (value: number): readonly MetricSample[] => [{ value }];
+const flag = (is: boolean): readonly MetricSample[] => one(is ? 1 : 0);
 
 /** The operator's metrics. Their names are part of the interface: docs/reference/metrics.md lists them. */
 export function defineMetrics(metrics: Metrics, sources: MetricSources): void {
   const definitions = [
     ...pipelineMetrics(sources),
-    rejectedFilters(sources.reconciler),
+    rejectedFiltersMetric(sources.reconciler),
     ...objectMetrics(sources.reconciler),
     ...sourceMetrics(sources),
     ...adsMetrics(sources),

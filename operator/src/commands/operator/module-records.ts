@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { type Delivery, type ModuleRecord, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { createSavedData, type Data, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
+import { type ConfigMapData, createSavedData, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
 
 export type ModuleRecordsOptions = SavedDataOptions & {
   readonly modules: Pick<Delivery, "records" | "restore"> & {
@@ -76,7 +76,7 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
  * Formats an extension's record for its ConfigMap, leaving out the oldest revisions if they do not fit. If nothing
  * fits, there is no record, and each replica tries the module by itself.
  */
-function formatTrial(key: string, record: TrialRecord): readonly (readonly [string, Data])[] {
+function formatTrial(key: string, record: TrialRecord): readonly (readonly [string, ConfigMapData])[] {
   const text = JSON.stringify({ [key]: record });
   if (Buffer.byteLength(text) <= maxBytes) return [[idOf(key), splitText(text)]];
   return record.served.length > 1 ? formatTrial(key, { ...record, served: record.served.slice(0, -1) }) : [];
@@ -99,7 +99,7 @@ function formatCopies(records: readonly (readonly [string, TrialRecord])[]): rea
   return Object.entries(pieces).map(([at, piece]) => [`trials-${at}`, piece]);
 }
 
-const earlierText = (data: Data): string =>
+const earlierText = (data: ConfigMapData): string =>
   Object.keys(data)
     .map((_, at) => data[`trials-${at}`] ?? "")
     .join("");

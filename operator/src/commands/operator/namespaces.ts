@@ -6,15 +6,15 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import type { OperatorOptions } from "./options.ts";
 
-export const watchesSomeNamespaces = ({ watchNamespaces, watchNamespaceLabel }: OperatorOptions): boolean =>
+export const isNamespaceScoped = ({ watchNamespaces, watchNamespaceLabel }: OperatorOptions): boolean =>
   watchNamespaces !== undefined || watchNamespaceLabel !== undefined;
 
 /**
  * The namespaces that the operator watches. Callers must open all watches in the same turn of the event loop, because a
  * namespace counts as read once the watches that exist so far have listed it.
  */
-export function namespacesOf(options: OperatorOptions, api: ApiServer, own: string): WatchedNamespaces {
-  if (!watchesSomeNamespaces(options)) return allNamespaces;
+export function watchNamespacesFor(options: OperatorOptions, api: ApiServer, own: string): WatchedNamespaces {
+  if (!isNamespaceScoped(options)) return allNamespaces;
   const { logger, watchNamespaces = [], watchNamespaceLabel: label, meshNamespace = own } = options;
   return createSelectedNamespaces({ api, logger, own, names: [...watchNamespaces, meshNamespace], label });
 }

@@ -1,12 +1,12 @@
 import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
-import type { DesiredStatus } from "../../gatewayapi/index.ts";
+import { type DesiredStatus, statusKey } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type Tables = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
+type ObjectMetricSources = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
 
 /** Metrics that name the objects which need attention. */
-export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
+export const objectMetrics = (tables: ObjectMetricSources): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),
   crashedPlugins(tables),
@@ -14,13 +14,13 @@ export const objectMetrics = (tables: Tables): readonly MetricDefinition[] => [
 ];
 
 /** Whether an accepted route has lost all its hosts to other listeners. */
-function hasNoHost({ kind, key, problems }: DesiredStatus, translation: Tables["translation"]): boolean {
+function hasNoHost({ kind, key, problems }: DesiredStatus, translation: ObjectMetricSources["translation"]): boolean {
   if (!problems?.some(({ reason }) => reason === "owned-hostname")) return false;
   const attachment = translation?.attachments.get(kind === "HTTPRoute" ? key : `${kind} ${key}`);
   return attachment?.parents.every(({ listeners }) => listeners.every(({ hosts }) => hosts.length === 0)) === true;
 }
 
-const notServed = ({ statuses, translation }: Tables): MetricDefinition => ({
+const notServed = ({ statuses, translation }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_object_not_served",
   help: "An object that is not in effect, wholly or in part, with the reason of its first failed condition.",
   kind: "gauge",
@@ -35,7 +35,7 @@ const notServed = ({ statuses, translation }: Tables): MetricDefinition => ({
     }),
 });
 
-const staleKeys = ({ statuses }: Tables): MetricDefinition => ({
+const staleKeys = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_httpfilter_keys_stale",
   help: "1 for each HTTPFilter whose keys could not be fetched from its provider, 0 for each whose keys are fresh.",
   kind: "gauge",
@@ -49,7 +49,7 @@ const staleKeys = ({ statuses }: Tables): MetricDefinition => ({
     }),
 });
 
-const crashedPlugins = ({ statuses }: Tables): MetricDefinition => ({
+const crashedPlugins = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_plugin_crashed",
   help: "1 for each TrafficExtension whose wasm plugin has crashed within the last ten minutes.",
   kind: "gauge",
@@ -62,7 +62,7 @@ const crashedPlugins = ({ statuses }: Tables): MetricDefinition => ({
     }),
 });
 
-function namespaceCosts({ translation }: Tables): readonly MetricDefinition[] {
+function namespaceCosts({ translation }: ObjectMetricSources): readonly MetricDefinition[] {
   const costs = translation?.budgets?.costs;
   const gauge = (name: string, help: string, part: "cost" | "budget"): MetricDefinition => ({
     name,
@@ -110,3 +110,21 @@ const failures: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 const isFailure = (condition: unknown) => failures.get(fieldOf(condition, "type")) === fieldOf(condition, "status");
+
+/** A metric of the stored HTTPFilters that a new release, or a new allow-list, no longer accepts. */
+export const rejectedFiltersMetric = ({
+  store,
+  statuses,
+}: Pick<Reconciler, "store" | "statuses">): MetricDefinition => ({
+  name: "gatewright_httpfilters_rejected",
+  help: "HTTPFilters whose condition Accepted is False.",
+  kind: "gauge",
+  labels: ["reason"],
+  read: () => {
+    const rejections = [...store.objects.HTTPFilter.keys()]
+      .flatMap((key) => statuses.get(statusKey("HTTPFilter", key))?.status["conditions"])
+      .filter((condition) => fieldOf(condition, "status") === "False");
+    const byReason = Map.groupBy(rejections, (condition) => String(fieldOf(condition, "reason")));
+    return [...byReason].map(([reason, { length }]) => ({ labels: { reason }, value: length }));
+  },
+});

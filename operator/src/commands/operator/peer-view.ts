@@ -1,10 +1,9 @@
 // A replica that is cut off from the API server cannot learn the state of other replicas from it. So it asks them
 // directly, at the address to which its Envoys would reconnect.
 import { connect } from "node:http2";
+import { isReplicaCertificate, type OperatorIdentity } from "../../cluster/identity/index.ts";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
-import type { OperatorIdentity } from "../../cluster/identity/index.ts";
-import { frameMessage } from "../../serve/ads/index.ts";
-import { viewMethod } from "./view-service.ts";
+import { type CallHandlers, frameMessage, type GrpcCall, grpcStatus } from "../../serve/ads/index.ts";
 
 export type PeerAddress = {
   /** In the form `host:port`. */
@@ -41,3 +40,17 @@ export async function askPeer(
     session.destroy();
   });
 }
+
+export const viewMethod = "/gatewright.v1.Replica/IsCurrent";
+
+/** The gRPC method by which a replica asks another whether its view is current. The status is the result. */
+export const viewMethods = (isCurrent: () => boolean) => ({
+  [viewMethod]: (call: GrpcCall): CallHandlers => ({
+    onMessage: () => {
+      if (!isReplicaCertificate(call.peer().certificate?.subjectaltname))
+        call.end(grpcStatus.permissionDenied, "only for replicas");
+      else call.end(isCurrent() ? grpcStatus.ok : grpcStatus.unavailable, "");
+    },
+    onEnd: () => undefined,
+  }),
+});

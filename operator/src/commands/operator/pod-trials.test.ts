@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { ApiRequest, ApiResponse, ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
-import type { Candidate } from "../../serve/delivery/index.ts";
+import type { TrialCandidate } from "../../serve/delivery/index.ts";
 import { createPodTrials } from "./pod-trials.ts";
 import { crashesIn, runtimeOf } from "./proxy-crashes.ts";
 
-const candidate: Candidate = {
+const candidate: TrialCandidate = {
   use: "http",
   sha256: "0".repeat(64),
   path: "",

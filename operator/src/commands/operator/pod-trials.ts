@@ -11,19 +11,19 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import { configurationTraits, type ProxyDeployment } from "../../core/ir/index.ts";
 import {
+  backoffDelay,
   type Clock,
   controllerAnnotation,
   deepEqual,
   fieldOf,
-  growingPause,
   messageOf,
   namespaceOf,
-  pause,
+  sleep,
   textOf,
 } from "../../core/lib/index.ts";
 import { patchRefusal } from "../../gatewayapi/index.ts";
 import { hostArchitecture, type ModuleFailure } from "../../modules/index.ts";
-import { type Candidate, trialConfiguration, type TryModule } from "../../serve/delivery/index.ts";
+import { type TrialCandidate, trialConfiguration, type TryModule } from "../../serve/delivery/index.ts";
 import { timedOut, trialArguments, trialBootstrap, trialFailure, timeoutOf } from "../../serve/envoy/index.ts";
 import { createTrialQueue } from "./trial-queue.ts";
 
@@ -49,7 +49,7 @@ const quietMs = 5_000;
 const maxPods = 3;
 
 /** The state of one trial. Its times are read from `clock`. */
-type Run = PodTrialsOptions & {
+type TrialRun = PodTrialsOptions & {
   readonly signal: AbortSignal;
   readonly onWait: (what: string) => void;
   readonly nowMs: () => number;
@@ -86,7 +86,7 @@ export function createPodTrials(options: PodTrialsOptions): TryModule {
   };
 }
 
-async function runPod(run: Run, candidate: Candidate) {
+async function runPod(run: TrialRun, candidate: TrialCandidate) {
   const { api, namespace, operator, owner, assignsUsers, proxyImage, pods } = run;
   if (operator === undefined) throw new Error("the operator needs --agent-image for that");
   const name = `gatewright-trial-${randomBytes(5).toString("hex")}`;
@@ -135,20 +135,21 @@ async function runPod(run: Run, candidate: Candidate) {
  * Creates an object for a trial, and tries again after a refusal that may be temporary. Time in which other trials use
  * up a quota does not count towards the limit.
  */
-async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run, path: string, body: unknown) {
+async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: TrialRun, path: string, body: unknown) {
   for (let attempt = 0; ; attempt++) {
     signal.throwIfAborted();
     // The API server would otherwise drop a field that a patch has misspelled.
     const query = { fieldValidation: "Strict" };
-    const answer = await api.request({ method: "POST", path, query, body, timeoutMs: requestMs }).catch(messageOf);
-    // "AlreadyExists" counts as success, because the answer to an earlier attempt may have been lost.
-    if (typeof answer !== "string" && (isSuccess(answer) || fieldOf(answer.body, "reason") === "AlreadyExists")) return;
-    const cause = typeof answer === "string" ? answer : apiFailure(answer);
+    const response = await api.request({ method: "POST", path, query, body, timeoutMs: requestMs }).catch(messageOf);
+    // "AlreadyExists" counts as success, because the response to an earlier attempt may have been lost.
+    if (typeof response !== "string" && (isSuccess(response) || fieldOf(response.body, "reason") === "AlreadyExists"))
+      return;
+    const cause = typeof response === "string" ? response : apiFailure(response);
     const isOverdue = pods.count === 0 && nowMs() - Math.max(askedMs, pods.freedMs) >= startMs;
-    if ((isOverdue && attempt > 0) || (typeof answer !== "string" && !mayPass(answer)))
+    if ((isOverdue && attempt > 0) || (typeof response !== "string" && !isTemporaryError(response)))
       throw new Error(`its pod cannot be created: ${cause}`);
     onWait(`the API server to accept its pod: ${cause}`);
-    await pause(growingPause(attempt, { firstMs: pollMs, maxMs: 4_000 }), signal, clock);
+    await sleep(backoffDelay(attempt, { firstMs: pollMs, maxMs: 4_000 }), signal, clock);
   }
 }
 
@@ -156,13 +157,13 @@ async function create({ api, clock, signal, onWait, nowMs, askedMs, pods }: Run,
  * Whether the API server's refusal may be temporary: an exhausted quota (403, or 409 if two pods claim it at once), a
  * new namespace that has no service account yet, or a server that is busy or failing.
  */
-const mayPass = (answer: ApiResponse): boolean =>
-  answer.status >= 500 ||
-  [401, 408, 409, 429].includes(answer.status) ||
-  /quota|error looking up service account/.test(apiFailure(answer));
+const isTemporaryError = (response: ApiResponse): boolean =>
+  response.status >= 500 ||
+  [401, 408, 409, 429].includes(response.status) ||
+  /quota|error looking up service account/.test(apiFailure(response));
 
 async function awaitEnd(
-  { api, clock, signal, onWait, nowMs }: Run,
+  { api, clock, signal, onWait, nowMs }: TrialRun,
   path: string,
   timeoutMs: number,
 ): Promise<ModuleFailure | undefined> {
@@ -171,8 +172,8 @@ async function awaitEnd(
       .request({ method: "GET", path: path + more, query, timeoutMs: requestMs, ...(more && { parse: String }) })
       .catch(() => undefined);
   const logOf = async (container: string) => {
-    const answer = await get("/log", { container, tailLines: 200 });
-    return answer && isSuccess(answer) ? textOf(answer.body) : "";
+    const response = await get("/log", { container, tailLines: 200 });
+    return response && isSuccess(response) ? textOf(response.body) : "";
   };
   const createdMs = nowMs();
   let runsSinceMs: number | undefined;
@@ -193,7 +194,7 @@ async function awaitEnd(
     // Each new reason for waiting causes a write of the status, so none is given for a pod that starts at once.
     if (running) onWait("");
     else if (nowMs() - createdMs >= quietMs) onWait(`its pod to start: ${obstacle}`);
-    await pause(pollMs, signal, clock);
+    await sleep(pollMs, signal, clock);
   }
   return undefined;
 }
@@ -203,10 +204,10 @@ const envoyIn = (status: PodStatus | undefined) =>
 
 const causeIn = (status: PodStatus): string | undefined => status.message ?? envoyIn(status).terminated?.reason;
 
-/** The pod's status in an answer of the API server; undefined if there was no usable answer. */
-function statusIn(answer: ApiResponse | undefined): PodStatus | undefined {
-  if (answer?.status === 404) throw new Error("its pod was deleted");
-  return isPod(answer?.body) ? (answer.body.status ?? {}) : undefined;
+/** The pod's status in a response of the API server; undefined if the response is unusable. */
+function statusIn(response: ApiResponse | undefined): PodStatus | undefined {
+  if (response?.status === 404) throw new Error("its pod was deleted");
+  return isPod(response?.body) ? (response.body.status ?? {}) : undefined;
 }
 
 /**

@@ -4,9 +4,9 @@ import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { serverNameIn } from "../../serve/admission/index.ts";
 import { abortable } from "./abortable.ts";
-import { findIdentity } from "./authority.ts";
-import { reachCluster } from "./connect.ts";
-import type { SecretValue } from "./kept-secret.ts";
+import { loadOperatorIdentity } from "./authority.ts";
+import { waitForCluster } from "./connect.ts";
+import type { SecretValue } from "./generated-secret.ts";
 import type { OperatorOptions } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
 import { findSessionKey } from "./session-key.ts";
@@ -26,7 +26,7 @@ export async function loadPrerequisites(
   onStep: (doing: string) => void,
   signal: AbortSignal,
 ): Promise<Prerequisites | undefined> {
-  const cluster = await reachCluster(options, signal);
+  const cluster = await waitForCluster(options, signal);
   if (signal.aborted) return undefined;
   const { api } = cluster;
   const namespace = options.namespace ?? cluster.namespace ?? options.defaultNamespace;
@@ -44,7 +44,7 @@ export async function loadPrerequisites(
   try {
     onStep("reading the CA");
     const serverNames = [...new Set([adsName, serverNameIn(namespace)])];
-    const identity = await findIdentity(options, api, { namespace, serverNames }, signal);
+    const identity = await loadOperatorIdentity(options, api, { namespace, serverNames }, signal);
     const sessionKey = await findSessionKey(retryAtStart(api, { logger: options.logger, signal }), namespace);
     onStep("discovering kinds");
     await abortable(discovered, signal);

@@ -10,11 +10,11 @@ import {
   withSafeHttp3,
 } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
-import { deepEqual, type DesiredObject, isDue, type Logger, type Term } from "../../core/lib/index.ts";
+import { deepEqual, type DesiredObject, isDue, type Logger, type TimePeriod } from "../../core/lib/index.ts";
 import { patchRefusal } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Applier } from "../../cluster/writer/index.ts";
-import type { Runtime } from "../../serve/delivery/index.ts";
+import type { EnvoyRuntime } from "../../serve/delivery/index.ts";
 import { runtimeOf } from "./proxy-crashes.ts";
 import { type AdsLocation, keyModuleData, proxyFiles } from "./proxy-files.ts";
 
@@ -51,7 +51,7 @@ export type Proxies = {
    * The image and environment of a pod's Envoy. Undefined if the pod differs in anything else from what the operator
    * deploys for its Gateway.
    */
-  readonly runtimeOf: (key: GatewayKey, spec: unknown) => Runtime | undefined;
+  readonly runtimeOf: (key: GatewayKey, spec: unknown) => EnvoyRuntime | undefined;
 };
 
 export function createProxies(options: ProxiesOptions): Proxies {
@@ -60,7 +60,7 @@ export function createProxies(options: ProxiesOptions): Proxies {
   /** A sequence number for each Gateway. Issuing certificates is asynchronous, and only the latest update may apply. */
   const asked = new Map<GatewayKey, number>();
   /** Issued certificates that may not be stored yet. */
-  const issued = new Map<GatewayKey, { readonly data: SecretData; term?: Term }>();
+  const issued = new Map<GatewayKey, { readonly data: SecretData; period?: TimePeriod }>();
 
   function update(key: GatewayKey): void {
     if (proxies.get(key) === undefined) {
@@ -143,7 +143,7 @@ export function createProxies(options: ProxiesOptions): Proxies {
     renew: () => {
       if (!isLeader()) return;
       for (const [key, each] of issued)
-        if (isDue((each.term ??= proxyRenewalPeriod(each.data)), Date.now())) update(key);
+        if (isDue((each.period ??= proxyRenewalPeriod(each.data)), Date.now())) update(key);
     },
     replaceKey: (key) => {
       if (issued.delete(key)) update(key);

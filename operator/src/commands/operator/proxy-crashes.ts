@@ -2,7 +2,7 @@ import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
 import { configurationOf, type GatewayKey } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
-import type { Crash, Runtime } from "../../serve/delivery/index.ts";
+import type { Crash, EnvoyRuntime } from "../../serve/delivery/index.ts";
 import { crashOf } from "../../serve/envoy/index.ts";
 
 /**
@@ -11,7 +11,7 @@ import { crashOf } from "../../serve/envoy/index.ts";
  */
 const failedAborts = ["SIGSEGV", "SIGTRAP"];
 
-export type RuntimeOf = (gateway: GatewayKey, spec: unknown) => Runtime | undefined;
+export type RuntimeOf = (gateway: GatewayKey, spec: unknown) => EnvoyRuntime | undefined;
 
 /** The crashes of Envoy that the statuses of the Gateways' pods show. */
 export function crashesIn(
@@ -57,7 +57,7 @@ const ownVariables: ReadonlySet<unknown> = new Set(["POD_NAME", "POD_NAMESPACE",
  * Reads Envoy's image and environment from the pod itself, which may be older than its Gateway's parameters. Undefined
  * if the pod does not state them.
  */
-export function runtimeOf(spec: unknown): Runtime | undefined {
+export function runtimeOf(spec: unknown): EnvoyRuntime | undefined {
   const containers = listOf(fieldOf(spec, "containers")).map(fieldsOf);
   const { image, command, env, envFrom } = containers.find(({ name }) => name === "envoy") ?? {};
   const variables = listOf(env)

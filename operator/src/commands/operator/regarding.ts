@@ -1,13 +1,13 @@
 import type { Regarding } from "../../cluster/writer/index.ts";
 
-type Stored = {
+type StoredObjectMeta = {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly uid?: string; readonly resourceVersion?: string };
 };
 
-/** Builds an event's `regarding` from a stored object. */
-export function regarding(key: string, { apiVersion, kind, metadata }: Stored): Regarding {
+/** Builds an event's `eventSubjectOf` from a stored object. */
+export function eventSubjectOf(key: string, { apiVersion, kind, metadata }: StoredObjectMeta): Regarding {
   const { uid = "", resourceVersion = "" } = metadata;
   return { apiVersion, kind, key, uid, resourceVersion };
 }

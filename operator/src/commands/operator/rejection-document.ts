@@ -47,7 +47,7 @@ export function encodeRejections(refusals: readonly SharedEntry[]): RejectionDoc
   };
 }
 
-export type RejectionReading =
+export type DecodedRejections =
   | { readonly kind: "refusals"; readonly refusals: readonly SharedEntry[] }
   | { readonly kind: "unreadable"; readonly message: string };
 
@@ -55,7 +55,7 @@ export type RejectionReading =
  * Reads the rejections in a replica's ConfigMap. It validates everything, because the writer may be another release, or
  * not a replica at all.
  */
-export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): RejectionReading {
+export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): DecodedRejections {
   const texts = Object.entries(data);
   if (texts.length > maxRejections)
     return { kind: "unreadable", message: `it has ${texts.length} rejected resources, more than ${maxRejections}` };
@@ -70,10 +70,10 @@ export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): Reject
 
 function parse(text: string): SharedEntry | undefined {
   const value = parseJson(text);
-  return isRefusal(value) ? value : undefined;
+  return isSharedEntry(value) ? value : undefined;
 }
 
-function isRefusal(value: unknown): value is SharedEntry {
+function isSharedEntry(value: unknown): value is SharedEntry {
   if (!isFields(value)) return false;
   const { of, key, content, message } = value;
   return (

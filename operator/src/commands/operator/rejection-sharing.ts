@@ -65,20 +65,20 @@ const renewMs = 5 * 60_000;
 /** A ConfigMap that we have not seen renewed for this long belongs to a dead replica. */
 const expiryMs = 15 * 60_000;
 
-type Other = { readonly object: ConfigMap; readonly cancel: () => void };
+type OtherReplica = { readonly object: ConfigMap; readonly cancel: () => void };
 
 export function createRejectionSharing(options: RejectionSharingOptions): RejectionSharing {
   const { api, namespace, reconciler, clock, logger } = options;
   const name = rejectionsName(options.instance);
   const collection = resourcePath({ group: "", version: "v1", plural: "configmaps", namespace });
-  const others = new Map<string, Other>();
+  const others = new Map<string, OtherReplica>();
   /** The last known data of our ConfigMap; undefined if it does not exist. */
-  let standing: Readonly<Record<string, string>> | undefined;
+  let stored: Readonly<Record<string, string>> | undefined;
   /**
    * Set while the entries of an earlier process with this name wait to be adopted, which happens once all objects are
    * known.
    */
-  let isHeir = false;
+  let hasInherited = false;
   /** Whether this process has written its ConfigMap. From then on, the watch may be behind our own state. */
   let hasWritten = false;
   let isClosed = false;
@@ -92,11 +92,11 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   }
 
   function update(): void {
-    if (isHeir) {
-      isHeir = false;
+    if (hasInherited) {
+      hasInherited = false;
       return reconciler.inherit(name);
     }
-    if (isClosed || cancelWrite !== undefined || deepEqual(wanted(), standing)) return;
+    if (isClosed || cancelWrite !== undefined || deepEqual(wanted(), stored)) return;
     writeIn(gatherMs);
   }
 
@@ -111,14 +111,15 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   async function write(isRenewal: boolean): Promise<void> {
     cancelWrite = undefined;
     const data = wanted();
-    if (!isRenewal && deepEqual(data, standing)) return;
+    if (!isRenewal && deepEqual(data, stored)) return;
     try {
-      const answer = data === undefined ? await remove(name) : await put(data);
-      if (!isSuccess(answer) && !(data === undefined && answer.status === 404)) throw new Error(apiFailure(answer));
-      standing = data;
+      const response = data === undefined ? await remove(name) : await put(data);
+      if (!isSuccess(response) && !(data === undefined && response.status === 404))
+        throw new Error(apiFailure(response));
+      stored = data;
       hasWritten = true;
       renewLater();
-      if (data !== undefined) tellOfLimit();
+      if (data !== undefined) logLimit();
     } catch (error) {
       logger.warn(
         { configMap: objectKey(namespace, name), err: error },
@@ -130,16 +131,16 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
     update();
   }
 
-  function tellOfLimit(): void {
+  function logLimit(): void {
     const { leftOut } = encodeRejections(reconciler.refusals());
     if (leftOut > 0) logger.warn({ leftOut }, "too many rejected resources to share all with other replicas");
   }
 
   function renewLater(): void {
     cancelRenewal?.();
-    if (isClosed || standing === undefined) return;
+    if (isClosed || stored === undefined) return;
     cancelRenewal = clock.after(renewMs, () => {
-      writing = writing.then(() => (standing === undefined ? undefined : write(true)));
+      writing = writing.then(() => (stored === undefined ? undefined : write(true)));
     });
   }
 
@@ -182,7 +183,7 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
           { op: "add", path: "/data", value: data },
         ],
       });
-    if (standing === undefined) {
+    if (stored === undefined) {
       const created = await create();
       return created.status === 409 ? await replace() : created;
     }
@@ -198,10 +199,10 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   function observeOwn(object: ConfigMap | undefined): void {
     if (hasWritten) return;
     // We have not written yet, so a ConfigMap with our name was left by an earlier process.
-    standing = object && (object.data ?? {});
-    const reading = object && isOfThisRelease(object) ? decodeRejections(object) : undefined;
-    const left = reading?.kind === "refusals" ? reading.refusals.filter(({ of }) => of === "object") : undefined;
-    isHeir = left !== undefined;
+    stored = object && (object.data ?? {});
+    const decoded = object && isOfThisRelease(object) ? decodeRejections(object) : undefined;
+    const left = decoded?.kind === "refusals" ? decoded.refusals.filter(({ of }) => of === "object") : undefined;
+    hasInherited = left !== undefined;
     reconciler.adopt(name, left);
   }
 
@@ -221,13 +222,13 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
       if (before !== undefined) leave(which, before.object);
       return;
     }
-    const reading = decodeRejections(object);
-    if (reading.kind === "unreadable")
+    const decoded = decodeRejections(object);
+    if (decoded.kind === "unreadable")
       logger.warn(
         { configMap: objectKey(namespace, which) },
-        `ignoring the rejected resources of another replica: ${reading.message}`,
+        `ignoring the rejected resources of another replica: ${decoded.message}`,
       );
-    reconciler.adopt(which, reading.kind === "refusals" ? reading.refusals : undefined);
+    reconciler.adopt(which, decoded.kind === "refusals" ? decoded.refusals : undefined);
     others.set(which, { object, cancel: expire(which, object) });
   }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ApiResponse, ApiUnreachableError } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer, createRecorder, failure } from "../../cluster/kubernetes/testing/index.ts";
-import { findIdentity } from "./authority.ts";
+import { loadOperatorIdentity } from "./authority.ts";
 import { retryAtStart } from "./retry-at-start.ts";
 
 const path = "/api/v1/namespaces/system/secrets/ca";
@@ -56,7 +56,7 @@ describe("requests of a starting operator", () => {
 
   it("create the CA although the first one is denied", async () => {
     const { api, logger, stop } = failing(forbidden, 1);
-    await findIdentity(
+    await loadOperatorIdentity(
       { logger, identitySecret: "ca" },
       api,
       { namespace: "system", serverNames: ["a.test"] },

@@ -3,24 +3,24 @@ import { defaultImage } from "../../cluster/infra/index.ts";
 import { ClusterError } from "../../cluster/kubernetes/index.ts";
 import {
   createMetrics,
-  type Endpoints,
-  type HealthCheck,
+  type HttpEndpoints,
   type Metrics,
+  type ReadinessCheck,
   serveHealth,
   serveMetrics,
 } from "../../core/telemetry/index.ts";
 import { abortable } from "./abortable.ts";
 import { listenOn } from "./listening.ts";
 import { type OperatorEnd, type OperatorOptions, StartError } from "./options.ts";
-import { type Operator, startOperator } from "./start-operator.ts";
+import { type RunningOperator, startOperator } from "./start-operator.ts";
 
 /** Serves the Gateways of a cluster until it is asked to end. */
 export async function runOperator(options: OperatorOptions): Promise<OperatorEnd> {
   const ending = new AbortController();
   const stopListening = options.onEndRequest(() => ending.abort());
-  const progress: Progress = { doing: "reaching the API server" };
+  const progress: StartProgress = { doing: "reaching the API server" };
   const metrics = createMetrics();
-  const open: Endpoints[] = [];
+  const open: HttpEndpoints[] = [];
   try {
     open.push(await listenOn("--health-port", () => serveHealth(options.healthPort, checksOf(progress))));
     open.push(await listenOn("--metrics-port", () => serveMetrics(options.metricsPort, metrics)));
@@ -47,11 +47,11 @@ function withImagesInRegistry(options: OperatorOptions): OperatorOptions {
 }
 
 /** The state that the health endpoint reports. */
-type Progress = { doing: string; operator?: Operator };
+type StartProgress = { doing: string; operator?: RunningOperator };
 
 async function serveUntilAsked(
   options: OperatorOptions,
-  { progress, metrics }: { readonly progress: Progress; readonly metrics: Metrics },
+  { progress, metrics }: { readonly progress: StartProgress; readonly metrics: Metrics },
   signal: AbortSignal,
 ): Promise<void> {
   const operator = await startOperator(options, { metrics, onStep: (doing) => (progress.doing = doing) }, signal);
@@ -65,7 +65,7 @@ async function serveUntilAsked(
   }
 }
 
-const checksOf = (progress: Progress): readonly HealthCheck[] => [
+const checksOf = (progress: StartProgress): readonly ReadinessCheck[] => [
   { name: "start", problem: () => (progress.operator === undefined ? progress.doing : undefined) },
   { name: "objects", problem: () => unreadKinds(progress.operator) },
   { name: "view", problem: () => progress.operator?.handsOver() },
@@ -75,7 +75,7 @@ const checksOf = (progress: Progress): readonly HealthCheck[] => [
   },
 ];
 
-function unreadKinds(operator: Operator | undefined): string | undefined {
+function unreadKinds(operator: RunningOperator | undefined): string | undefined {
   if (operator === undefined || operator.source.isSynced()) return undefined;
   const waiting = [...operator.source.state()].flatMap(([kind, { isListed, trouble }]) =>
     isListed ? [] : [trouble?.kind === "forbidden" ? `${kind} (${trouble.message})` : kind],

@@ -12,19 +12,19 @@ export type SavedDataOptions = {
   readonly clock: Clock;
 };
 
-export type Data = Readonly<Record<string, string>>;
+export type ConfigMapData = Readonly<Record<string, string>>;
 
 export type SavedData = {
   /** The data that the cluster has, by id. The id is the end of the ConfigMap's name. */
-  readonly stored: ReadonlyMap<string, Data>;
+  readonly stored: ReadonlyMap<string, ConfigMapData>;
   /** The data that is still to be written, by id. A value of undefined means that the ConfigMap is to be deleted. */
-  readonly due: Map<string, Data | undefined>;
+  readonly due: Map<string, ConfigMapData | undefined>;
   /** The key of the ConfigMap with this id. */
   readonly keyOf: (id: string) => string;
   /** Writes the pending data, if this replica is the leader. */
   readonly flush: () => void;
   /** Writes the data although this replica is not the leader. Resolves to whether that succeeded. */
-  readonly offer: (id: string, data: Data) => Promise<boolean>;
+  readonly offer: (id: string, data: ConfigMapData) => Promise<boolean>;
   /** Returns the ids of the ConfigMaps that have changed. */
   readonly observe: (changes: readonly Change[]) => readonly string[];
   readonly close: () => void;
@@ -45,12 +45,12 @@ export function createSavedData(
   const prefix = `gatewright-${what}-${hash("sha256", controllerName).slice(0, 8)}${what === "keys" ? "-" : ""}`;
   const [savedKind, plural] = what === "certificates" ? ["Secret", "secrets"] : ["ConfigMap", "configmaps"];
   const keyPrefix = objectKey(namespace, prefix);
-  const stored = new Map<string, Data>();
-  const due = new Map<string, Data | undefined>();
+  const stored = new Map<string, ConfigMapData>();
+  const due = new Map<string, ConfigMapData | undefined>();
   let isWriting = false;
   let isClosed = false;
 
-  function note(id: string, data: Data | undefined): void {
+  function note(id: string, data: ConfigMapData | undefined): void {
     if (data === undefined) stored.delete(id);
     else stored.set(id, data);
   }
@@ -63,7 +63,7 @@ export function createSavedData(
     }
   }
 
-  async function write(id: string, data: Data | undefined): Promise<void> {
+  async function write(id: string, data: ConfigMapData | undefined): Promise<void> {
     isWriting = true;
     if (!(await attempt(id, data))) {
       if (!due.has(id)) due.set(id, data);
@@ -74,7 +74,7 @@ export function createSavedData(
     flush();
   }
 
-  async function attempt(id: string, data: Data | undefined): Promise<boolean> {
+  async function attempt(id: string, data: ConfigMapData | undefined): Promise<boolean> {
     try {
       await send(prefix + id, data);
       note(id, data);
@@ -88,11 +88,11 @@ export function createSavedData(
     }
   }
 
-  async function send(name: string, data: Data | undefined): Promise<void> {
+  async function send(name: string, data: ConfigMapData | undefined): Promise<void> {
     const path = `${resourcePath({ group: "", version: "v1", plural, namespace })}/${name}`;
     const labels = { "app.kubernetes.io/managed-by": "gatewright" };
     const metadata = { name, namespace, labels, annotations: { [controllerAnnotation]: controllerName } };
-    const answer = await api.request(
+    const response = await api.request(
       data === undefined
         ? { method: "DELETE", path }
         : {
@@ -103,7 +103,7 @@ export function createSavedData(
             body: { apiVersion: "v1", kind: savedKind, metadata, data },
           },
     );
-    if (!isSuccess(answer) && !(data === undefined && answer.status === 404)) throw new Error(apiFailure(answer));
+    if (!isSuccess(response) && !(data === undefined && response.status === 404)) throw new Error(apiFailure(response));
   }
 
   return {
@@ -127,6 +127,7 @@ export function createSavedData(
  * Splits a text into short entries of a ConfigMap, because the operator drops long values when it reads one. The
  * entries' names are numbers, which an object keeps in order.
  */
-export const splitText = (text: string): Data => Object.fromEntries((text.match(/.{1,8000}/gsu) ?? []).entries());
+export const splitText = (text: string): ConfigMapData =>
+  Object.fromEntries((text.match(/.{1,8000}/gsu) ?? []).entries());
 
-export const joinText = (data: Data): string => Object.values(data).join("");
+export const joinText = (data: ConfigMapData): string => Object.values(data).join("");

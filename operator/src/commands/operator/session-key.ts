@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import { findSecret, type GeneratedSecret, type SecretValue } from "./kept-secret.ts";
+import { type GeneratedSecret, readOrCreateSecret, type SecretValue } from "./generated-secret.ts";
 import { StartError } from "./options.ts";
 
 const keyBytes = 32;
@@ -16,6 +16,6 @@ export const sessionKeySecret: GeneratedSecret = {
 
 /** Reads or creates the key. */
 export const findSessionKey = (api: ApiServer, namespace: string): Promise<SecretValue> =>
-  findSecret(api, namespace, sessionKeySecret).catch((error: unknown) => {
+  readOrCreateSecret(api, namespace, sessionKeySecret).catch((error: unknown) => {
     throw new StartError(messageOf(error));
   });

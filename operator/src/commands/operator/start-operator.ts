@@ -13,23 +13,23 @@ import { prepareDashboard } from "./dashboard.ts";
 import { createEndpointEvents } from "./endpoint-events.ts";
 import { loadPrerequisites } from "./prerequisites.ts";
 import type { OperatorOptions } from "./options.ts";
-import type { Assembly } from "./parts/assembly.ts";
+import type { OperatorParts } from "./parts/assembly.ts";
 import { distributeChanges } from "./parts/changes.ts";
 import { createClassParts } from "./parts/classes.ts";
-import { createHealth } from "./parts/health.ts";
-import { createInput } from "./parts/input.ts";
-import { createKeepers } from "./parts/keepers.ts";
-import { createPipeline, type Later } from "./parts/pipeline.ts";
+import { createHealthPart } from "./parts/health.ts";
+import { createInputParts } from "./parts/input.ts";
+import { createSecretKeepers } from "./parts/keepers.ts";
+import { createPipeline, type LateParts } from "./parts/pipeline.ts";
 import { createReplica } from "./parts/replica.ts";
 import { startServing } from "./parts/serving.ts";
 import { createSharedState } from "./parts/shared-state.ts";
 import { shutDown } from "./parts/shutdown.ts";
-import { subscribe } from "./parts/subscriptions.ts";
+import { connectParts } from "./parts/subscriptions.ts";
 import { createWebhook } from "./parts/webhook.ts";
 import { createWorkloads } from "./parts/workloads.ts";
 import { createWriters } from "./parts/writers.ts";
 
-export type Operator = {
+export type RunningOperator = {
   readonly source: KubernetesSource;
   /** Whether proxies can get their configuration. */
   readonly isServing: () => boolean;
@@ -45,11 +45,11 @@ export async function startOperator(
   options: OperatorOptions,
   { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: (doing: string) => void },
   signal: AbortSignal,
-): Promise<Operator | undefined> {
+): Promise<RunningOperator | undefined> {
   const prerequisites = await loadPrerequisites(options, onStep, signal);
   if (prerequisites === undefined) return undefined;
   let isServing = false;
-  const later: Later = {
+  const later: LateParts = {
     isServing: () => isServing,
     isLeader: () => replica.election.isLeader(),
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
@@ -62,11 +62,11 @@ export async function startOperator(
   const pipeline = await createPipeline(options, prerequisites, later);
   const dashboard = await prepareDashboard(options, prerequisites, pipeline, () => health.behind());
   const replica = createReplica(options, prerequisites, pipeline);
-  const health = createHealth(options, replica, later);
+  const health = createHealthPart(options, replica, later);
   const writers = createWriters(options, replica, health, later);
   const workloads = createWorkloads(options, replica, writers);
   const sharedState = createSharedState(options, replica, later);
-  const keepers = createKeepers(options, replica, writers, workloads);
+  const keepers = createSecretKeepers(options, replica, writers, workloads);
   const classes = createClassParts(options, replica, writers);
   const admission = createWebhook(options, replica, writers, metrics);
   const observers = {
@@ -80,16 +80,16 @@ export async function startOperator(
     health,
     admission,
   };
-  const input = createInput(options, observers, distributeChanges(observers));
+  const input = createInputParts(options, observers, distributeChanges(observers));
   const endpointEvents = createEndpointEvents({
     reconciler: replica.reconciler,
     events: writers.events,
     isLeader: replica.election.isLeader,
     clock: systemClock,
   });
-  const parts: Assembly = { ...observers, ...input, endpointEvents };
+  const parts: OperatorParts = { ...observers, ...input, endpointEvents };
 
-  const translated = subscribe(options, parts, metrics);
+  const translated = connectParts(options, parts, metrics);
   input.availability.update();
   input.source.start();
   const serving = startServing(options, parts, { translated, onServing: () => (isServing = true) }, signal);

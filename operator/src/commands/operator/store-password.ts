@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { KeptSecret } from "./kept-secret.ts";
+import type { KeptSecret } from "./generated-secret.ts";
 
 const name = "gatewright-ratelimit-store";
 

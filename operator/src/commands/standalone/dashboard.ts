@@ -5,7 +5,7 @@ import {
   serveOnLoopback,
   unrestrictedViewer,
 } from "../../inspect/dashboard/index.ts";
-import { askAdmin } from "../../serve/envoy/index.ts";
+import { callAdmin } from "../../serve/envoy/index.ts";
 import { gatewayOf } from "../../core/ir/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import type { FileSource } from "../../cluster/source/index.ts";
@@ -37,7 +37,7 @@ export async function startDashboard(session: Session, options: LocalDashboardOp
     scrape: async ({ proxy }, path) => {
       const socketPath = session.members().get(gatewayOf(proxy))?.adminSocketPath;
       // The Envoy of a deleted Gateway has nothing to add.
-      return socketPath === undefined ? "" : (await askAdmin({ socketPath }, "GET", path))?.body;
+      return socketPath === undefined ? "" : (await callAdmin({ socketPath }, "GET", path))?.body;
     },
   });
   const { handle, filesChanged } = await createDashboard({

@@ -13,7 +13,7 @@ import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
 import { createWatchdog, type Watchdog } from "../../serve/envoy/index.ts";
 import { inspectHostNetwork } from "./host.ts";
 import type { GatewaySocketNeeds } from "./placement.ts";
-import { directResponse } from "../../serve/envoy/testing/index.ts";
+import { directResponseBootstrap } from "../../serve/envoy/testing/index.ts";
 
 describe("createEnvoyFleet()", () => {
   let folder: string;
@@ -67,7 +67,7 @@ describe("createEnvoyFleet()", () => {
         // In production listeners come by xDS; here the bootstrap contains the first port.
         bootstrap: (key, socket) => {
           const stated = wants.find((want) => want.key === key)?.ports[0] ?? 0;
-          return directResponse(socket, placements.get(key)?.bind(stated).port ?? 0, key);
+          return directResponseBootstrap(socket, placements.get(key)?.bind(stated).port ?? 0, key);
         },
       },
       folder,

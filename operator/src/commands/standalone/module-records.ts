@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { join } from "node:path";
-import { createFileMemory, fieldsOf, type Logger, parseJson } from "../../core/lib/index.ts";
+import { createFileCache, fieldsOf, type Logger, parseJson } from "../../core/lib/index.ts";
 import { type Delivery, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 
 /**
@@ -18,7 +18,7 @@ export function keepModuleRecords(
   logger: Logger,
 ): () => void {
   const warning = "the last known good builds of modules cannot be saved, and will be lost at a restart";
-  const memory = createFileMemory(join(cacheFolder, "module-records"), logger, warning);
+  const memory = createFileCache(join(cacheFolder, "module-records"), logger, warning);
   const id = hash("sha256", JSON.stringify(identity));
   let saved = memory.read(id) ?? "";
   const stored = Object.entries(fieldsOf(parseJson(saved)));

@@ -12,7 +12,7 @@ import {
   printable,
   printableLines,
 } from "../../core/lib/index.ts";
-import { type Settings, withInvalidObjects } from "../../gatewayapi/index.ts";
+import { type TranslationSettings, withInvalidObjects } from "../../gatewayapi/index.ts";
 import {
   assumedDefaults,
   createDanglingReferences,
@@ -46,7 +46,7 @@ export type StandaloneOptions = {
   readonly concurrency: number;
   readonly drainMs: number;
   readonly gatewayClass: string;
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   readonly strict: boolean;
   /** The terminal for the table; undefined to log changes instead. */
   readonly terminal: Terminal | undefined;
@@ -270,7 +270,7 @@ async function findStartupProblem(options: StandaloneOptions): Promise<string | 
   return await logFileProblem(logFileOf(settings));
 }
 
-const logFileOf = ({ accessLogPath: path }: Settings): string | undefined =>
+const logFileOf = ({ accessLogPath: path }: TranslationSettings): string | undefined =>
   path === "stdout" || path === "/dev/stdout" ? undefined : path;
 
 async function logFileProblem(path: string | undefined): Promise<string | undefined> {

@@ -13,7 +13,7 @@ import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send } from "../../../../test/support/http-client.ts";
 import { createLogger } from "../../core/lib/index.ts";
 import { withDefaultClass } from "../../inspect/overview/index.ts";
-import { type Change, keyOf } from "../../core/store/index.ts";
+import { type Change, storeKeyOf } from "../../core/store/index.ts";
 import { createLogDisplay } from "./display.ts";
 import { createWatchdog, type Watchdog } from "../../serve/envoy/index.ts";
 import { type Session, startSession } from "./session.ts";
@@ -142,5 +142,5 @@ const parse = (yaml: string): Change[] =>
   parseAllDocuments(yaml).map((document) => {
     const object = document.toJS();
     object.metadata.generation = 1;
-    return { kind: object.kind, key: keyOf(object), object };
+    return { kind: object.kind, key: storeKeyOf(object), object };
   });

@@ -2,20 +2,19 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { configurationOf, gatewayOf, heapLimitOf, type ProxyDeployment } from "../../core/ir/index.ts";
-import { createFileMemory, findOutbound, type Logger, Sensitive, userCacheFolder } from "../../core/lib/index.ts";
+import { createFileCache, findOutbound, type Logger, Sensitive, userCacheFolder } from "../../core/lib/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
-import { type ListenerView, parentKey, type Settings } from "../../gatewayapi/index.ts";
+import { type ListenerView, parentKey, type TranslationSettings } from "../../gatewayapi/index.ts";
 import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
 import { hostArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
 import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
 import { createDelivery } from "../../serve/delivery/index.ts";
-import { askAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
+import { callAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension, keyModuleFiles, scopeCollections } from "../../xds/index.ts";
 import { type AdminPorts, createAdminPorts } from "./admin-ports.ts";
-import { createBoardFeed } from "./board.ts";
-import { createStatusBoard, type StatusBoard } from "./board.ts";
+import { createBoardFeed, createStatusBoard, type StatusBoard } from "./board.ts";
 import type { Display } from "./display.ts";
 import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
 import { inspectHostNetwork } from "./host.ts";
@@ -26,7 +25,7 @@ import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
 const caFile = "authorities.pem";
 
 export type StandaloneSessionOptions = {
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   /** Path of Envoy's binary. */
   readonly envoy: string;
   /** A folder for sockets that only this user can access. */
@@ -105,7 +104,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
   const cache = userCacheFolder(options.env ?? process.env);
   const renewRecords = options.identity && keepModuleRecords(modules, cache, options.identity, logger);
   const sessionKey = readOrCreateSessionKey(cache, logger);
-  const memory = createFileMemory(join(cache, "keys"), logger, "keys cannot be saved");
+  const memory = createFileCache(join(cache, "keys"), logger, "keys cannot be saved");
   const providers = createProviderStore({ logger: demoteInfoToDebug(logger), memory, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,
@@ -124,7 +123,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     readStatistics: (proxy, path) => {
       const socketPath = fleet.members().get(gatewayOf(proxy))?.adminSocketPath;
       if (socketPath === undefined) return new Map();
-      return new Map([[socketPath, askAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)]]);
+      return new Map([[socketPath, callAdmin({ socketPath }, "GET", path).then((answer) => answer?.body)]]);
     },
   });
   const stopRenewing = reconciler.onRound(() => {

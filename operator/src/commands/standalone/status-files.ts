@@ -1,5 +1,5 @@
 import { kinds } from "@gatewright/crd-types";
-import type { Settings } from "../../gatewayapi/index.ts";
+import type { TranslationSettings } from "../../gatewayapi/index.ts";
 import { type Clock, type Logger, systemClock } from "../../core/lib/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { createStatusFiles, type StatusFiles } from "../../cluster/writer/index.ts";
@@ -19,7 +19,7 @@ const maxWaitMs = 10_000;
 export function keepStatusFiles(
   { onRound, statuses }: Pick<Reconciler, "onRound" | "statuses">,
   directory: string,
-  { controllerName }: Settings,
+  { controllerName }: TranslationSettings,
   logger: Logger,
   clock: Clock = systemClock,
 ): StatusFileKeeper {

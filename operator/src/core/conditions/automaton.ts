@@ -1,7 +1,7 @@
 // Decides whether any string matches one set of regexes and none of a second set. It runs their RE2 programs in
 // parallel on all strings, shortest first, until no new combination of states appears.
 import { CannotSay } from "../replay/index.ts";
-import { type Compiled, compile } from "./sample.ts";
+import { compileCached, type CompiledRegex } from "./sample.ts";
 import { sumOf } from "../lib/index.ts";
 
 type Instruction = {
@@ -11,40 +11,40 @@ type Instruction = {
   readonly runes: Int32Array;
   readonly matchRune: (code: number) => boolean;
 };
-type Program = { readonly inst: readonly Instruction[]; readonly start: number };
+type RegexProgram = { readonly inst: readonly Instruction[]; readonly start: number };
 
 /** The operations and flags of RE2's programs: https://pkg.go.dev/regexp/syntax#InstOp */
 const op = { alt: 1, altMatch: 2, capture: 3, emptyWidth: 4, fail: 5, match: 6, nop: 7, rune: 8, anyButNewline: 11 };
 const flags = { begin: 1 | 4, end: 2 | 8, word: 16 | 32 };
 
-type State = {
+type AutomatonState = {
   readonly id: number;
   readonly accepts: boolean;
   /** The state after one more character. Undefined if no string with this prefix can match. */
-  readonly after: (code: number) => State | undefined;
+  readonly after: (code: number) => AutomatonState | undefined;
 };
 
 type Automaton = {
-  readonly start: State;
+  readonly start: AutomatonState;
   /** Maps each byte to its equivalence class: bytes that the regex does not distinguish get the same number. */
   readonly groups: readonly number[];
 };
 
-const automata = new WeakMap<Compiled, Automaton>();
+const automata = new WeakMap<CompiledRegex, Automaton>();
 
 function automatonOf(pattern: string): Automaton {
-  const regex = compile(pattern);
+  const regex = compileCached(pattern);
   const automaton = automata.get(regex) ?? createAutomaton(pattern);
   automata.set(regex, automaton);
   return automaton;
 }
 
 function createAutomaton(pattern: string): Automaton {
-  const program: Program = compile(pattern).re2().prog;
+  const program: RegexProgram = compileCached(pattern).re2().prog;
   return { start: createStates(program, pattern), groups: groupBytes(program) };
 }
 
-function groupBytes({ inst }: Program): readonly number[] {
+function groupBytes({ inst }: RegexProgram): readonly number[] {
   const readers = new Map(
     inst.filter((step) => step.op >= op.rune).map((step) => [`${step.arg} ${step.runes.join()}`, step]),
   );
@@ -55,8 +55,8 @@ function groupBytes({ inst }: Program): readonly number[] {
 }
 
 /** Turns a program into a deterministic automaton, whose states are built when they are first reached. */
-function createStates({ inst, start }: Program, pattern: string): State {
-  const states = new Map<string, State>();
+function createStates({ inst, start }: RegexProgram, pattern: string): AutomatonState {
+  const states = new Map<string, AutomatonState>();
 
   /** The instructions that read a character or accept, reached from `from` at a position that has the flags `at`. */
   function closure(from: readonly number[], at: number): readonly Instruction[] {
@@ -74,10 +74,10 @@ function createStates({ inst, start }: Program, pattern: string): State {
     return found;
   }
 
-  function createState(from: readonly number[], at: number): State {
+  function createState(from: readonly number[], at: number): AutomatonState {
     const readers = closure(from, at).filter((step) => step.op !== op.match);
-    const known = new Map<number, State | undefined>();
-    function follow(code: number): State | undefined {
+    const known = new Map<number, AutomatonState | undefined>();
+    function follow(code: number): AutomatonState | undefined {
       const outs = readers.filter((step) => step.matchRune(code)).map(({ out }) => out);
       const next = [...new Set(outs)].toSorted((left, right) => left - right);
       if (next.length > 0 && !states.has(next.join())) states.set(next.join(), createState(next, 0));
@@ -99,17 +99,17 @@ function createStates({ inst, start }: Program, pattern: string): State {
 /** The most combinations of states that one search visits. */
 const maxStates = 10_000;
 
-type Run = { readonly index: number; readonly state: State };
+type AutomatonRun = { readonly index: number; readonly state: AutomatonState };
 
 /** The remaining work that searches may do. A step is one instruction of a regex, run for one character. */
-export type Budget = { steps: number };
+export type SearchBudget = { steps: number };
 
 /** The most steps of one search that has a budget. */
 const maxSteps = 400_000;
 
 const tooComplex = "regular expressions that are too complex to compare";
 
-export function spend(budget: Budget | undefined, steps: number): void {
+export function spendSteps(budget: SearchBudget | undefined, steps: number): void {
   if (budget === undefined) return;
   budget.steps -= steps;
   if (budget.steps < 0) throw new CannotSay(tooComplex);
@@ -123,34 +123,34 @@ export function findText(
   wanted: readonly string[],
   unwanted: readonly string[],
   alphabet: string,
-  budget?: Budget,
+  budget?: SearchBudget,
 ): string | undefined {
   const key = JSON.stringify([wanted.toSorted(), unwanted.toSorted(), alphabet, budget === undefined]);
   if (results.size >= maxResults) results.clear();
   const result = results.get(key) ?? search(wanted, unwanted, alphabet, budget ? maxSteps : Infinity);
   results.set(key, result);
-  // A known result costs as much as a new one, so that the answer does not depend on earlier searches.
-  spend(budget, result.steps);
+  // A known result costs as much as a new one, so that the result does not depend on earlier searches.
+  spendSteps(budget, result.steps);
   if (result.isCutOff) throw new CannotSay(tooComplex);
   return result.text;
 }
 
-type Result = { readonly steps: number; readonly text?: string; readonly isCutOff?: true };
+type SearchResult = { readonly steps: number; readonly text?: string; readonly isCutOff?: true };
 
 /** Caches searches, since the hosts and ports of a route, and the classes of a host, repeat them. */
-const results = new Map<string, Result>();
+const results = new Map<string, SearchResult>();
 const maxResults = 10_000;
 
-function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string, limit: number): Result {
+function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string, limit: number): SearchResult {
   const patterns = [...wanted, ...unwanted];
   // The operator searches with a limit, and must not keep the states of every regex that it has seen.
   const all = patterns.map(limit === Infinity ? automatonOf : createAutomaton);
-  const size = sumOf(patterns, (pattern) => compile(pattern).programSize());
+  const size = sumOf(patterns, (pattern) => compileCached(pattern).programSize());
   let steps = 256 * size;
   const mayGoOn = () => (steps += size) <= limit;
   const alike = Map.groupBy(alphabet, (character) => all.map(({ groups }) => groups[character.charCodeAt(0)]).join());
   const characters = [...alike.values()].flatMap((group) => group.slice(0, 1));
-  const first = all.map(({ start }, index): Run => ({ index, state: start }));
+  const first = all.map(({ start }, index): AutomatonRun => ({ index, state: start }));
   const queue = [{ text: "", runs: first }];
   const seen = new Set<string>();
   const acceptsAll = createFinalTest(characters, mayGoOn);
@@ -172,9 +172,9 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
  * Returns a test for whether a state accepts every continuation. A string that reaches such a state always matches the
  * regex.
  */
-function createFinalTest(characters: readonly string[], mayGoOn: () => boolean): (state: State) => boolean {
-  const known = new Map<State, boolean>();
-  function isFinal(first: State): boolean {
+function createFinalTest(characters: readonly string[], mayGoOn: () => boolean): (state: AutomatonState) => boolean {
+  const known = new Map<AutomatonState, boolean>();
+  function isFinal(first: AutomatonState): boolean {
     const reached = new Set([first]);
     for (const state of reached)
       for (const character of known.get(state) ? [] : characters) {
@@ -192,8 +192,8 @@ function createFinalTest(characters: readonly string[], mayGoOn: () => boolean):
 }
 
 /** Drops the runs that can no longer match. Undefined if one of the first `required` is among them. */
-function advance(runs: readonly Run[], code: number, required: number): Run[] | undefined {
-  const next: Run[] = [];
+function advance(runs: readonly AutomatonRun[], code: number, required: number): AutomatonRun[] | undefined {
+  const next: AutomatonRun[] = [];
   for (const { index, state: before } of runs) {
     const state = before.after(code);
     if (state !== undefined) next.push({ index, state });

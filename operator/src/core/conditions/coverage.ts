@@ -1,28 +1,28 @@
 import type { RouteMatch } from "../ir/index.ts";
 import { literalPrefix } from "../lib/index.ts";
-import type { Condition, Test } from "./condition.ts";
+import type { PartTest, RequestCondition } from "./condition.ts";
 
 /**
  * True if a condition holds for all requests of a match, and false if it holds for none. Undefined if it holds for only
  * some, or if deciding would need a search.
  */
-export function holdsFor(condition: Condition, match: RouteMatch): boolean | undefined {
+export function holdsForMatch(condition: RequestCondition, match: RouteMatch): boolean | undefined {
   if (condition.kind === "test") return testHoldsFor(condition, match);
   if (condition.kind === "not") {
-    const inner = holdsFor(condition.of, match);
+    const inner = holdsForMatch(condition.of, match);
     return inner === undefined ? undefined : !inner;
   }
   const decisive = condition.kind === "any";
-  const parts = condition.of.map((part) => holdsFor(part, match));
+  const parts = condition.of.map((part) => holdsForMatch(part, match));
   return parts.includes(decisive) ? decisive : parts.includes(undefined) ? undefined : !decisive;
 }
 
 /** The strings that equal `exact`, or start with `start`. */
-type Texts = { readonly exact?: string; readonly start?: string };
+type StringSet = { readonly exact?: string; readonly start?: string };
 
-const segments = (path: string): readonly Texts[] => [{ exact: path }, { start: `${path}/` }];
+const segments = (path: string): readonly StringSet[] => [{ exact: path }, { start: `${path}/` }];
 
-function testHoldsFor({ on, by, value }: Test, { path, method }: RouteMatch): boolean | undefined {
+function testHoldsFor({ on, by, value }: PartTest, { path, method }: RouteMatch): boolean | undefined {
   if (on === "method") return by === "exact" && method !== undefined ? method === value : undefined;
   if (on !== "path" || (by !== "exact" && by !== "prefix" && by !== "segments")) return undefined;
   const wanted = by === "segments" ? segments(value) : [by === "exact" ? { exact: value } : { start: value }];
@@ -37,5 +37,5 @@ function testHoldsFor({ on, by, value }: Test, { path, method }: RouteMatch): bo
     : false;
 }
 
-const includes = (outer: Texts, { exact, start }: Texts): boolean =>
+const includes = (outer: StringSet, { exact, start }: StringSet): boolean =>
   outer.start === undefined ? exact === outer.exact : (exact ?? start ?? "").startsWith(outer.start);

@@ -1,15 +1,15 @@
 // Sets of requests as conditions, and a search for a request that meets some of them and no others.
 export * from "./condition.ts";
-export { holdsFor } from "./coverage.ts";
+export { holdsForMatch } from "./coverage.ts";
 export {
+  anyPathTest,
   conditionOfHeader,
   conditionOfMatch,
   conditionOfPath,
   conditionOfRule,
   conditionOfString,
-  everyPath,
   pathPrefix,
   preflight,
 } from "./matchers.ts";
-export { accepts, holds, type Sample, testsIn } from "./sample.ts";
-export { findRequest, plainSpace, type Space, tryFindRequest } from "./search.ts";
+export { acceptsValue, holdsForSample, type SampleRequest, testsIn } from "./sample.ts";
+export { findRequest, hostRequestSpace, type RequestSpace, tryFindRequest } from "./search.ts";

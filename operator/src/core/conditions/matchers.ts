@@ -7,11 +7,11 @@ import {
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { PathMatch, RouteMatch as RuleMatch } from "../ir/index.ts";
 import { escapeRegex } from "../lib/index.ts";
-import { CannotSay, known } from "../replay/index.ts";
-import { all, any, type Condition, not, type Subject, type Test, test } from "./condition.ts";
-import { accepts } from "./sample.ts";
+import { CannotSay, withKnownFields } from "../replay/index.ts";
+import { all, any, not, type PartTest, type RequestCondition, type RequestPart, test } from "./condition.ts";
+import { acceptsValue } from "./sample.ts";
 
-export function conditionOfString(on: Subject, matcher: StringMatcher | undefined): Test {
+export function conditionOfString(on: RequestPart, matcher: StringMatcher | undefined): PartTest {
   if (matcher === undefined) return test(on, "present");
   const { matchPattern: pattern, ignoreCase } = matcher;
   if (pattern.case === "safeRegex") return test(on, "regex", pattern.value.regex);
@@ -26,9 +26,9 @@ export function conditionOfString(on: Subject, matcher: StringMatcher | undefine
  * The header `:path` includes the query. That does not matter here: only our own patterns match this header, and they
  * accept any query.
  */
-const subjects: Readonly<Record<string, Subject>> = { ":path": "path", ":method": "method" };
+const subjects: Readonly<Record<string, RequestPart>> = { ":path": "path", ":method": "method" };
 
-export function conditionOfHeader(matcher: HeaderMatcher): Condition {
+export function conditionOfHeader(matcher: HeaderMatcher): RequestCondition {
   const { name, headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
   const isAlwaysPresent = Object.hasOwn(subjects, name);
   const on = (isAlwaysPresent && subjects[name]) || `header ${name.toLowerCase()}`;
@@ -36,13 +36,13 @@ export function conditionOfHeader(matcher: HeaderMatcher): Condition {
   if (wanted.case === "presentMatch") return wanted.value === invertMatch ? not(present) : present;
   if (wanted.case !== "stringMatch") throw new CannotSay(`a matcher of the header ${name}`);
   const matches = conditionOfString(on, wanted.value);
-  if (treatMissingHeaderAsEmpty && accepts(matches, "") !== invertMatch)
+  if (treatMissingHeaderAsEmpty && acceptsValue(matches, "") !== invertMatch)
     return any([not(present), invertMatch ? not(matches) : matches]);
   return invertMatch ? all([...(isAlwaysPresent ? [] : [present]), not(matches)]) : matches;
 }
 
-export function conditionOfMatch(match: RouteMatch): Condition {
-  const { pathSpecifier: path, headers, queryParameters, cookies } = known(RouteMatchSchema, match);
+export function conditionOfMatch(match: RouteMatch): RequestCondition {
+  const { pathSpecifier: path, headers, queryParameters, cookies } = withKnownFields(RouteMatchSchema, match);
   const kinds = { path: "exact", prefix: "prefix", pathSeparatedPrefix: "segments" } as const;
   if (path.case === undefined || path.case === "connectMatcher" || path.case === "pathMatchPolicy")
     throw new CannotSay("a route without a path");
@@ -56,16 +56,16 @@ export function conditionOfMatch(match: RouteMatch): Condition {
   ]);
 }
 
-export const everyPath = test("path", "prefix", "/");
+export const anyPathTest = test("path", "prefix", "/");
 
-export const pathPrefix = (prefix: string): Test =>
-  prefix === "/" ? everyPath : test("path", "segments", prefix.replace(/\/$/, ""));
+export const pathPrefix = (prefix: string): PartTest =>
+  prefix === "/" ? anyPathTest : test("path", "segments", prefix.replace(/\/$/, ""));
 
-export const conditionOfPath = ({ kind, value }: PathMatch): Test =>
+export const conditionOfPath = ({ kind, value }: PathMatch): PartTest =>
   kind === "prefix" ? pathPrefix(value) : test("path", kind, value);
 
 /** A rule's match as its author has written it. */
-export const conditionOfRule = ({ path, method, headers, queryParams }: RuleMatch): Condition =>
+export const conditionOfRule = ({ path, method, headers, queryParams }: RuleMatch): RequestCondition =>
   all([
     conditionOfPath(path),
     ...(method === undefined ? [] : [test("method", "exact", method)]),

@@ -1,27 +1,27 @@
 import { isIPv6 } from "node:net";
 import { bytesOf, compileRegex, parseIpRange } from "../lib/index.ts";
-import type { Condition, Subject, Test } from "./condition.ts";
+import type { PartTest, RequestCondition, RequestPart } from "./condition.ts";
 
 /** A request, as the values of its parts. Only a repeated header has several values. */
-export type Sample = ReadonlyMap<Subject, readonly string[]>;
+export type SampleRequest = ReadonlyMap<RequestPart, readonly string[]>;
 
-export const testsIn = (condition: Condition): readonly Test[] =>
+export const testsIn = (condition: RequestCondition): readonly PartTest[] =>
   condition.kind === "test" ? [condition] : [condition.of].flat().flatMap(testsIn);
 
-export function holds(condition: Condition, sample: Sample): boolean {
+export function holdsForSample(condition: RequestCondition, sample: SampleRequest): boolean {
   switch (condition.kind) {
     case "test":
-      return sample.get(condition.on)?.some((value) => accepts(condition, value)) ?? false;
+      return sample.get(condition.on)?.some((value) => acceptsValue(condition, value)) ?? false;
     case "not":
-      return !holds(condition.of, sample);
+      return !holdsForSample(condition.of, sample);
     case "all":
-      return condition.of.every((part) => holds(part, sample));
+      return condition.of.every((part) => holdsForSample(part, sample));
     case "any":
-      return condition.of.some((part) => holds(part, sample));
+      return condition.of.some((part) => holdsForSample(part, sample));
   }
 }
 
-export function accepts({ by, value: wanted }: Test, value: string): boolean {
+export function acceptsValue({ by, value: wanted }: PartTest, value: string): boolean {
   switch (by) {
     case "exact":
       return value === wanted;
@@ -30,7 +30,7 @@ export function accepts({ by, value: wanted }: Test, value: string): boolean {
     case "segments":
       return value === wanted || value.startsWith(`${wanted}/`);
     case "regex":
-      return compile(wanted).matches(bytesOf(value));
+      return compileCached(wanted).matches(bytesOf(value));
     case "present":
       return true;
     case "range": {
@@ -40,12 +40,12 @@ export function accepts({ by, value: wanted }: Test, value: string): boolean {
   }
 }
 
-export type Compiled = ReturnType<typeof compileRegex>;
+export type CompiledRegex = ReturnType<typeof compileRegex>;
 
-const compiled = new Map<string, Compiled>();
+const compiled = new Map<string, CompiledRegex>();
 const maxCompiled = 2_000;
 
-export function compile(pattern: string): Compiled {
+export function compileCached(pattern: string): CompiledRegex {
   const regex = compiled.get(pattern) ?? compileRegex(pattern);
   if (compiled.size >= maxCompiled) compiled.clear();
   compiled.set(pattern, regex);

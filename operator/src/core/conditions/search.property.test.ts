@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
-import { all, any, type Condition, not, test } from "./condition.ts";
-import { holds, type Sample } from "./sample.ts";
+import { all, any, not, type RequestCondition, test } from "./condition.ts";
+import { holdsForSample, type SampleRequest } from "./sample.ts";
 import { findRequest } from "./search.ts";
 
 const space = {
@@ -20,7 +20,7 @@ const tests = [
   test("header x", "present"),
 ];
 
-const { condition } = fc.letrec<{ condition: Condition }>((tie) => ({
+const { condition } = fc.letrec<{ condition: RequestCondition }>((tie) => ({
   condition: fc.oneof(
     { maxDepth: 3 },
     fc.constantFrom(...tests),
@@ -33,7 +33,7 @@ const { condition } = fc.letrec<{ condition: Condition }>((tie) => ({
 const pathsOf = (length: number): readonly string[] =>
   length === 0 ? ["/"] : ["/", ...pathsOf(length - 1).flatMap((path) => ["a", "b", "/"].map((end) => path + end))];
 
-const samples: readonly Sample[] = pathsOf(3).flatMap((path) =>
+const samples: readonly SampleRequest[] = pathsOf(3).flatMap((path) =>
   ["10.0.0.0", "10.255.255.255", "11.0.0.0", "::1"].flatMap((client) =>
     [[], ["1"], ["2"], ["3"], ["1", "2"]].map(
       (lines) => new Map(Object.entries({ path: [path], client: [client], "header x": lines })),
@@ -46,7 +46,7 @@ describe("the search for a request", () => {
     fc.assert(
       fc.property(fc.array(condition, { minLength: 2, maxLength: 4 }).map(all), (wanted) => {
         const found = findRequest(wanted, space);
-        assert.ok(found ? holds(wanted, found) : !samples.some((sample) => holds(wanted, sample)));
+        assert.ok(found ? holdsForSample(wanted, found) : !samples.some((sample) => holdsForSample(wanted, sample)));
       }),
       fuzzSettings(200),
     ));

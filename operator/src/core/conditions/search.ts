@@ -1,33 +1,32 @@
 // Finds a request that meets a condition, or proves that there is none.
-import { escapeRegex } from "../lib/index.ts";
+import { escapeRegex, type IpRange, parseIpRange } from "../lib/index.ts";
 import { CannotSay, inlineHeaders } from "../replay/index.ts";
-import { edgesOf } from "./addresses.ts";
-import { type Budget, findText, spend } from "./automaton.ts";
-import { type Condition, not, type Subject, type Test } from "./condition.ts";
-import { everyPath } from "./matchers.ts";
-import { accepts, holds, type Sample } from "./sample.ts";
+import { findText, type SearchBudget, spendSteps } from "./automaton.ts";
+import { not, type PartTest, type RequestCondition, type RequestPart } from "./condition.ts";
+import { anyPathTest } from "./matchers.ts";
+import { acceptsValue, holdsForSample, type SampleRequest } from "./sample.ts";
 
-/** The set of requests that can arrive at one place, such as a host. */
-export type Space = {
+/** The set of requests that can arrive at a host or a listener. */
+export type RequestSpace = {
   /** The values of the parts that a condition does not mention. */
-  readonly defaults: Sample;
+  readonly defaults: SampleRequest;
   /** The constraints that every value of a request part satisfies: tests, or their negations. */
-  readonly limitsOf: (subject: Subject) => readonly Condition[];
+  readonly limitsOf: (subject: RequestPart) => readonly RequestCondition[];
   /** Whether a request may repeat a header with different values. */
   readonly repeatsHeaders: boolean;
   /** Limits the work of all searches in this space together. */
-  readonly budget?: Budget;
+  readonly budget?: SearchBudget;
 };
 
 /** The space of one host's requests, whose searches together take at most this many steps. */
-export const plainSpace = (steps: number): Space & { readonly budget: Budget } => ({
+export const hostRequestSpace = (steps: number): RequestSpace & { readonly budget: SearchBudget } => ({
   defaults: new Map(Object.entries({ path: ["/"], method: ["GET"] })),
-  limitsOf: (on) => (on === "path" ? [everyPath] : []),
+  limitsOf: (on) => (on === "path" ? [anyPathTest] : []),
   repeatsHeaders: false,
   budget: { steps },
 });
 
-type Demands = { readonly wanted: Test[]; readonly unwanted: Test[] };
+type ValueConstraints = { readonly wanted: PartTest[]; readonly unwanted: PartTest[] };
 
 /** The most alternatives that one search tries. */
 const maxBranches = 2_000;
@@ -36,19 +35,19 @@ const maxBranches = 2_000;
 const stepsOfTest = 100;
 
 /** Throws `CannotSay` if the condition is too complex. */
-export function findRequest(condition: Condition, space: Space): Sample | undefined {
+export function findRequest(condition: RequestCondition, space: RequestSpace): SampleRequest | undefined {
   let branches = 0;
   // Satisfies the plain tests first. If the result fails a disjunction, tries each operand of that disjunction.
-  function search(conditions: readonly Condition[]): Sample | undefined {
+  function search(conditions: readonly RequestCondition[]): SampleRequest | undefined {
     if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
     const { literals, choices } = flatten(conditions);
-    spend(space.budget, stepsOfTest * (literals.length + choices.length));
+    spendSteps(space.budget, stepsOfTest * (literals.length + choices.length));
     const sample = meet(literals, space);
     const [missed] = choices
-      .filter((of) => sample !== undefined && !of.some((each) => holds(each, sample)))
+      .filter((of) => sample !== undefined && !of.some((each) => holdsForSample(each, sample)))
       .toSorted((left, right) => left.length - right.length);
     if (missed === undefined) return sample;
-    const others = choices.filter((of) => of !== missed).map((of): Condition => ({ kind: "any", of }));
+    const others = choices.filter((of) => of !== missed).map((of): RequestCondition => ({ kind: "any", of }));
     for (const operand of missed) {
       const found = search([...literals, ...others, operand]);
       if (found !== undefined) return found;
@@ -59,7 +58,7 @@ export function findRequest(condition: Condition, space: Space): Sample | undefi
 }
 
 /** Like `findRequest`, but returns `unknown` if the condition is too complex. */
-export function tryFindRequest(condition: Condition, space: Space): Sample | "none" | "unknown" {
+export function tryFindRequest(condition: RequestCondition, space: RequestSpace): SampleRequest | "none" | "unknown" {
   try {
     return findRequest(condition, space) ?? "none";
   } catch (error) {
@@ -69,10 +68,10 @@ export function tryFindRequest(condition: Condition, space: Space): Sample | "no
 }
 
 /** Splits a conjunction into tests or their negations, and the operands of disjunctions. */
-function flatten(conditions: readonly Condition[]) {
-  const literals: Condition[] = [];
-  const choices: (readonly Condition[])[] = [];
-  function add(condition: Condition): void {
+function flatten(conditions: readonly RequestCondition[]) {
+  const literals: RequestCondition[] = [];
+  const choices: (readonly RequestCondition[])[] = [];
+  function add(condition: RequestCondition): void {
     const isNegated = condition.kind === "not";
     const inner = condition.kind === "not" ? condition.of : condition;
     if (inner.kind === "test") return void literals.push(condition);
@@ -85,9 +84,9 @@ function flatten(conditions: readonly Condition[]) {
   return { literals, choices };
 }
 
-function meet(literals: readonly Condition[], space: Space): Sample | undefined {
-  const demands = new Map<Subject, Demands>();
-  function add(literal: Condition): void {
+function meet(literals: readonly RequestCondition[], space: RequestSpace): SampleRequest | undefined {
+  const demands = new Map<RequestPart, ValueConstraints>();
+  function add(literal: RequestCondition): void {
     const test = literal.kind === "not" ? literal.of : literal;
     if (test.kind !== "test") return;
     const own = demands.get(test.on) ?? { wanted: [], unwanted: [] };
@@ -105,7 +104,11 @@ function meet(literals: readonly Condition[], space: Space): Sample | undefined 
   return sample;
 }
 
-function valuesFor(subject: Subject, { wanted, unwanted }: Demands, space: Space): readonly string[] | undefined {
+function valuesFor(
+  subject: RequestPart,
+  { wanted, unwanted }: ValueConstraints,
+  space: RequestSpace,
+): readonly string[] | undefined {
   const usual = space.defaults.get(subject);
   if (usual === undefined && wanted.length === 0) return [];
   const value = findValue(subject, { wanted, unwanted }, usual ?? [], space);
@@ -120,15 +123,15 @@ function valuesFor(subject: Subject, { wanted, unwanted }: Demands, space: Space
 const methods = ["POST", "PUT", "DELETE", "PATCH", "OPTIONS", "HEAD", "get"];
 
 function findValue(
-  subject: Subject,
-  { wanted, unwanted }: Demands,
+  subject: RequestPart,
+  { wanted, unwanted }: ValueConstraints,
   usual: readonly string[],
-  { budget }: Space,
+  { budget }: RequestSpace,
 ): string | undefined {
   const fits = (value: string) =>
-    wanted.every((test) => accepts(test, value)) && !unwanted.some((test) => accepts(test, value));
+    wanted.every((test) => acceptsValue(test, value)) && !unwanted.some((test) => acceptsValue(test, value));
   if (subject === "client")
-    return [...usual, ...edgesOf([...wanted, ...unwanted].map(({ value }) => value))].find(fits);
+    return [...usual, ...rangeEdges([...wanted, ...unwanted].map(({ value }) => value))].find(fits);
   const exact = wanted.find(({ by }) => by === "exact");
   if (exact !== undefined) return [exact.value].find(fits);
   // Most searches end with one of these guesses.
@@ -147,7 +150,7 @@ function findValue(
     if (bytes === undefined) return undefined;
     const value = Buffer.from(bytes, "latin1").toString();
     if (value.includes("\uFFFD")) throw new CannotSay(`a value of ${subject} that is not UTF-8`);
-    const met = unwanted.filter((test) => accepts(test, value)).map(patternOf);
+    const met = unwanted.filter((test) => acceptsValue(test, value)).map(patternOf);
     if (met.length === 0) return value;
     if (met.some((pattern) => patterns.includes(pattern))) return undefined;
     avoided.push(...new Set(met));
@@ -159,7 +162,7 @@ function findValue(
 const maxAvoided = 200;
 
 const endings = { exact: "", prefix: ".*", segments: "(?:/.*)?", present: ".*", range: "" };
-const patternOf = ({ by, value }: Test): string => (by === "regex" ? value : escapeRegex(value) + endings[by]);
+const patternOf = ({ by, value }: PartTest): string => (by === "regex" ? value : escapeRegex(value) + endings[by]);
 
 const bytes = (from: number, to: number): string =>
   String.fromCharCode(...Array.from({ length: to - from + 1 }, (_, index) => from + index));
@@ -177,4 +180,21 @@ const alphabets: Readonly<Record<string, string>> = {
   header: `${visible} \t${bytes(0x80, 0xff)}`,
 };
 
-const alphabetOf = (subject: Subject): string => alphabets[subject.split(" ")[0] ?? ""] ?? visible;
+const alphabetOf = (subject: RequestPart): string => alphabets[subject.split(" ")[0] ?? ""] ?? visible;
+
+function formatAddress(value: bigint, bits: IpRange["bits"]): string {
+  const parts = (count: number, size: number) =>
+    Array.from({ length: count }, (_, index) => BigInt.asUintN(size, value >> BigInt((count - 1 - index) * size)));
+  if (bits === 32) return parts(4, 8).join(".");
+  const groups = parts(8, 16).map((group) => group.toString(16));
+  return new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
+}
+
+/**
+ * The addresses at the edges of the ranges. The ranges divide the address space into intervals, and each interval
+ * contains one of these addresses.
+ */
+const rangeEdges = (ranges: readonly string[]): readonly string[] =>
+  [...ranges, "0.0.0.0/0", "::/0"]
+    .map(parseIpRange)
+    .flatMap(({ first, last, bits }) => [first + 1n, first, last + 1n].map((value) => formatAddress(value, bits)));

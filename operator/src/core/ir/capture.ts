@@ -48,7 +48,7 @@ export const originalDestination = "original-destination";
  * When a node closes a connection that was opened before its port had routes, and so bypasses Envoy. The node waits
  * until it has been idle for `idleMs`, when a request is unlikely to be under way, but at most for `patienceMs`.
  */
-export const bypassing = { idleMs: 5_000, patienceMs: 60_000 } as const;
+export const bypassTimeouts = { idleMs: 5_000, patienceMs: 60_000 } as const;
 
 /** The filter chain that sends connections on to where they were going. */
 export const passedOnChain = "passed on";

@@ -5,11 +5,11 @@ export type Cause = {
   /** The field of the route or listener, such as `spec.rules[0].filters[1]`. */
   readonly field?: string;
   /** The other object that the cause is about. */
-  readonly subject?: Subject;
+  readonly subject?: CauseSubject;
   readonly message: string;
 };
 
-export type Subject = {
+export type CauseSubject = {
   readonly kind: string;
   readonly key: string;
   readonly trouble: /** It does not exist. */

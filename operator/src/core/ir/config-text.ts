@@ -13,7 +13,7 @@ export const configText = (config: unknown): string =>
         isFields(value) ? Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => compareText(a, b))) : value,
       );
 
-export function sizeProblem(
+export function configSizeProblem(
   text: string,
   field: string,
 ): { readonly reason: string; readonly field: string; readonly message: string } | undefined {

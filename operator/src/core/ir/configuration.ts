@@ -1,7 +1,7 @@
-declare const keyOf: unique symbol;
+declare const keyBrand: unique symbol;
 
 /** A Gateway's `namespace/name`. The compiler rejects a `ConfigurationKey` in its place, but accepts a plain string. */
-export type GatewayKey = string & { readonly [keyOf]?: "Gateway" };
+export type GatewayKey = string & { readonly [keyBrand]?: "Gateway" };
 
 /**
  * Names a configuration: the resources that a set of Envoys share. An Envoy is mapped to its configuration when it
@@ -9,7 +9,7 @@ export type GatewayKey = string & { readonly [keyOf]?: "Gateway" };
  * route tables, in `node.cluster` and in stored rejections, so its format must never change: for a Gateway it is
  * `namespace/name`. Only this file reads or writes it.
  */
-export type ConfigurationKey = string & { readonly [keyOf]?: "configuration" };
+export type ConfigurationKey = string & { readonly [keyBrand]?: "configuration" };
 
 /**
  * The object whose status reports rejections of the whole configuration. The mesh's configuration has no owner: its

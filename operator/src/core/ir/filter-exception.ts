@@ -22,7 +22,7 @@ export type FilterException = {
   /** The rules on which the exception is ignored, because they rewrite requests to something that is guarded. */
   readonly unless?: readonly { readonly rule: Origin; readonly path: PathMatch }[];
   /** Like `unless`, but for only some requests of a rule. */
-  readonly detours?: readonly ExceptedDetour[];
+  readonly detours?: readonly ExceptionBypass[];
 };
 
 /** A regex that a header of the request must match, or must not. A missing header matches no regex. */
@@ -32,7 +32,7 @@ export type HeaderTest = { readonly header: string; readonly pattern: string; re
  * The requests of a rule that a rewrite leads to guarded paths: those that pass all tests of some list in `guarded`,
  * and of no list in `open`.
  */
-export type ExceptedDetour = {
+export type ExceptionBypass = {
   readonly rule: Origin;
   readonly guarded: readonly (readonly HeaderTest[])[];
   readonly open: readonly (readonly HeaderTest[])[];
@@ -48,7 +48,7 @@ export const isSameRule = (one: Origin, other: Origin): boolean =>
   exceptedRouteKey(one) === exceptedRouteKey(other) && one.field === other.field;
 
 /** Whether the `routes` and `unless` of an exception admit the requests of this rule. */
-export const holdsFor = ({ routes, unless = [] }: FilterException, rule: Origin): boolean =>
+export const appliesToRule = ({ routes, unless = [] }: FilterException, rule: Origin): boolean =>
   (routes?.includes(exceptedRouteKey(rule)) ?? true) && !unless.some((each) => isSameRule(each.rule, rule));
 
 /** Whether the hostname `outer`, which may be `*` or start with `*.`, matches every host that `inner` matches. */

@@ -9,14 +9,29 @@ export {
 } from "./client-settings.ts";
 export { type AddressRange, mappedRange, parseRanges, unmappedRange, withMappedRanges } from "./address-ranges.ts";
 export { checkRules, describeRule, type RuleId, ruleOfReason } from "./check-rules.ts";
-export { configText, moduleConfigOf, sizeProblem } from "./config-text.ts";
+export { configSizeProblem, configText, moduleConfigOf } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";
 export type { Header, HeaderChange } from "./header-change.ts";
 export type { HttpConnectionManager, KeptSlashes } from "./http-connection-manager.ts";
-export type { Cluster, ClusterBounds, EndpointAddress, Endpoints, FailoverMember, UpstreamTls } from "./cluster.ts";
 export {
-  type ConfigurationKey,
+  type Cluster,
+  type ClusterBounds,
+  type EndpointAddress,
+  type Endpoints,
+  type FailoverMember,
+  hostOf,
+  maySpeakHttp2,
+  membersOf,
+  negotiatesHttp2,
+  statsNameOf,
+  type UpstreamTls,
+  urlMark,
+  withBounds,
+} from "./cluster.ts";
+export {
   configurationKey,
+  type ConfigurationKey,
+  type ConfigurationKey as ProxyKey,
   configurationOf,
   type ConfigurationOwner,
   type GatewayKey,
@@ -26,7 +41,6 @@ export {
 } from "./configuration.ts";
 export { configurationTraits } from "./configuration-traits.ts";
 /** `ProxyKey` is the name that release 0.1 had for this type, kept for programs that use it. */
-export type { ConfigurationKey as ProxyKey } from "./configuration.ts";
 export {
   configurationOfNodeCluster,
   nodeClusterOf,
@@ -56,19 +70,19 @@ export type {
   ExtensionResult,
 } from "./extension-check.ts";
 export {
+  bypassTimeouts,
   type CapturedConnections,
   capturedListenerKey,
   capturedMetadata,
   type CapturedPort,
   capturedRouteTable,
-  filteredAction,
   consumerChain,
   consumerOf,
-  type PodAddress,
-  bypassing,
+  filteredAction,
   originalDestination,
   parseCapturedRouteTable,
   passedOnChain,
+  type PodAddress,
   producerPortOf,
 } from "./capture.ts";
 export {
@@ -80,18 +94,24 @@ export {
   maxRegexProgramSize,
   memoryCosts,
 } from "./limits.ts";
-export { computesFingerprints, fingerprintCommands, hasNetworkExtensions, withTelemetry } from "./listener.ts";
-export type {
-  Binding,
-  ClientValidation,
-  DownstreamTls,
-  FilterChain,
-  Listener,
-  TcpProxy,
-  UdpProxy,
+export {
+  type Binding,
+  type ClientValidation,
+  computesFingerprints,
+  type DownstreamTls,
+  type FilterChain,
+  fingerprintCommands,
+  hasNetworkExtensions,
+  type Listener,
+  type TcpProxy,
+  type UdpProxy,
+  withTelemetry,
 } from "./listener.ts";
 export { describeRoute, formatOrigin, keyOfOrigin, type Origin, originAt } from "./origin.ts";
 export {
+  type ExtraContainer,
+  ownFolders,
+  ownPorts,
   type Proxy,
   type ProxyDeployment,
   type ProxyPort,
@@ -100,25 +120,31 @@ export {
   type Toleration,
 } from "./proxy.ts";
 export {
+  appliesToRule,
   coversHost,
-  type ExceptedDetour,
   exceptedRouteKey,
+  type ExceptionBypass,
   type FilterException,
   type HeaderTest,
-  holdsFor,
   isSameRule,
 } from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
 export type { ChainLimit, Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
-export type {
-  ForwardAction,
-  Mirror,
-  PathChange,
-  RedirectAction,
-  RetryPolicy,
-  Rewrite,
-  RouteAction,
-  WeightedBackend,
+export {
+  type BackendReceiver,
+  causesOf,
+  type ForwardAction,
+  isClosed,
+  isGuardedLater,
+  isSubstituteResponse,
+  type Mirror,
+  type PathChange,
+  pathChangeOf,
+  type RedirectAction,
+  type RetryPolicy,
+  type Rewrite,
+  type RouteAction,
+  type WeightedBackend,
 } from "./route-action.ts";
 export {
   hasValueConditions,
@@ -129,11 +155,14 @@ export {
 } from "./route-match.ts";
 export {
   type BackendFilters,
+  type FilterServer,
+  isAlwaysSkipped,
+  isSkippedOnRule,
   type KeySource,
   maxWaitingOfService,
   type RequestFilter,
-  type Server,
   type SessionPersistence,
+  withRuleExceptions,
 } from "./request-filter.ts";
 export { ed25519Mark, secretOfCertificate, type TlsCertificate } from "./secret.ts";
 export type { Ir } from "./tables.ts";
@@ -142,6 +171,7 @@ export {
   formatHashSources,
   type HashSource,
   type HealthCheck,
+  type RetryBudget,
   type Shedding,
   type TrafficPolicy,
 } from "./traffic-policy.ts";
@@ -183,56 +213,49 @@ export {
   tenantPlaceholder,
 } from "./provider.ts";
 export {
-  backendsOf,
+  bareRoute,
+  destinationOf,
+  destinationsOf,
+  type FilterList,
+  type FilterListMap,
+  type FilterPath,
+  filterPathOf,
+  filterPathsOf,
   filtersAfter,
   filtersBefore,
+  filtersInOrder,
   filtersOfBackend,
   filtersOfHost,
   filtersOfRoute,
   filtersOfRule,
-  filtersOnWay,
-  type Filters,
-  bareRoute,
-  checksOf,
-  destinationOf,
-  destinationsOf,
-  namespaceOfDestination,
+  filtersToBackend,
+  listOwners,
   listsOfBackend,
   mapBackendFilters,
   mapBackends,
-  type ListMap,
   mapRouteFilters,
   mapRuleFilters,
-  owners,
-  sequenceOf,
-  type Way,
-  wayOf,
-  waysOf,
+  namespaceOfDestination,
+  routeBackendsOf,
+  serviceChecksOf,
   withLists,
-} from "./way.ts";
-export { hostOf, maySpeakHttp2, membersOf, negotiatesHttp2, urlMark } from "./cluster.ts";
+} from "./filter-path.ts";
 export { concurrencyOf, defaultTargetCPUPercent } from "./proxy-cpu.ts";
 export { applyPatch, patchKeys, type ProxyPatch } from "./proxy-patch.ts";
-export { ownFolders, ownPorts } from "./proxy.ts";
-export type { RetryBudget } from "./traffic-policy.ts";
 export {
   type AccessLog,
   type Collector,
   collectorsOf,
-  type Observation,
+  type RouteObservation,
   type Telemetry,
   type Tracing,
 } from "./telemetry.ts";
-export { statsNameOf, withBounds } from "./cluster.ts";
-export { type Cause, causeKey, distinctCauses, type Subject } from "./cause.ts";
-export { type BackendReceiver, causesOf, isClosed, isGuardedLater, isStandIn, pathChangeOf } from "./route-action.ts";
-export type { FurtherContainer } from "./proxy.ts";
+export { type Cause, causeKey, type CauseSubject, distinctCauses } from "./cause.ts";
 export {
   accountId,
   type AdmittedCallers,
   callerFilter,
   type CallerMatch,
-  type Carried,
   clientHeader,
   closingChain,
   type DownstreamMtls,
@@ -247,6 +270,7 @@ export {
   type MeshNode,
   meshPort,
   type MeshTrust,
+  type MtlsPayload,
   nodeId,
   type NodePod,
   ownKeyName,
@@ -261,5 +285,4 @@ export {
 } from "./mtls.ts";
 export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
 export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName, wholeKey } from "./table-parts.ts";
-export { isAlwaysSkipped, isSkippedOnRule, seenFrom } from "./request-filter.ts";
 export { isWarningRule, type WarningRule, warningRules } from "./warning-rules.ts";

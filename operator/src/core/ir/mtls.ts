@@ -28,7 +28,7 @@ export type MeshTrust = {
  * Whether a receiver handles a port's traffic as HTTP requests or as TCP connections. It runs filters only for
  * requests.
  */
-export type Carried = "requests" | "connections";
+export type MtlsPayload = "requests" | "connections";
 
 // The functions below build SPIFFE IDs. An ID is also the name of the SDS secret with its key.
 
@@ -52,7 +52,7 @@ export const ownKeyName = (domain: string): string => `spiffe://${domain}`;
 export const isKeyName = (secret: string): boolean => secret.startsWith("spiffe://");
 
 /** The SNI that selects a port of a Service at the receiver. */
-export function serverNameOf({ service, port }: CapturedPort, carries: Carried): string {
+export function serverNameOf({ service, port }: CapturedPort, carries: MtlsPayload): string {
   const [namespace, name] = service.split("/");
   return `${carries === "requests" ? "h" : "t"}${port}.${name}.${namespace}.mesh`;
 }
@@ -62,7 +62,7 @@ export type UpstreamMtls = MeshTrust & {
   readonly serverName: string;
   /** The SPIFFE ID that the receiver's certificate must have. */
   readonly serviceId: string;
-  readonly carries: Carried;
+  readonly carries: MtlsPayload;
 };
 
 /** Matches SPIFFE IDs. */

@@ -104,8 +104,8 @@ export type ProxyDeployment = {
   readonly volumes?: readonly { readonly name: string; readonly emptyDir?: object }[];
   /** The mounts of Envoy's container. */
   readonly volumeMounts?: readonly VolumeMount[];
-  readonly initContainers?: readonly FurtherContainer[];
-  readonly sidecars?: readonly FurtherContainer[];
+  readonly initContainers?: readonly ExtraContainer[];
+  readonly sidecars?: readonly ExtraContainer[];
   readonly patches?: readonly ProxyPatch[];
   readonly service?: {
     readonly labels?: Readonly<Record<string, string>>;
@@ -147,7 +147,7 @@ type VolumeMount = { readonly name: string; readonly mountPath: string };
 type Quantities = Readonly<Record<string, string | number>>;
 
 /** A container as in a pod's spec. The type lists only the fields that we read; the others are passed on. */
-export type FurtherContainer = {
+export type ExtraContainer = {
   readonly name: string;
   readonly image: string;
   readonly resources?: { readonly requests?: Quantities; readonly limits?: Quantities };

@@ -1,5 +1,5 @@
 import type { Cause } from "./cause.ts";
-import { type FilterException, holdsFor, isSameRule } from "./filter-exception.ts";
+import { appliesToRule, type FilterException, isSameRule } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";
 
 /** Any filter of a listener, a rule or a backend. Its folder in `filters` gives it its traits, and builds it. */
@@ -9,12 +9,12 @@ export type RequestFilter<Config = unknown> = {
   /** The filter's configuration. For one of Envoy's filters, it is an `ExtensionConfig`. */
   readonly config: Config;
   /** The servers that the filter calls, in the order of its references. Never empty. */
-  readonly servers?: readonly Server[];
+  readonly servers?: readonly FilterServer[];
   /** The providers whose keys the operator fetches. Never empty. */
   readonly keySources?: readonly KeySource[];
   /** The requests that skip the filter: those that match one of these. Never empty. */
   readonly except?: readonly FilterException[];
-  /** Set by `seenFrom`, if the filter has other exceptions on other routes of its host: all of them. */
+  /** Set by `withRuleExceptions`, if the filter has other exceptions on other routes of its host: all of them. */
   readonly exceptOnHost?: readonly FilterException[];
   /** Set for a filter that limits requests. Filters with the same `counter` share one counter. */
   readonly counter?: string;
@@ -72,7 +72,7 @@ export type KeySource = {
   readonly fallback?: { readonly cluster: string; readonly url: string };
 };
 
-export type Server = {
+export type FilterServer = {
   readonly cluster: string;
   /** A host name for calls that have none of their own. */
   readonly authority: string;
@@ -110,7 +110,7 @@ export type BackendFilters = {
  */
 export const maxWaitingOfService = 16;
 
-/** Whether every request of a rule skips one of the filters on its way. */
+/** Whether every request of a rule skips the filter. */
 export const isSkippedOnRule = ({ except = [] }: RequestFilter): boolean => except.some(takesAll);
 
 const takesAll = (entry: FilterException): boolean => Object.keys(entry).length === 0;
@@ -120,11 +120,11 @@ export const isAlwaysSkipped = ({ except, exceptOnHost = except }: RequestFilter
   exceptOnHost?.some(takesAll) === true;
 
 /** A filter of a listener, with only the exceptions that apply to the requests of one rule. */
-export function seenFrom(rule: Origin, filter: RequestFilter): RequestFilter {
+export function withRuleExceptions(rule: Origin, filter: RequestFilter): RequestFilter {
   if (!filter.except?.some(({ isByRoute }) => isByRoute)) return filter;
   const { except: exceptOnHost, ...rest } = filter;
   const except = exceptOnHost
-    .filter((entry) => holdsFor(entry, rule))
+    .filter((entry) => appliesToRule(entry, rule))
     .map(({ routes: _routes, unless: _unless, isByRoute: _isByRoute, detours = [], ...entry }) => {
       const own = detours.filter((each) => isSameRule(each.rule, rule));
       return own.length > 0 ? { ...entry, detours: own } : entry;

@@ -29,7 +29,8 @@ export type RouteAction =
     };
 
 /** Whether the action responds in place of a rule, without running any of the rule's filters. */
-export const isStandIn = (action: RouteAction): boolean => action.kind === "respond" && action.answer === undefined;
+export const isSubstituteResponse = (action: RouteAction): boolean =>
+  action.kind === "respond" && action.answer === undefined;
 
 /** Whether the action returns an error for every request. */
 export const isClosed = (action: RouteAction): boolean => action.kind === "respond" && action.status >= 400;

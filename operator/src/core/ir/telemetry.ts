@@ -1,17 +1,17 @@
 import type { Origin } from "./origin.ts";
-import type { RequestFilter, Server } from "./request-filter.ts";
+import type { FilterServer, RequestFilter } from "./request-filter.ts";
 
 /** What the Envoys of one configuration report about requests. */
 export type Telemetry = {
   readonly accessLog?: AccessLog;
   readonly tracing?: Tracing;
-  readonly observation?: Observation;
+  readonly observation?: RouteObservation;
   /** Set if Envoy counts only the error responses of each backend, and records no latencies. */
   readonly countsOnlyErrors?: true;
 };
 
 /** Receives OTLP over gRPC. */
-export type Collector = Server & {
+export type Collector = FilterServer & {
   readonly headers: readonly { readonly name: string; readonly value: string }[];
   /** The credentials that its cluster adds. */
   readonly credentials?: readonly RequestFilter[];
@@ -70,7 +70,7 @@ export type Tracing = {
 };
 
 /** If a listener has this, Envoy counts and times its requests by route. */
-export type Observation = {
+export type RouteObservation = {
   /** If set, Envoy also writes a line for each request to this file, for the dashboard. */
   readonly logPath?: string;
   /** The Envoys of Gateways also send the lines of failed and slow requests to the operator, for the dashboard. */

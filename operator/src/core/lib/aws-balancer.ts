@@ -1,5 +1,5 @@
 /** The fields of a Service that show who provides its load balancer. */
-type Balanced = {
+type LoadBalancedService = {
   readonly metadata: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> };
   readonly spec?: {
     readonly loadBalancerClass?: string;
@@ -19,7 +19,7 @@ const split = "set spec.proxy.service.udp in a MeshConfig";
  * https://kubernetes-sigs.github.io/aws-load-balancer-controller/latest/guide/service/annotations/#tcp-udp-listener
  * `checkMixedProtocol` in https://github.com/kubernetes/cloud-provider-aws/blob/master/pkg/providers/v1/aws.go
  */
-export function awsUdpProblem({ metadata, spec, status }: Balanced, udpPort: number): string | undefined {
+export function awsUdpProblem({ metadata, spec, status }: LoadBalancedService, udpPort: number): string | undefined {
   const { name = "", annotations = {} } = metadata;
   const tcp = (spec?.ports ?? []).filter(({ protocol = "TCP" }) => protocol === "TCP");
   const isAtAws = status?.loadBalancer?.ingress?.some(({ hostname = "" }) => balancerHost.test(hostname)) === true;
@@ -36,7 +36,7 @@ export function awsUdpProblem({ metadata, spec, status }: Balanced, udpPort: num
 }
 
 /** The problems that AWS's load balancer has with the UDP ports of a Service. */
-export const awsProblemsOf = (service: Balanced): readonly string[] => [
+export const awsProblemsOf = (service: LoadBalancedService): readonly string[] => [
   ...new Set(
     (service.spec?.ports ?? []).flatMap(
       ({ port, protocol }) => (protocol === "UDP" && awsUdpProblem(service, port)) || [],

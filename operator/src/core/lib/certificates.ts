@@ -1,32 +1,32 @@
 import { X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "./der.ts";
-import { isDue, type Term } from "./tick.ts";
+import { isDue, type TimePeriod } from "./tick.ts";
 
 /** The period from the start of a certificate's validity until `share` of its lifetime has passed. */
-export function termOf(pem: string, share = 1): Term {
+export function validityPeriodOf(pem: string, share = 1): TimePeriod {
   const { validFromDate, validToDate } = new X509Certificate(pem);
   const fromMs = validFromDate.getTime();
   return { fromMs, untilMs: fromMs + share * (validToDate.getTime() - fromMs) };
 }
 
-export const isValidAt = (pem: string, nowMs: number): boolean => !isDue(termOf(pem), nowMs);
+export const isValidAt = (pem: string, nowMs: number): boolean => !isDue(validityPeriodOf(pem), nowMs);
 
 /** The elapsed part of a certificate's lifetime: 1 when it expires. */
-export function ageOf(pem: string, now: number): number {
-  const { fromMs, untilMs } = termOf(pem);
+export function lifetimeElapsed(pem: string, now: number): number {
+  const { fromMs, untilMs } = validityPeriodOf(pem);
   return (now - fromMs) / (untilMs - fromMs);
 }
 
 const pemCertificates = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
 
 /** The certificates of a bundle, each in PEM with a final line break. */
-export const certificatesIn = (bundle: string): readonly string[] =>
+export const splitCertificates = (bundle: string): readonly string[] =>
   [...bundle.matchAll(pemCertificates)].map(([pem]) => `${pem}\n`);
 
 /** Whether one of the authorities in `bundle` has signed a certificate. */
 export function isIssuedBy(pem: string, bundle: string): boolean {
   const certificate = new X509Certificate(pem);
-  return certificatesIn(bundle)
+  return splitCertificates(bundle)
     .map((each) => new X509Certificate(each))
     .some((issuer) => certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey));
 }
@@ -51,7 +51,7 @@ export const trustAnchorsOf = (bundle: string | Buffer): Buffer =>
 const extensionsTag = 0xa3;
 
 /** The extensions in a list, by their identifiers in hex. */
-export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, Extension> =>
+export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, X509Extension> =>
   new Map(
     derElements(list?.content).map(({ content }) => {
       const [name, ...rest] = derElements(content);
@@ -60,9 +60,9 @@ export const extensionsIn = (list: DerElement | undefined): ReadonlyMap<string, 
     }),
   );
 
-export type Extension = { readonly isCritical: boolean; readonly value: DerElement | undefined };
+export type X509Extension = { readonly isCritical: boolean; readonly value: DerElement | undefined };
 
-export function extensionsOf({ raw }: X509Certificate): ReadonlyMap<string, Extension> {
+export function x509ExtensionsOf({ raw }: X509Certificate): ReadonlyMap<string, X509Extension> {
   const [toBeSigned] = derElements(derElements(raw)[0]?.content);
   const tagged = derElements(toBeSigned?.content).find(({ tag }) => tag === extensionsTag);
   return extensionsIn(derElements(tagged?.content)[0]);

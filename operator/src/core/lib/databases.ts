@@ -9,7 +9,7 @@ export type DatabaseKind = (typeof databaseKinds)[number];
 export const lookupScript = "geoip";
 
 /** The settings of a GeoIP lookup, which `lookupScript` gets as its context. */
-export type Lookup = {
+export type GeoIpLookup = {
   /** The request header for each result. */
   readonly headers: { readonly [kind in DatabaseKind]?: string };
   /** Whether a request must be refused if the lookup cannot be made. */

@@ -19,5 +19,5 @@ export function isEnvoyTooOld(version: string): boolean {
 }
 
 /** The end of a sentence about an Envoy that is too old. */
-export const tooOldWords = (version: string): string =>
+export const tooOldMessage = (version: string): string =>
   `has version ${version}, but Gatewright needs Envoy ${oldestEnvoy} or newer`;

@@ -1,17 +1,17 @@
 // Fetches things outside of the loop, retries, and keeps them fresh.
 //
 // Translation is pure, so it lists what it wants, and reads the results from a table of states.
-// `serve/reconcile/feeds.ts` connects both sides to this store, so a new kind of download needs a job and a `Supply`.
+// `serve/reconcile/feeds.ts` connects both sides to this store, so a new kind of download needs a job and a `FeedSource`.
 // Each job keeps its own last known good result, because the rules for using one differ: keys expire, and a module must
 // still pass the signature policy.
 import type { Clock } from "./clock.ts";
-import { growingPause, pause } from "./retry.ts";
+import { backoffDelay, sleep } from "./retry.ts";
 
 /** What an attempt says about the next one. */
 export type NextAttempt = {
-  /** The longest pause before the next attempt. Undefined: no attempt is made until the job is woken. */
+  /** The longest delay before the next attempt. Undefined: no attempt is made until the job is woken. */
   readonly withinMs?: number;
-  /** Set after a failure. The pause then grows with each failure in a row, but is at least `minPauseMs`. */
+  /** Set after a failure. The delay then grows with each failure in a row, but is at least `minPauseMs`. */
   readonly retry?: {
     readonly firstMs: number;
     readonly maxMs: number;
@@ -35,9 +35,9 @@ export type FetchStore<Job extends FetchJob> = {
     all: ReadonlyMap<string, Wanted>,
     create: (wanted: Wanted, stopped: AbortSignal) => Job,
   ) => void;
-  /** Ends the pause of a job. If an attempt is under way, another follows it at once. */
+  /** Ends the delay of a job. If an attempt is under way, another follows it at once. */
   readonly wake: (id: string) => void;
-  /** Tells the listeners that states may have changed, and if known, those of which keys. */
+  /** Notifies the listeners that states may have changed, and if known, those of which keys. */
   readonly notify: (keys?: readonly string[]) => void;
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: (keys: readonly string[]) => void) => () => void;
@@ -45,25 +45,25 @@ export type FetchStore<Job extends FetchJob> = {
   readonly close: () => Promise<void>;
 };
 
-type Control = { readonly stop: AbortController; wake: AbortController };
+type JobControl = { readonly stop: AbortController; wake: AbortController };
 
 /** Runs a loop of attempts for each wanted job, so that no job waits for another. */
 export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore<Job> {
   const jobs = new Map<string, Job>();
-  const controls = new Map<string, Control>();
+  const controls = new Map<string, JobControl>();
   const loops = new Set<Promise<void>>();
   const listeners = new Set<(keys: readonly string[]) => void>();
 
-  async function run(job: Job, control: Control): Promise<void> {
+  async function run(job: Job, control: JobControl): Promise<void> {
     const { signal } = control.stop;
     for (let failures = 0; !signal.aborted; ) {
       if (job.turn) await job.turn();
       if (signal.aborted) return;
       control.wake = new AbortController();
       const next = await job.attempt();
-      const pauseMs = pauseBefore(next, failures);
+      const delayMs = delayBefore(next, failures);
       failures = next.retry ? failures + 1 : 0;
-      await pause(pauseMs, control.wake.signal, pauseMs === Infinity ? timeless : clock);
+      await sleep(delayMs, control.wake.signal, delayMs === Infinity ? frozenClock : clock);
     }
   }
 
@@ -104,11 +104,11 @@ export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore
   };
 }
 
-function pauseBefore({ withinMs = Infinity, retry }: NextAttempt, failures: number): number {
+function delayBefore({ withinMs = Infinity, retry }: NextAttempt, failures: number): number {
   if (retry === undefined) return withinMs;
-  const grownMs = growingPause(failures, retry) * (retry.hasJitter ? 0.5 + Math.random() / 2 : 1);
+  const grownMs = backoffDelay(failures, retry) * (retry.hasJitter ? 0.5 + Math.random() / 2 : 1);
   return Math.min(withinMs, Math.max(grownMs, retry.minPauseMs));
 }
 
 /** A clock whose timers never fire. */
-const timeless: Clock = { after: () => () => undefined };
+const frozenClock: Clock = { after: () => () => undefined };

@@ -34,14 +34,14 @@ export function chooseProxy(server: URL, env: Env): ProxyChoice {
   const credentials = Buffer.from(unescape(`${url.username}:${url.password}`)).toString("base64");
   return {
     kind: "proxy",
-    ...serverOf(url),
+    ...hostAndPortOf(url),
     isTls: url.protocol === "https:",
     ...(url.username + url.password !== "" && { authorization: new Sensitive(`Basic ${credentials}`) }),
   };
 }
 
 /** The host of a URL without brackets, and its port. */
-export const serverOf = ({ hostname, port, protocol }: URL) => ({
+export const hostAndPortOf = ({ hostname, port, protocol }: URL) => ({
   hostname: hostname.replace(/^\[(.*)\]$/, "$1"),
   port: Number(port || (protocol === "https:" ? 443 : 80)),
 });
@@ -53,15 +53,15 @@ export const serverOf = ({ hostname, port, protocol }: URL) => ({
 export function proxyFor(server: URL, env: Env): string | undefined {
   const named = server.protocol === "https:" ? either(env, "https_proxy") : either(env, "http_proxy");
   if (named === undefined) return undefined;
-  const host = serverOf(server).hostname;
-  if (host === "localhost" || isWithin(host, "127.0.0.0/8") || isWithin(host, "::1")) return undefined;
+  const host = hostAndPortOf(server).hostname;
+  if (host === "localhost" || isInCidr(host, "127.0.0.0/8") || isInCidr(host, "::1")) return undefined;
   if (coversServer((either(env, "no_proxy") ?? "").split(","), server)) return undefined;
   return named.includes("://") ? named : `http://${named}`;
 }
 
 /** Whether a list in the form of `NO_PROXY` has the URL's server. */
 export function coversServer(entries: readonly string[], server: URL): boolean {
-  const { hostname, port } = serverOf(server);
+  const { hostname, port } = hostAndPortOf(server);
   return entries.some((entry) => covers(entry.trim().toLowerCase(), hostname, String(port)));
 }
 
@@ -73,15 +73,15 @@ const either = (env: Env, name: string): string | undefined => env[name] || env[
  */
 function covers(entry: string, host: string, port: string): boolean {
   if (entry === "*") return true;
-  if (entry.includes("/")) return isWithin(host, entry);
+  if (entry.includes("/")) return isInCidr(host, entry);
   const at = isIP(entry) === 0 ? entry.lastIndexOf(":") : -1;
   const name = (at === -1 ? entry : entry.slice(0, at)).replace(/^\[(.*)\]$/, "$1").replace(/^\*\./, ".");
   if (name === "" || (at !== -1 && entry.slice(at + 1) !== port)) return false;
-  if (isIP(name) !== 0) return isWithin(host, name);
+  if (isIP(name) !== 0) return isInCidr(host, name);
   return isIP(host) === 0 && (host === name || host.endsWith(name.startsWith(".") ? name : `.${name}`));
 }
 
-function isWithin(address: string, cidr: string): boolean {
+function isInCidr(address: string, cidr: string): boolean {
   const { address: network, prefixLength } = parseCidr(cidr);
   const family = isIP(network);
   if (!isAddressOrCidr(cidr) || isIP(address) !== family) return false;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { createGraph, type Graph, type Source, type Table } from "./incremental.ts";
+import { createGraph, type Graph, type SourceTable, type Table } from "./incremental.ts";
 
 const entries = <V>(table: Table<V>): [string, V][] =>
   [...table.keys()].toSorted().flatMap((key) => {
@@ -252,7 +252,7 @@ describe("createGraph()", () => {
         const graph = createGraph();
         const incremental = build(graph);
         const state = { items: new Map<string, Item>(), scale: new Map<string, number>() };
-        const put = <V>(source: Source<V>, standing: Map<string, V>, key: string, value: V | undefined) => {
+        const put = <V>(source: SourceTable<V>, standing: Map<string, V>, key: string, value: V | undefined) => {
           source.set(key, value);
           if (value === undefined) standing.delete(key);
           else standing.set(key, value);

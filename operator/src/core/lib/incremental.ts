@@ -9,8 +9,8 @@
 // A table may read only tables created before it, so one pass in the order of creation updates everything.
 
 import { deepEqual } from "./equal.ts";
-import { type Few, fewOf, hasItem, itemsOf, withItem, withoutItem } from "./few.ts";
-import { createSharing } from "./sharing.ts";
+import { hasItem, itemsOf, type SmallSet, smallSetOf, withItem, withoutItem } from "./small-set.ts";
+import { createStructuralSharing } from "./sharing.ts";
 
 /**
  * A table with string keys. `get` within a derived function records a dependency. `K` restricts the keys, where
@@ -28,12 +28,12 @@ export type Table<V, K extends string = string> = {
   /** The number of keys with a value. Not recorded as a dependency. */
   readonly size: () => number;
   /** Collects the keys whose value changes from now on; `take` returns them and starts again. */
-  readonly watch: () => Changes;
+  readonly watch: () => ChangedKeys;
 };
 
-export type Changes = { readonly take: () => ReadonlySet<string> };
+export type ChangedKeys = { readonly take: () => ReadonlySet<string> };
 
-export type Source<V> = Table<V> & { readonly set: (key: string, value: V | undefined) => void };
+export type SourceTable<V> = Table<V> & { readonly set: (key: string, value: V | undefined) => void };
 
 export type SourceOptions<V> = {
   /**
@@ -76,7 +76,11 @@ export type DerivedOptions<V> = ValueOptions<V> & {
 export type Overtake = (change: () => void) => void;
 
 export type Graph = {
-  readonly source: <V>(name: string, equal?: (left: V, right: V) => boolean, options?: SourceOptions<V>) => Source<V>;
+  readonly source: <V>(
+    name: string,
+    equal?: (left: V, right: V) => boolean,
+    options?: SourceOptions<V>,
+  ) => SourceTable<V>;
   /** Derives a table from the entries of another. */
   readonly map: <V, From>(name: string, options: MapOptions<V, From>) => Table<V>;
   /** Derives a table from the keys of others. */
@@ -128,8 +132,8 @@ type Cell = {
   readonly table: InternalTable;
   readonly key: string;
   value: unknown;
-  dependents: Few<Cell>;
-  dependencies: Few<Cell>;
+  dependents: SmallSet<Cell>;
+  dependencies: SmallSet<Cell>;
   /**
    * The flags `isDue` and `isChanged`, plus one `wanted` for each table in `keysOf` that has this key. They are packed
    * into one number, because there are many cells.
@@ -173,9 +177,9 @@ type InternalTable = {
  * The keys in one group of an index. A single key is stored bare, since most groups have one and a `Set` takes 200
  * bytes.
  */
-type Members = string | Set<string>;
+type IndexGroup = string | Set<string>;
 
-const setOf = (members: Members): Set<string> => (typeof members === "string" ? new Set([members]) : members);
+const setOf = (members: IndexGroup): Set<string> => (typeof members === "string" ? new Set([members]) : members);
 
 const nothing: ReadonlySet<string> = new Set();
 
@@ -262,7 +266,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     name: string,
     equal: (left: V, right: V) => boolean = Object.is,
     { isMoot }: SourceOptions<V> = {},
-  ): Source<V> {
+  ): SourceTable<V> {
     const table = makeTable(name, "source", () => undefined);
     const set = (key: string, value: V | undefined) => {
       const cell = table.cells.get(key);
@@ -280,7 +284,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
 
   function join<V>(name: string, { keysOf, compute, equal = deepEqual, sharesParts }: DerivedOptions<V>): Table<V> {
     const followed = keysOf.map(internal);
-    const share = sharesParts ? createSharing() : undefined;
+    const share = sharesParts ? createStructuralSharing() : undefined;
 
     function refresh(cell: Cell): void {
       // Forget what the cell has read. `isDue` is cleared only afterwards, so that `dropIfUnused` keeps the cell
@@ -307,7 +311,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
         options.onError(name, cell.key, error);
         return cell.value as V | undefined;
       } finally {
-        cell.dependencies = fewOf(reads);
+        cell.dependencies = smallSetOf(reads);
         reader = undefined;
       }
     }
@@ -330,14 +334,14 @@ export function createGraph(options: GraphOptions = {}): Graph {
     bucketsOf: (value: V, key: string) => Iterable<string>,
   ): Table<ReadonlySet<string>> {
     const upstream = internal(of);
-    const memberships = new Map<string, Few<string>>();
+    const memberships = new Map<string, SmallSet<string>>();
 
     function refresh({ key, value: stored }: Cell): void {
       // Look the value up again if the queued cell is empty, since a new cell may have replaced it. Do so too if the
-      // grouped table is an index, whose cells hold `Members` instead of sets.
+      // grouped table is an index, whose cells hold `IndexGroup` instead of sets.
       const value = stored === undefined || upstream.kind === "index" ? of.get(key) : (stored as V);
       const before = memberships.get(key);
-      let after: Few<string>;
+      let after: SmallSet<string>;
       if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
       if (before === after) return;
       for (const bucket of itemsOf(before)) if (!hasItem(after, bucket)) leave(bucket, key);
@@ -348,13 +352,13 @@ export function createGraph(options: GraphOptions = {}): Graph {
 
     function enter(bucket: string, key: string): void {
       const cell = cellOf(table, bucket);
-      const members = cell.value as Members | undefined;
+      const members = cell.value as IndexGroup | undefined;
       write(cell, members === undefined ? key : setOf(members).add(key));
     }
 
     function leave(bucket: string, key: string): void {
       const cell = cellOf(table, bucket);
-      const members = setOf(cell.value as Members);
+      const members = setOf(cell.value as IndexGroup);
       members.delete(key);
       write(cell, members.size === 0 ? undefined : members);
     }
@@ -363,7 +367,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     // An index depends on every change of a value, not only on added and removed keys.
     upstream.indexes.push(table);
     for (const cell of upstream.cells.values()) if (cell.value !== undefined) table.due.push(cell);
-    const stored = publicTable<Members>(table);
+    const stored = publicTable<IndexGroup>(table);
     const get = (bucket: string) => {
       const members = stored.get(bucket);
       return members === undefined ? undefined : setOf(members);
@@ -389,7 +393,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
       } finally {
         table.due = table.due.slice(done);
       }
-      if (table.changed.length > 0) tellIndexes(table);
+      if (table.changed.length > 0) notifyIndexes(table);
       busy[rank] = false;
     }
     return true;
@@ -442,7 +446,7 @@ function* keysIn({ cells }: InternalTable): Generator<string> {
 /** Reads only what the graph keeps for its updates, so that debugging support costs no memory. */
 function inspectTable(table: InternalTable, all: readonly InternalTable[]): InspectedTable {
   const { name, kind, cells } = table;
-  const membersAt = (key: string) => setOf((cells.get(key)?.value as Members | undefined) ?? new Set());
+  const membersAt = (key: string) => setOf((cells.get(key)?.value as IndexGroup | undefined) ?? new Set());
   const refsOf = (found: Iterable<Cell>) =>
     [...new Set(found)].map((cell) => ({ rank: cell.table.rank, key: cell.key }));
   function inputsOf(key: string): readonly EntryRef[] {
@@ -503,7 +507,7 @@ function markDue(cell: Cell): void {
   busy[rank] = true;
 }
 
-function tellIndexes(table: InternalTable): void {
+function notifyIndexes(table: InternalTable): void {
   const { changed } = table;
   table.changed = [];
   for (const index of table.indexes) {

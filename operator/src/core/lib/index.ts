@@ -1,24 +1,23 @@
 export { type AddressRules, createAddressGuard, loopbackDomains, metadataServers } from "./address-guard.ts";
 export {
-  ageOf,
-  certificatesIn,
-  type Extension,
   extensionsIn,
-  extensionsOf,
   isIssuedBy,
   isValidAt,
-  termOf,
+  lifetimeElapsed,
+  splitCertificates,
   trustAnchorsOf,
+  validityPeriodOf,
+  type X509Extension,
+  x509ExtensionsOf,
 } from "./certificates.ts";
-export { isDue, onEachTick, type Term, tickMs } from "./tick.ts";
+export { isDue, onEachTick, tickMs, type TimePeriod } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
-export { isAnyAddress } from "./any-address.ts";
+export { type IpRange, isAddressOrCidr, isAnyAddress, parseCidr, parseIpRange } from "./ip-range.ts";
 export { userCacheFolder } from "./cache-folder.ts";
 export { type Clock, systemClock } from "./clock.ts";
 export { absoluteName, findClusterDomain } from "./cluster-domain.ts";
 export { awsProblemsOf, awsUdpProblem } from "./aws-balancer.ts";
-export { http3RefusedAnnotation } from "./http3-annotation.ts";
-export { controllerAnnotation } from "./controller-annotation.ts";
+export { controllerAnnotation, http3RefusedAnnotation, ownLabels } from "./own-labels.ts";
 export {
   createLogger,
   type LogFormat,
@@ -48,61 +47,70 @@ export {
 export {
   controlHeaders,
   framingHeaders,
-  isFraming,
+  ignoredHeaderWarning,
+  isAbsolutePath,
+  isFramingHeader,
   isHeaderValue,
+  isPreciseHostname,
   isToken,
-  whyLeftOut,
-  whyLiteral,
+  literalGroupWarning,
 } from "./header-syntax.ts";
-export { type Backoff, type BackoffOptions, createBackoff, growingPause, pause, retry } from "./retry.ts";
-export { createFileMemory } from "./file-memory.ts";
-export { chooseProxy, coversServer, type ForwardProxy, type ProxyChoice, proxyFor, serverOf } from "./forward-proxy.ts";
-export { machineAuthorities, trusting, usualCaFile } from "./machine-authorities.ts";
+export { type Backoff, backoffDelay, type BackoffOptions, createBackoff, retry, sleep } from "./retry.ts";
+export { createFileCache } from "./file-cache.ts";
+export {
+  chooseProxy,
+  coversServer,
+  type ForwardProxy,
+  hostAndPortOf,
+  type ProxyChoice,
+  proxyFor,
+} from "./forward-proxy.ts";
+export { defaultCaFile, secureContextWith, systemCaBundle } from "./system-cas.ts";
 export { findOutbound, type Outbound } from "./outbound.ts";
-export { halves } from "./halves.ts";
+export { splitInHalves, sumOf } from "./lists.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {
-  type Changes,
+  type ChangedKeys,
   createGraph,
   type DerivedOptions,
   type EntryRef,
   type Graph,
-  type Overtake,
   type GraphOptions,
   type InspectedTable,
   type MapOptions,
-  type Source,
+  type Overtake,
+  type SourceTable,
   type Table,
 } from "./incremental.ts";
-export { isAbsolutePath, isPreciseHostname } from "./http-syntax.ts";
 export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
 export { namespaceOf, objectKey } from "./object-key.ts";
 export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
-export { counted, more } from "./counted.ts";
+export { compareText, counted, messageOf, more } from "./text.ts";
 export { printable, printableJson, printableLines } from "./printable.ts";
 export { formatMebibytes, parseQuantity } from "./quantity.ts";
-export { messageOf } from "./message-of.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
-export { compareText } from "./compare-text.ts";
 export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
 export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCounts } from "./regex-size.ts";
 export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
-export { sumOf } from "./sum-of.ts";
 export { Sensitive } from "./sensitive.ts";
-export { type FormatPlace, type FormatProblem, formatProblem } from "./substitution.ts";
-export { maxTrustBundleBytes, readTrustBundle, type TrustBundleReading } from "./trust-bundle.ts";
-export type {
-  Answer,
-  CollectionLayout,
-  Collections,
-  Fallback,
-  EnvoyLocation,
-  Resource,
-  ResourceChange,
-  ResourceType,
-  TableSubscriptions,
+export { type FormatContext, formatProblem, type FormatProblem } from "./substitution.ts";
+export { maxTrustBundleBytes, type ParsedTrustBundle, readTrustBundle } from "./trust-bundle.ts";
+export {
+  type Adaptation,
+  appendAdaptation,
+  type CollectionLayout,
+  type Collections,
+  type EnvoyLocation,
+  type ListenerFallback,
+  type ResourceChange,
+  type ResourceSuffix,
+  type ResourceType,
+  type TableSubscriptions,
+  topologyAdaptation,
+  type XdsAck,
+  type XdsResource,
 } from "./xds-resource.ts";
 export {
   awaitedFiles,
@@ -120,16 +128,13 @@ export {
   missingLibraryMessage,
   rejectionMessage,
 } from "./envoy-errors.ts";
-export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldWords } from "./envoy-versions.ts";
-export { trimmed } from "./few.ts";
+export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldMessage } from "./envoy-versions.ts";
+export { trimmed } from "./small-set.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
-export { createSharing } from "./sharing.ts";
-export { ownLabels } from "./own-labels.ts";
-export { remembering } from "./remembering.ts";
-export { whyUnselected } from "./unselected.ts";
-export { createRivals } from "./rivals.ts";
-export { type DatabaseKind, databaseKinds, type Lookup, lookupScript } from "./databases.ts";
-export { type Adaptation, type Amendment, appending, preferring } from "./xds-resource.ts";
+export { createStructuralSharing } from "./sharing.ts";
+export { memoize } from "./memoize.ts";
+export { selectorMismatch } from "./selector-mismatch.ts";
+export { createRevertBackoff } from "./revert-backoff.ts";
+export { type DatabaseKind, databaseKinds, type GeoIpLookup, lookupScript } from "./databases.ts";
 export { awaitResponse, getText, readUpTo } from "./read-body.ts";
-export { type IpRange, isAddressOrCidr, parseCidr, parseIpRange } from "./ip-range.ts";
 export { fillField, stepsOfField } from "./fill-field.ts";

@@ -40,3 +40,7 @@ export function parseIpRange(text: string): IpRange {
   const mask = (1n << BigInt(Math.max(0, bits - prefixLength))) - 1n;
   return { first: value & ~mask, last: value | mask, bits };
 }
+
+/** Whether the address is a wildcard for all addresses of the host. */
+export const isAnyAddress = (address: string): boolean =>
+  address === "0.0.0.0" || (isIP(address) === 6 && /^[0:]+$/.test(address));

@@ -1,5 +1,5 @@
 import { chooseProxy, type ProxyChoice } from "./forward-proxy.ts";
-import { hasUsualAuthorities, machineAuthorities } from "./machine-authorities.ts";
+import { hasUsualAuthorities, systemCaBundle } from "./system-cas.ts";
 
 /** How a process reaches the servers that objects name by URL. The functions always give the same results. */
 export type Outbound = {
@@ -12,6 +12,6 @@ export type Outbound = {
 
 export const findOutbound = (env = process.env): Outbound => ({
   proxyOf: (server) => chooseProxy(server, env),
-  authorities: machineAuthorities,
+  authorities: systemCaBundle,
   hasUsualAuthorities: hasUsualAuthorities(env),
 });

@@ -6,7 +6,7 @@ export function isListedHost({ hostname, port, protocol }: URL, hosts: readonly 
 
 /**
  * Whether the URL's host may be called without TLS. A host counts as loopback only by its name, as in containerd, and
- * not by the address that it resolves to. Otherwise whoever answers DNS queries could switch TLS off.
+ * not by the address that it resolves to. Otherwise whoever controls DNS could switch TLS off.
  */
 export const allowsPlainHttp = (url: URL, insecureHosts: readonly string[]): boolean =>
   /^(localhost|127(\.\d+){3}|\[::1\])$/.test(url.hostname) || isListedHost(url, insecureHosts);

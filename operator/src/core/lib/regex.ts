@@ -1,6 +1,5 @@
 import { RE2JS } from "re2js";
-import { messageOf } from "./message-of.ts";
-import { unicodeClasses } from "./regex-classes.ts";
+import { messageOf } from "./text.ts";
 import { maxCompiledSteps, regexSteps } from "./regex-size.ts";
 import { regexTokens } from "./regex-text.ts";
 
@@ -28,13 +27,13 @@ export const compileRegex = (pattern: string): RE2JS =>
 const portable = (tokens: readonly string[]): string =>
   tokens.map((token, at) => (token === "\\C" ? "(?s:.)" : token.replace(/^\(\?P?<\w+>$/, `(?P<n${at}>`))).join("");
 
-type Facts = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
+type RegexFacts = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
 
 /**
  * Caches the compile results of recent regexes, since each host of a route asks again. The programs themselves are too
  * large to keep.
  */
-const known = { facts: new Map<string, Facts>(), characters: 0 };
+const known = { facts: new Map<string, RegexFacts>(), characters: 0 };
 const maxKnownCharacters = 1_000_000;
 
 export function parseRegex(pattern: string): Regex {
@@ -44,20 +43,23 @@ export function parseRegex(pattern: string): Regex {
   return { ...facts, matches: (text) => (compiled ??= compileRegex(pattern)).matches(bytesOf(text)) };
 }
 
-function remember(pattern: string, facts: Facts): Facts {
+function remember(pattern: string, facts: RegexFacts): RegexFacts {
   if (known.characters > maxKnownCharacters) Object.assign(known, { facts: new Map(), characters: 0 });
   known.characters += pattern.length;
   known.facts.set(pattern, facts);
   return facts;
 }
 
-function examine(pattern: string): Facts {
+function examine(pattern: string): RegexFacts {
   // Envoy requires at least one character.
   if (pattern === "") return { kind: "invalid", message: "the regular expression is empty" };
   const steps = regexSteps(pattern);
   if (steps > maxCompiledSteps) {
-    const cure = "shorten it, or write + or * in place of large counts";
-    return { kind: "invalid", message: `the regular expression is too complex: it has about ${steps} steps; ${cure}` };
+    const remedy = "shorten it, or write + or * in place of large counts";
+    return {
+      kind: "invalid",
+      message: `the regular expression is too complex: it has about ${steps} steps; ${remedy}`,
+    };
   }
   const problem = escapeProblem(pattern);
   if (problem !== undefined) return unreadable(problem);
@@ -69,7 +71,7 @@ function examine(pattern: string): Facts {
   }
 }
 
-const unreadable = (why: string): Facts => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
+const unreadable = (why: string): RegexFacts => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
 
 /** The problem of a regular expression that is invalid or larger than `maxProgramSize`; undefined if there is none. */
 export function regexProblem(pattern: string, maxProgramSize: number): string | undefined {
@@ -118,3 +120,26 @@ function rangesBeyondFirst(step: unknown): number {
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
+
+/**
+ * The names that Envoy's RE2 accepts in `\p{…}`: the general categories and scripts of Unicode 15. The JavaScript port
+ * of RE2 knows more, such as `Alphabetic` and newer scripts.
+ */
+export const unicodeClasses: ReadonlySet<string> = new Set(
+  `Any C Cc Cf Co Cs L Ll Lm Lo Lt Lu M Mc Me Mn N Nd Nl No P Pc Pd Pe Pf Pi Po Ps S Sc Sk Sm So Z Zl Zp Zs Adlam
+  Ahom Anatolian_Hieroglyphs Arabic Armenian Avestan Balinese Bamum Bassa_Vah Batak Bengali Bhaiksuki Bopomofo
+  Brahmi Braille Buginese Buhid Canadian_Aboriginal Carian Caucasian_Albanian Chakma Cham Cherokee Chorasmian Common
+  Coptic Cuneiform Cypriot Cypro_Minoan Cyrillic Deseret Devanagari Dives_Akuru Dogra Duployan Egyptian_Hieroglyphs
+  Elbasan Elymaic Ethiopic Georgian Glagolitic Gothic Grantha Greek Gujarati Gunjala_Gondi Gurmukhi Han Hangul
+  Hanifi_Rohingya Hanunoo Hatran Hebrew Hiragana Imperial_Aramaic Inherited Inscriptional_Pahlavi
+  Inscriptional_Parthian Javanese Kaithi Kannada Katakana Kawi Kayah_Li Kharoshthi Khitan_Small_Script Khmer Khojki
+  Khudawadi Lao Latin Lepcha Limbu Linear_A Linear_B Lisu Lycian Lydian Mahajani Makasar Malayalam Mandaic
+  Manichaean Marchen Masaram_Gondi Medefaidrin Meetei_Mayek Mende_Kikakui Meroitic_Cursive Meroitic_Hieroglyphs Miao
+  Modi Mongolian Mro Multani Myanmar Nabataean Nag_Mundari Nandinagari New_Tai_Lue Newa Nko Nushu
+  Nyiakeng_Puachue_Hmong Ogham Ol_Chiki Old_Hungarian Old_Italic Old_North_Arabian Old_Permic Old_Persian
+  Old_Sogdian Old_South_Arabian Old_Turkic Old_Uyghur Oriya Osage Osmanya Pahawh_Hmong Palmyrene Pau_Cin_Hau
+  Phags_Pa Phoenician Psalter_Pahlavi Rejang Runic Samaritan Saurashtra Sharada Shavian Siddham SignWriting Sinhala
+  Sogdian Sora_Sompeng Soyombo Sundanese Syloti_Nagri Syriac Tagalog Tagbanwa Tai_Le Tai_Tham Tai_Viet Takri Tamil
+  Tangsa Tangut Telugu Thaana Thai Tibetan Tifinagh Tirhuta Toto Ugaritic Vai Vithkuqi Wancho Warang_Citi Yezidi Yi
+  Zanabazar_Square`.split(/\s+/),
+);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { growingPause, retry } from "./index.ts";
+import { backoffDelay, retry } from "./index.ts";
 
-describe("growingPause()", () => {
+describe("backoffDelay()", () => {
   it("doubles with each failure up to a maximum", () => {
-    const pauses = [0, 1, 2, 3, 10_000].map((failures) => growingPause(failures, { firstMs: 200, maxMs: 1_000 }));
+    const pauses = [0, 1, 2, 3, 10_000].map((failures) => backoffDelay(failures, { firstMs: 200, maxMs: 1_000 }));
     assert.deepEqual(pauses, [200, 400, 800, 1_000, 1_000]);
   });
 });

@@ -1,8 +1,8 @@
 // How long to wait after failures, and the loop that tries again.
 import type { Clock } from "./clock.ts";
 
-/** The pause after a number of failures: doubles each time up to a maximum. Callers add jitter if needed. */
-export const growingPause = (
+/** The delay after a number of failures: doubles each time up to a maximum. Callers add jitter if needed. */
+export const backoffDelay = (
   failures: number,
   { firstMs, maxMs }: { readonly firstMs: number; readonly maxMs: number },
 ): number => Math.min(maxMs, firstMs * 2 ** failures);
@@ -23,7 +23,7 @@ export type BackoffOptions = {
 export function createBackoff({ firstMs, maxMs, random = Math.random }: BackoffOptions): Backoff {
   let failures = 0;
   return {
-    next: () => growingPause(failures++, { firstMs, maxMs }) * (0.5 + random() / 2),
+    next: () => backoffDelay(failures++, { firstMs, maxMs }) * (0.5 + random() / 2),
     reset: () => {
       failures = 0;
     },
@@ -39,7 +39,7 @@ const timers: Clock = {
 };
 
 /** Resolves after the delay, or as soon as `signal` aborts. */
-export function pause(delayMs: number, signal?: AbortSignal, clock = timers): Promise<void> {
+export function sleep(delayMs: number, signal?: AbortSignal, clock = timers): Promise<void> {
   if (signal?.aborted === true) return Promise.resolve();
   return new Promise((resolve) => {
     const finish = () => {
@@ -64,6 +64,6 @@ export async function retry<T>(
     signal?.throwIfAborted();
     const outcome = await attempt(failures);
     if (outcome.kind === "done") return outcome.result;
-    await pause(outcome.afterMs, signal, clock);
+    await sleep(outcome.afterMs, signal, clock);
   }
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { createSharing } from "./sharing.ts";
+import { createStructuralSharing } from "./sharing.ts";
 
-describe("createSharing()", () => {
+describe("createStructuralSharing()", () => {
   it("reuses the equal parts of the previous value", () => {
-    const share = createSharing();
+    const share = createStructuralSharing();
     const route = (name: string) => share({ parents: [{ name: "web" }], rules: [{ match: { path: "/" }, name }] });
     const [first, second] = [route("a"), route("b")];
     assert.equal(second.parents, first.parents);
@@ -13,13 +13,13 @@ describe("createSharing()", () => {
   });
 
   it("reuses parts of a value with other fields", () => {
-    const share = createSharing();
+    const share = createStructuralSharing();
     const first = share({ name: "a", parents: [{ name: "web" }] });
     assert.equal(share({ parents: [{ name: "web" }], hosts: [] }).parents, first.parents);
   });
 
   it("does not look into instances of classes", () => {
-    const share = createSharing();
+    const share = createStructuralSharing();
     share([new Set([1])]);
     assert.deepEqual(share([new Set([2])]), [new Set([2])]);
   });
@@ -36,7 +36,7 @@ describe("createSharing()", () => {
     const values = fc.sample(value, { seed: 1, numRuns: 3_000 });
     values.push({ a: 1, b: 1 }, { b: 1, a: 1 });
     const text = JSON.stringify(values);
-    assert.equal(JSON.stringify(values.map(createSharing())), text);
+    assert.equal(JSON.stringify(values.map(createStructuralSharing())), text);
     assert.equal(JSON.stringify(values), text);
   });
 });

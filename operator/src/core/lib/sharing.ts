@@ -1,10 +1,10 @@
-type Parts = Record<string, unknown>;
+type PlainObject = Record<string, unknown>;
 
 /**
  * Saves memory for a series of similar values, such as routes with the same parents, matches and conditions. The
  * function returns an equal value that reuses all equal parts of the previous one. Nobody may mutate the values.
  */
-export function createSharing(): <T>(value: T) => T {
+export function createStructuralSharing(): <T>(value: T) => T {
   let previous: unknown;
   return <T>(value: T) => {
     previous = share(previous, value);
@@ -35,7 +35,7 @@ function shareItems(previous: readonly unknown[], value: readonly unknown[]): re
  * Shares the unchanged fields of an object. It works on lists of fields, because objects of so many different shapes
  * are slow to read by name, and `for…in` makes V8 deoptimize again and again.
  */
-function shareFields(previous: Parts, value: Parts): Parts {
+function shareFields(previous: PlainObject, value: PlainObject): PlainObject {
   const names = Object.keys(value);
   // The order of the fields must be the same too, because it shows in hashes and output.
   const hasSameNames = areIdentical(names, Object.keys(previous));
@@ -52,5 +52,5 @@ function shareFields(previous: Parts, value: Parts): Parts {
 const areIdentical = (left: readonly string[], right: readonly string[]): boolean =>
   left.length === right.length && left.every((name, index) => name === right[index]);
 
-const isPlain = (value: unknown): value is Parts =>
+const isPlain = (value: unknown): value is PlainObject =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;

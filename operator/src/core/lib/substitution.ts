@@ -6,7 +6,7 @@ const token = /%%|%([A-Z0-9_]+)(?:\(([^)]*)\))?(?::(\d+))?%|[^%]+/y;
  * Where the text is used: in a header, which application teams write, or in an access log, which the admin configures. `body` is like
  * `header`, in a filter that has parsed a body.
  */
-export type FormatPlace = "header" | "body" | "log";
+export type FormatContext = "header" | "body" | "log";
 
 const furtherCommands = { header: undefined, body: bodyCommands, log: logCommands };
 
@@ -19,7 +19,7 @@ export type FormatProblem = {
  * Finds an invalid command, such as `%REQ(x-a)%`, in a format string. Envoy would reject the whole route table or
  * listener because of it.
  */
-export function formatProblem(text: string, place: FormatPlace = "header"): FormatProblem | undefined {
+export function formatProblem(text: string, context: FormatContext = "header"): FormatProblem | undefined {
   const scan = new RegExp(token);
   while (scan.lastIndex < text.length) {
     const start = scan.lastIndex;
@@ -29,7 +29,7 @@ export function formatProblem(text: string, place: FormatPlace = "header"): Form
         `has an invalid Envoy variable at ${JSON.stringify(text.slice(start, start + 20))}; write %% for a percent sign`,
       );
     const [, command, parameter, length] = match;
-    const problem = command === undefined ? undefined : commandProblem(command, parameter, length, place);
+    const problem = command === undefined ? undefined : commandProblem(command, parameter, length, context);
     if (problem !== undefined) return problem;
   }
   return undefined;
@@ -39,9 +39,9 @@ function commandProblem(
   name: string,
   parameter: string | undefined,
   length: string | undefined,
-  place: FormatPlace,
+  context: FormatContext,
 ): FormatProblem | undefined {
-  const form = formatCommands.get(name) ?? furtherCommands[place]?.get(name);
+  const form = formatCommands.get(name) ?? furtherCommands[context]?.get(name);
   if (form === undefined && (unsupportedCommands.has(name) || logCommands.has(name)))
     return { reason: "NotSupported", message: `may not use the variable %${name}%` };
   if (form === undefined) return refused(`has the unknown variable %${name}%`);

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
-import { extensionsOf } from "./certificates.ts";
+import { x509ExtensionsOf } from "./certificates.ts";
 import { derElements } from "./der.ts";
 import { parsePem } from "./pem.ts";
 
-export type TrustBundleReading =
+export type ParsedTrustBundle =
   | { readonly kind: "certificates"; readonly certificates: readonly X509Certificate[] }
   /** In the API server's words. */
   | { readonly kind: "problems"; readonly problems: readonly string[] };
@@ -15,7 +15,7 @@ export const maxTrustBundleBytes = 1024 * 1024;
  * Validates `spec.trustBundle` as the API server does: CA certificates without duplicates, with any text between them.
  * https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#cluster-trust-bundles
  */
-export function readTrustBundle(text: string): TrustBundleReading {
+export function readTrustBundle(text: string): ParsedTrustBundle {
   const blocks = parsePem(text);
   if (blocks.some(({ isCut }) => isCut)) return problem("there is a PEM block that does not end");
   const problems: string[] = [];
@@ -42,7 +42,7 @@ export function readTrustBundle(text: string): TrustBundleReading {
     : { kind: "certificates", certificates: all.map(({ certificate }) => certificate) };
 }
 
-const problem = (words: string): TrustBundleReading => ({ kind: "problems", problems: [words] });
+const problem = (words: string): ParsedTrustBundle => ({ kind: "problems", problems: [words] });
 
 /** Returns the certificate or the problem, but never quotes the entry, which may be a private key. */
 function readEntry(label: string, block: string): X509Certificate | string {
@@ -62,7 +62,7 @@ const maxLabel = 40;
 
 /** Whether the certificate has the CA bit. Node's `ca` also checks the key usage. */
 function isAuthority(certificate: X509Certificate): boolean {
-  const [first] = derElements(extensionsOf(certificate).get(basicConstraints)?.value?.content);
+  const [first] = derElements(x509ExtensionsOf(certificate).get(basicConstraints)?.value?.content);
   return first?.tag === booleanTag && first.content[0] !== 0;
 }
 

@@ -12,7 +12,7 @@
 export type ResourceType = "cluster" | "endpoint" | "secret" | "extension" | "listener" | "route" | "virtualHost";
 
 /** An xDS resource, encoded once for all Envoys. */
-export type Resource = {
+export type XdsResource = {
   readonly name: string;
   /** A short hash of the content. Resources of the same name and version have the same content. */
   readonly version: string;
@@ -31,12 +31,12 @@ export type Resource = {
    * For endpoints with topology hints: the variant that an Envoy at this location gets instead. Undefined: it gets the
    * resource itself.
    */
-  readonly variantAt?: (location: EnvoyLocation) => Pick<Resource, "version" | "body"> | undefined;
+  readonly variantAt?: (location: EnvoyLocation) => Pick<XdsResource, "version" | "body"> | undefined;
   /**
    * For a listener: a form of it that not every Envoy can load. An Envoy gets the resource itself only after it has
    * rejected this form with an error that `cannotLoad` matches. `version` of the resource covers both forms.
    */
-  readonly preferred?: Pick<Resource, "version" | "body"> & { readonly cannotLoad: RegExp };
+  readonly preferred?: Pick<XdsResource, "version" | "body"> & { readonly cannotLoad: RegExp };
   /**
    * A smaller form of a route table or virtual host, in which each filter list appears only once, in the table. `lists`
    * has the IDs of the lists that a table provides for its VHDS hosts, or that a host can use.
@@ -63,9 +63,9 @@ export type Collections = {
 export type CollectionLayout = {
   readonly tables: readonly string[];
   /** The members that select these tables. They have the same names in all layouts. */
-  readonly members: () => readonly Resource[];
+  readonly members: () => readonly XdsResource[];
   /** Further members, which make Envoy load the tables, but which no request selects. */
-  readonly loaders: () => readonly Resource[];
+  readonly loaders: () => readonly XdsResource[];
 };
 
 /** Where an Envoy runs. */
@@ -82,14 +82,14 @@ export type ResourceChange = {
   readonly type: ResourceType;
   readonly name: string;
   /** Undefined if the resource was removed. */
-  readonly resource: Resource | undefined;
+  readonly resource: XdsResource | undefined;
 };
 
 /**
  * Envoy's ACK or NACK for resources that it was sent, or still has from an earlier connection. A NACK for secrets may
  * have its cause in any one of them, or in another secret of the same TLS context.
  */
-export type Answer = {
+export type XdsAck = {
   /** `refused` stands for a rejection, Envoy's NACK. */
   readonly kind: "accepted" | "refused";
   /** The key of the Envoy's configuration. */
@@ -101,7 +101,7 @@ export type Answer = {
 };
 
 /** Whether the connected Envoys of a configuration can load the preferred form of its listeners. */
-export type Fallback = {
+export type ListenerFallback = {
   readonly proxy: string;
   /** The error of an Envoy that cannot load it; undefined if there is no such Envoy. */
   readonly error: string | undefined;
@@ -118,14 +118,14 @@ export type Adaptation = {
   /** Default: all resources of the type. */
   readonly name?: string;
   /** Returns the variant, which has a version of its own, or else `shared` itself. */
-  readonly apply: (shared: Resource) => Resource;
+  readonly apply: (shared: XdsResource) => XdsResource;
 };
 
 /** Bytes to append to a shared resource. Protobuf merges the two messages. */
-export type Amendment = Pick<Resource, "name" | "version" | "body"> & { readonly type: ResourceType };
+export type ResourceSuffix = Pick<XdsResource, "name" | "version" | "body"> & { readonly type: ResourceType };
 
 /** Appends bytes to one resource of a configuration. */
-export const appending = (proxy: string, { type, name, version, body }: Amendment): Adaptation => ({
+export const appendAdaptation = (proxy: string, { type, name, version, body }: ResourceSuffix): Adaptation => ({
   proxy,
   type,
   name,
@@ -133,7 +133,7 @@ export const appending = (proxy: string, { type, name, version, body }: Amendmen
 });
 
 /** Prefers the endpoints whose topology hints name this location. */
-export const preferring = (location: EnvoyLocation): Adaptation => ({
+export const topologyAdaptation = (location: EnvoyLocation): Adaptation => ({
   type: "endpoint",
   apply: (shared) => {
     const variant = shared.variantAt?.(location);

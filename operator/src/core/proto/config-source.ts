@@ -4,7 +4,7 @@ import type { Init } from "./init.ts";
 
 /**
  * The config source that makes Envoy fetch a referenced resource over its ADS stream. There is no timeout. We serve
- * every resource that we refer to, so waiting ends when the operator answers; the default of 15 seconds would put a
+ * every resource that we refer to, so waiting ends when the operator responds; the default of 15 seconds would put a
  * cluster without endpoints or a listener without routes into service while the operator restarts.
  * https://github.com/istio/istio/issues/31818
  */

@@ -15,7 +15,7 @@ import { importOf } from "@gatewright/crd-types/protobuf";
  * types: a configuration uses a quarter of Envoy's 400 files.
  */
 export function createLazyRegistry(set: Uint8Array): Registry {
-  const contents = readContents(set);
+  const contents = indexDescriptors(set);
   const built = createMutableRegistry();
   const files = new Map<string, DescFile>();
 
@@ -70,7 +70,7 @@ function parseFile(bytes: Uint8Array | undefined, name: string): FileDescriptorP
   return fromBinary(FileDescriptorProtoSchema, bytes);
 }
 
-type Contents = {
+type DescriptorIndex = {
   /** Serialized, by their names. */
   readonly files: ReadonlyMap<string, Uint8Array>;
   /** The file of each top-level type. */
@@ -85,19 +85,19 @@ const fileFields = { name: 1, package: 2, message: 4, enum: 5, service: 6, exten
 const nameField = 1;
 
 /** Indexes types by file without decoding anything else. */
-function readContents(set: Uint8Array): Contents {
+function indexDescriptors(set: Uint8Array): DescriptorIndex {
   const files = new Map<string, Uint8Array>();
   const fileOfType = new Map<string, string>();
   const filesWithExtensions: string[] = [];
-  for (const [field, bytes] of delimited(set)) {
+  for (const [field, bytes] of delimitedFields(set)) {
     if (field !== setFields.file) continue;
     let name = "";
     let prefix = "";
     const types: string[] = [];
-    for (const [part, content] of delimited(bytes)) {
+    for (const [part, content] of delimitedFields(bytes)) {
       if (part === fileFields.name) name = textOf(content);
       if (part === fileFields.package) prefix = `${textOf(content)}.`;
-      if (part >= fileFields.message && part <= fileFields.extension) types.push(nameOf(content));
+      if (part >= fileFields.message && part <= fileFields.extension) types.push(descriptorName(content));
       if (part === fileFields.extension && filesWithExtensions.at(-1) !== name) filesWithExtensions.push(name);
     }
     files.set(name, bytes);
@@ -107,7 +107,7 @@ function readContents(set: Uint8Array): Contents {
 }
 
 /** The length-delimited fields of a message: strings, bytes and messages. */
-function* delimited(bytes: Uint8Array): Generator<readonly [number, Uint8Array]> {
+function* delimitedFields(bytes: Uint8Array): Generator<readonly [number, Uint8Array]> {
   const reader = new BinaryReader(bytes);
   while (reader.pos < reader.len) {
     const [field, type] = reader.tag();
@@ -116,8 +116,8 @@ function* delimited(bytes: Uint8Array): Generator<readonly [number, Uint8Array]>
   }
 }
 
-function nameOf(descriptor: Uint8Array): string {
-  for (const [field, content] of delimited(descriptor)) if (field === nameField) return textOf(content);
+function descriptorName(descriptor: Uint8Array): string {
+  for (const [field, content] of delimitedFields(descriptor)) if (field === nameField) return textOf(content);
   throw new Error("a type without a name");
 }
 

@@ -1,10 +1,10 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { FractionalPercent } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
 import type { Dependency, LocalResponse } from "./outcome.ts";
-import type { Request } from "./request.ts";
+import type { ReplayRequest } from "./request.ts";
 
 /** What a filter does with a request, besides changing it. */
-export type Effect = {
+export type ReplayEffect = {
   /** What `explain` says of the filter. By default it is the filter's description. */
   readonly text?: string;
   /** Set if the filter is certain to respond to the request itself. */
@@ -16,14 +16,14 @@ export type Effect = {
  * Models what a filter does to a request. With `isSecret`, the values of its configuration must not show in the
  * explanation.
  */
-export type FilterReplay = (config: Any, request: Request, isSecret: boolean) => Effect;
+export type FilterReplay = (config: Any, request: ReplayRequest, isSecret: boolean) => ReplayEffect;
 
-export const answers = (status: number, details: string, text: string): Effect => ({
+export const responds = (status: number, details: string, text: string): ReplayEffect => ({
   text,
   response: { status, details },
 });
 
-export const mayAnswer = (status: number, condition: string, on: Dependency = "filter"): Effect => ({
+export const mayRespond = (status: number, condition: string, on: Dependency = "filter"): ReplayEffect => ({
   branches: [{ on, status, text: `${status}, if ${condition}` }],
 });
 
@@ -34,8 +34,8 @@ export const converts: FilterReplay = () => ({
   branches: [{ on: "filter", text: "another method, path and content type, or an error, if it converts the request" }],
 });
 
-export const limitsBody = ({ method, headers }: Request, condition: string): Effect =>
-  ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : mayAnswer(413, condition);
+export const limitsBody = ({ method, headers }: ReplayRequest, condition: string): ReplayEffect =>
+  ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : mayRespond(413, condition);
 
 /** The percentage as a number from 0 to 1. */
 export const fractionOf = ({ numerator, denominator }: FractionalPercent): number =>

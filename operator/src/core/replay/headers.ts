@@ -4,21 +4,21 @@ import {
   type HeaderValueOption,
   HeaderValueOptionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import { known } from "./known-fields.ts";
+import { withKnownFields } from "./known-fields.ts";
 import { matchesString } from "./matchers.ts";
-import { type Headers, joinLines, linesOf, type Request } from "./request.ts";
+import { type HeaderLines, headerLinesOf, joinLines, type ReplayRequest } from "./request.ts";
 
 /** Evaluates a format string; undefined if its value is not known. */
 export type Formatter = (format: string) => string | undefined;
 
 export const formatterOf =
-  (request: Request): Formatter =>
+  (request: ReplayRequest): Formatter =>
   (format) => {
     const parts = format.split(/(%[^%]*%)/).map((part) => {
       if (!part.startsWith("%")) return part;
       if (part === "%%") return "%";
       const name = /^%(?:REQ|REQUEST_HEADER)\(([\w:-]+)\)%$/.exec(part)?.[1];
-      const lines = name === undefined ? [undefined] : linesOf(request, name.toLowerCase());
+      const lines = name === undefined ? [undefined] : headerLinesOf(request, name.toLowerCase());
       return lines.length > 1 ? undefined : joinLines(lines);
     });
     return parts.includes(undefined) ? undefined : parts.join("");
@@ -32,14 +32,14 @@ export const inlineHeaders: ReadonlySet<string> = new Set(
   x-forwarded-proto x-request-id`.split(/\s+/),
 );
 
-export function addHeader(headers: Headers, name: string, value: string | undefined): void {
+export function addHeader(headers: HeaderLines, name: string, value: string | undefined): void {
   const lines = [...(headers.get(name) ?? []), value];
   headers.set(name, inlineHeaders.has(name) ? [joinLines(lines.filter((line) => line !== ""))] : lines);
 }
 
 /** Removes headers, then overwrites, then appends, as Envoy does for a route or a weighted cluster. */
 export function editHeaders(
-  headers: Headers,
+  headers: HeaderLines,
   remove: readonly string[],
   add: readonly HeaderValueOption[],
   format: Formatter,
@@ -56,21 +56,22 @@ export function editHeaders(
   for (const { name, value, appends } of edits) if (appends) addHeader(headers, name, value);
 }
 
-export function mutateHeaders(headers: Headers, mutations: readonly HeaderMutation[], format: Formatter): void {
+export function mutateHeaders(headers: HeaderLines, mutations: readonly HeaderMutation[], format: Formatter): void {
   for (const { action } of mutations) {
     if (action.case === "remove") headers.delete(action.value.toLowerCase());
-    if (action.case === "append") editHeaders(headers, [], [known(HeaderValueOptionSchema, action.value)], format);
+    if (action.case === "append")
+      editHeaders(headers, [], [withKnownFields(HeaderValueOptionSchema, action.value)], format);
     if (action.case === "removeOnMatch")
       for (const name of headers.keys()) if (matchesString(action.value.keyMatcher, name)) headers.delete(name);
   }
 }
 
-export type HeaderChanges = {
+export type HeaderDiff = {
   readonly set: readonly (readonly [name: string, value: string | undefined])[];
   readonly removed: readonly string[];
 };
 
-export const compareHeaders = (before: Headers, after: Headers): HeaderChanges => ({
+export const compareHeaders = (before: HeaderLines, after: HeaderLines): HeaderDiff => ({
   set: [...after]
     .filter(([name, lines]) => JSON.stringify(before.get(name)) !== JSON.stringify(lines))
     .map(([name, lines]) => [name, joinLines(lines)]),
@@ -78,7 +79,7 @@ export const compareHeaders = (before: Headers, after: Headers): HeaderChanges =
 });
 
 /** Describes changes of headers; empty if there are none. */
-export function describeChanges({ set, removed }: HeaderChanges): string {
+export function describeChanges({ set, removed }: HeaderDiff): string {
   const values = set.map(([name, value]) => (value === undefined ? name : `${name}: ${value}`));
   return [set.length > 0 && `sets ${values.join(", ")}`, removed.length > 0 && `removes ${removed.join(", ")}`]
     .filter(Boolean)

@@ -83,7 +83,10 @@ const knownFields = new Map(
 const checkedOnUse = new Set(["virtual_hosts", "routes"]);
 
 /** Returns the message, or throws `CannotSay` if it has an unknown field. */
-export function known<Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): MessageShape<Desc> {
+export function withKnownFields<Desc extends DescMessage>(
+  schema: Desc,
+  message: MessageShape<Desc>,
+): MessageShape<Desc> {
   inspect(reflect(schema, message, false));
   return message;
 }
@@ -99,12 +102,12 @@ function inspect(message: ReflectMessage): void {
   }
 }
 
-export const holds = (schema: DescMessage, any: Any | undefined): boolean =>
+export const isAnyOfType = (schema: DescMessage, any: Any | undefined): boolean =>
   any?.typeUrl.endsWith(`/${schema.typeName}`) === true;
 
 /** Unpacks a message for a replay. Throws `CannotSay` if it has another type. */
 export function unpack<Desc extends DescMessage>(schema: Desc, any: Any | undefined): MessageShape<Desc> {
-  if (any === undefined || !holds(schema, any))
+  if (any === undefined || !isAnyOfType(schema, any))
     throw new CannotSay(`${any?.typeUrl ?? "nothing"} in place of ${schema.name}`);
-  return known(schema, fromBinary(schema, any.value));
+  return withKnownFields(schema, fromBinary(schema, any.value));
 }

@@ -11,14 +11,14 @@ import type {
 import type { RE2JS } from "re2js";
 import { bytesOf, compileRegex } from "../lib/index.ts";
 import { CannotSay } from "./known-fields.ts";
-import { linesOf, type Request } from "./request.ts";
+import { headerLinesOf, type ReplayRequest } from "./request.ts";
 
 export type Maybe = boolean | undefined;
 
-export const not = (value: Maybe): Maybe => (value === undefined ? undefined : !value);
-export const some = (values: readonly Maybe[]): Maybe =>
+export const maybeNot = (value: Maybe): Maybe => (value === undefined ? undefined : !value);
+export const maybeSome = (values: readonly Maybe[]): Maybe =>
   values.includes(true) || (values.includes(undefined) ? undefined : false);
-export const every = (values: readonly Maybe[]): Maybe => not(some(values.map(not)));
+export const maybeEvery = (values: readonly Maybe[]): Maybe => maybeNot(maybeSome(values.map(maybeNot)));
 
 /** Caches compiled patterns, since some are matched against every header of every request. */
 const compiled = new Map<string, RE2JS>();
@@ -74,12 +74,12 @@ export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | 
     return treatMissingHeaderAsEmpty ? undefined : (lines.length > 0 === wanted.value) !== invertMatch;
   if (wanted.case !== "stringMatch" && wanted.case !== "rangeMatch") return undefined;
   const values = lines.length === 0 && treatMissingHeaderAsEmpty ? [""] : lines;
-  const matches = some(
+  const matches = maybeSome(
     values.map((line) =>
       wanted.case === "stringMatch" ? matchesString(wanted.value, line) : isWithin(wanted.value, line),
     ),
   );
-  return values.length > 0 && invertMatch ? not(matches) : matches;
+  return values.length > 0 && invertMatch ? maybeNot(matches) : matches;
 }
 
 function isWithin({ start, end }: { readonly start: bigint; readonly end: bigint }, text: string | undefined): Maybe {
@@ -141,5 +141,5 @@ export const lookupNames = (name: string): readonly string[] => [
   ...[...name.matchAll(/(?<=.)\./g)].map(({ index }) => `*${name.slice(index)}`),
 ];
 
-export const matchesAll = (headers: readonly HeaderMatcher[], request: Request): Maybe =>
-  every(headers.map((matcher) => matchesHeader(matcher, linesOf(request, matcher.name.toLowerCase()))));
+export const matchesAll = (headers: readonly HeaderMatcher[], request: ReplayRequest): Maybe =>
+  maybeEvery(headers.map((matcher) => matchesHeader(matcher, headerLinesOf(request, matcher.name.toLowerCase()))));

@@ -12,22 +12,22 @@ import type {
   Matcher_MatcherList_Predicate,
   Matcher_MatcherList_Predicate_SinglePredicate,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { CannotSay, holds, unpack } from "./known-fields.ts";
-import { every, isInRanges, matchesRegex, type Maybe, not, some } from "./matchers.ts";
-import { headerOf, type Request } from "./request.ts";
+import { CannotSay, isAnyOfType, unpack } from "./known-fields.ts";
+import { isInRanges, matchesRegex, type Maybe, maybeEvery, maybeNot, maybeSome } from "./matchers.ts";
+import { headerOf, type ReplayRequest } from "./request.ts";
 
 /** A datagram or connection has only a client. */
-type Subject = Request | Pick<Request, "client">;
+type PredicateInput = ReplayRequest | Pick<ReplayRequest, "client">;
 
-export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | undefined, request: Subject): Maybe {
+export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | undefined, request: PredicateInput): Maybe {
   const type = predicate?.matchType;
   switch (type?.case) {
     case "andMatcher":
-      return every(type.value.predicate.map((each) => matchesPredicate(each, request)));
+      return maybeEvery(type.value.predicate.map((each) => matchesPredicate(each, request)));
     case "orMatcher":
-      return some(type.value.predicate.map((each) => matchesPredicate(each, request)));
+      return maybeSome(type.value.predicate.map((each) => matchesPredicate(each, request)));
     case "notMatcher":
-      return not(matchesPredicate(type.value, request));
+      return maybeNot(matchesPredicate(type.value, request));
     case "singlePredicate":
       return matchesSingle(type.value, request);
     default:
@@ -35,13 +35,16 @@ export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | unde
   }
 }
 
-function matchesSingle({ input, matcher }: Matcher_MatcherList_Predicate_SinglePredicate, request: Subject): Maybe {
+function matchesSingle(
+  { input, matcher }: Matcher_MatcherList_Predicate_SinglePredicate,
+  request: PredicateInput,
+): Maybe {
   const source = input?.typedConfig;
-  if (matcher.case === "customMatch" && holds(SourceIPInputSchema, source))
+  if (matcher.case === "customMatch" && isAnyOfType(SourceIPInputSchema, source))
     return isInRanges(unpack(IpSchema, matcher.value.typedConfig).cidrRanges, request.client);
   if (!("headers" in request)) throw new CannotSay("this predicate outside of HTTP");
   // No response exists yet.
-  if (holds(HttpResponseHeaderMatchInputSchema, source)) return false;
+  if (isAnyOfType(HttpResponseHeaderMatchInputSchema, source)) return false;
   const pattern = matcher.case === "valueMatch" ? matcher.value.matchPattern : undefined;
   if (pattern?.case === "exact")
     return request.filterState.get(unpack(FilterStateInputSchema, source).key) === pattern.value;

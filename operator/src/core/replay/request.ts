@@ -2,10 +2,10 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Dependency } from "./outcome.ts";
 
 /** The lines of each header. A line is undefined if its value is not known. */
-export type Headers = Map<string, readonly (string | undefined)[]>;
+export type HeaderLines = Map<string, readonly (string | undefined)[]>;
 
 /** A request on its way through Envoy. The steps of the replay change it. */
-export type Request = {
+export type ReplayRequest = {
   readonly method: string;
   readonly scheme: "http" | "https";
   /** The port to which the client has connected, if known. */
@@ -13,7 +13,7 @@ export type Request = {
   authority: string;
   /** The path and the query. */
   path: string;
-  readonly headers: Headers;
+  readonly headers: HeaderLines;
   /** The address that the connection comes from, if known. */
   readonly peer: string | undefined;
   /** The client's address according to trusted proxies, if known. */
@@ -24,7 +24,7 @@ export type Request = {
 };
 
 /** Something that happens to a request. If `on` is set, the event is uncertain, and `on` says what it depends on. */
-export type Event = {
+export type ReplayEvent = {
   readonly label: string;
   readonly text: string;
   /** If the event is a filter's response, the configuration of that filter. */
@@ -54,7 +54,7 @@ export function splitPair(pair: string): readonly [name: string, value: string] 
   return [name, rest.join("=")];
 }
 
-export function linesOf(request: Request, name: string): readonly (string | undefined)[] {
+export function headerLinesOf(request: ReplayRequest, name: string): readonly (string | undefined)[] {
   switch (name) {
     case ":method":
       return [request.method];
@@ -64,7 +64,7 @@ export function linesOf(request: Request, name: string): readonly (string | unde
     case "host":
       return [request.authority];
     case ":scheme":
-      return linesOf(request, "x-forwarded-proto");
+      return headerLinesOf(request, "x-forwarded-proto");
     default:
       return request.headers.get(name) ?? [];
   }
@@ -75,15 +75,16 @@ export const joinLines = (lines: readonly (string | undefined)[]): string | unde
   lines.includes(undefined) ? undefined : lines.join(",");
 
 /** The value of a header; empty if it is absent or not known. */
-export const headerOf = (request: Request, name: string): string => joinLines(linesOf(request, name)) ?? "";
+export const headerOf = (request: ReplayRequest, name: string): string => joinLines(headerLinesOf(request, name)) ?? "";
 
-export const isUnsettled = ({ unsettled }: Request, name: string): boolean =>
+export const isUnsettled = ({ unsettled }: ReplayRequest, name: string): boolean =>
   !name.startsWith(":") && (unsettled.has("*") || unsettled.has(name));
 
-export const isGrpc = (request: Request): boolean => /^application\/grpc($|\+)/.test(headerOf(request, "content-type"));
+export const isGrpc = (request: ReplayRequest): boolean =>
+  /^application\/grpc($|\+)/.test(headerOf(request, "content-type"));
 
 export const withoutPort = (authority: string): string => authority.replace(/:\d+$/, "");
 
 /** Whether the request certainly has no such header. */
-export const lacks = (request: Request, name: string): boolean =>
+export const lacksHeader = (request: ReplayRequest, name: string): boolean =>
   !request.headers.has(name) && !isUnsettled(request, name);

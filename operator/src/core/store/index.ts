@@ -14,8 +14,8 @@ export {
   storedKindOf,
   storedKinds,
 } from "./kinds.ts";
-export { type FieldPlace, type OptionalField, optionalFields } from "./optional-fields.ts";
+export { type OptionalField, type OptionalFieldPath, optionalFields } from "./optional-fields.ts";
 export { restartsIn } from "./pod-restarts.ts";
-export { type Change, changeOf, createStore, keyOf, type Store, watchChanges } from "./store.ts";
+export { type Change, changeOf, createStore, type Store, storeKeyOf, watchChanges } from "./store.ts";
 export { type MaybeUnread, type UnreadField, unreadFieldsOf } from "./unread.ts";
 export { findPrunedFields, guardingKinds, type KeptCause, keptCauseOf, prunedFieldsOf } from "./kept.ts";

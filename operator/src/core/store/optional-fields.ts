@@ -20,10 +20,14 @@ export const optionalFields = {
   },
   "HTTPRoute.spec.rules.name": { kind: "HTTPRoute", path: ["spec", "rules", "name"] },
   "HTTPRoute.spec.rules.retry": { kind: "HTTPRoute", path: ["spec", "rules", "retry"] },
-} as const satisfies Readonly<Record<string, FieldPlace>>;
+} as const satisfies Readonly<Record<string, OptionalFieldPath>>;
 
 /** Where an optional field is. With `value`, the field counts as present only if its enum has this value. */
-export type FieldPlace = { readonly kind: StoredKind; readonly path: readonly string[]; readonly value?: number };
+export type OptionalFieldPath = {
+  readonly kind: StoredKind;
+  readonly path: readonly string[];
+  readonly value?: number;
+};
 
 /** Names an optional field by its kind and path; list indexes are omitted. */
 export type OptionalField = keyof typeof optionalFields;

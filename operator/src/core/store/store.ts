@@ -1,4 +1,4 @@
-import { deepEqual, type Graph, isFields, objectKey, type Source } from "../lib/index.ts";
+import { deepEqual, type Graph, isFields, objectKey, type SourceTable } from "../lib/index.ts";
 import { type StoredKind, type StoredKinds, storedKinds } from "./kinds.ts";
 
 /** An object was added, changed or removed. */
@@ -16,13 +16,13 @@ type Removal = { readonly kind: StoredKind; readonly key: string; readonly objec
 
 /** All objects, by kind and key (`namespace/name`, or `name` for cluster-scoped ones). Objects are never mutated. */
 export type Store = {
-  readonly objects: { readonly [K in StoredKind]: Source<StoredKinds[K]> };
+  readonly objects: { readonly [K in StoredKind]: SourceTable<StoredKinds[K]> };
   readonly apply: (changes: Iterable<Change>) => void;
 };
 
 export function createStore(graph: Graph): Store {
-  const make = <K extends StoredKind>(kind: K): Source<StoredKinds[K]> =>
-    graph.source<StoredKinds[K]>(kind, Object.is, { isMoot: kind === "Pod" ? deepEqual : differInWordsOnly });
+  const make = <K extends StoredKind>(kind: K): SourceTable<StoredKinds[K]> =>
+    graph.source<StoredKinds[K]>(kind, Object.is, { isMoot: kind === "Pod" ? deepEqual : isSameToTranslation });
   const objects = Object.fromEntries(
     (Object.keys(storedKinds) as StoredKind[]).map((kind) => [kind, make(kind)]),
   ) as unknown as Store["objects"];
@@ -52,16 +52,17 @@ export function watchChanges(store: Store): () => readonly Change[] {
   return () => watches.flatMap(({ kind, changed }) => [...changed.take()].map((key) => changeOf(store, kind, key)));
 }
 
-type Stored = { readonly metadata: { readonly resourceVersion?: string }; readonly status?: unknown };
+type VersionedObject = { readonly metadata: { readonly resourceVersion?: string }; readonly status?: unknown };
 
 /**
  * Whether two versions of an object are the same to translation. From a status, translation reads only which
  * controllers have entries, and whether a ServiceImport has slices. So our own writes of statuses cause no
  * recomputation.
  */
-const differInWordsOnly = (left: Stored, right: Stored): boolean => deepEqual(essenceOf(left), essenceOf(right));
+const isSameToTranslation = (left: VersionedObject, right: VersionedObject): boolean =>
+  deepEqual(translatedPartOf(left), translatedPartOf(right));
 
-const essenceOf = ({ status, metadata, ...others }: Stored) => ({
+const translatedPartOf = ({ status, metadata, ...others }: VersionedObject) => ({
   ...others,
   metadata: { ...metadata, resourceVersion: undefined },
   parents: entriesIn(status, "parents"),
@@ -76,7 +77,7 @@ function entriesIn(status: unknown, field: "parents" | "ancestors"): readonly un
     : [];
 }
 
-export const keyOf = ({
+export const storeKeyOf = ({
   metadata,
 }: {
   readonly metadata: { readonly namespace?: string; readonly name?: string };

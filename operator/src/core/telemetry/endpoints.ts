@@ -1,12 +1,12 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { type HealthCheck, healthOf } from "./health.ts";
+import { healthOf, type ReadinessCheck } from "./health.ts";
 import type { Metrics } from "./metrics.ts";
 
-type Answer = { readonly status: number; readonly contentType: string; readonly body: string };
-type Endpoint = () => Answer | Promise<Answer>;
+type EndpointResponse = { readonly status: number; readonly contentType: string; readonly body: string };
+type EndpointHandler = () => EndpointResponse | Promise<EndpointResponse>;
 
-export type Endpoints = {
+export type HttpEndpoints = {
   /** The port in use: the requested one, or a free one for 0. */
   readonly port: number;
   readonly close: () => Promise<void>;
@@ -20,14 +20,14 @@ const plain = "text/plain; charset=utf-8";
  */
 export function serveHealth(
   port: number,
-  checks: readonly HealthCheck[],
+  checks: readonly ReadinessCheck[],
   documents: Readonly<Record<string, () => object | Promise<object>>> = {},
-): Promise<Endpoints> {
-  const ready = (): Answer => {
+): Promise<HttpEndpoints> {
+  const ready = (): EndpointResponse => {
     const { healthy, text } = healthOf(checks);
     return { status: healthy ? 200 : 503, contentType: plain, body: text };
   };
-  const further = Object.entries(documents).map(([path, read]): readonly [string, Endpoint] => [
+  const further = Object.entries(documents).map(([path, read]): readonly [string, EndpointHandler] => [
     path,
     async () => ({ status: 200, contentType: "application/json", body: JSON.stringify(await read()) }),
   ]);
@@ -36,20 +36,20 @@ export function serveHealth(
 }
 
 /** Serves `/metrics` for Prometheus. */
-export const serveMetrics = (port: number, metrics: Pick<Metrics, "contentType" | "text">): Promise<Endpoints> =>
+export const serveMetrics = (port: number, metrics: Pick<Metrics, "contentType" | "text">): Promise<HttpEndpoints> =>
   serve(port, {
     "/metrics": async () => ({ status: 200, contentType: metrics.contentType, body: await metrics.text() }),
   });
 
 /** Rejects if the port cannot be bound. */
-async function serve(port: number, endpoints: Readonly<Record<string, Endpoint>>): Promise<Endpoints> {
+async function serve(port: number, endpoints: Readonly<Record<string, EndpointHandler>>): Promise<HttpEndpoints> {
   const server = createServer((request, response) => {
     const path = (request.url ?? "").split("?")[0] ?? "";
     const endpoint = Object.hasOwn(endpoints, path) ? endpoints[path] : undefined;
     if (endpoint === undefined) return finish(response, { status: 404, contentType: plain, body: "not found\n" });
     if (request.method !== "GET" && request.method !== "HEAD")
       return finish(response, { status: 405, contentType: plain, body: "only GET\n" });
-    void ask(endpoint).then((answer) => finish(response, answer));
+    void callHandler(endpoint).then((answer) => finish(response, answer));
   });
   await listen(server, port);
   return {
@@ -62,7 +62,7 @@ async function serve(port: number, endpoints: Readonly<Record<string, Endpoint>>
   };
 }
 
-async function ask(endpoint: Endpoint): Promise<Answer> {
+async function callHandler(endpoint: EndpointHandler): Promise<EndpointResponse> {
   try {
     return await endpoint();
   } catch (error) {
@@ -70,7 +70,7 @@ async function ask(endpoint: Endpoint): Promise<Answer> {
   }
 }
 
-function finish(response: ServerResponse, { status, contentType, body }: Answer): void {
+function finish(response: ServerResponse, { status, contentType, body }: EndpointResponse): void {
   response.writeHead(status, { "content-type": contentType }).end(body);
 }
 

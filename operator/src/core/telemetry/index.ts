@@ -1,3 +1,3 @@
-export { type Endpoints, serveHealth, serveMetrics } from "./endpoints.ts";
-export { type HealthCheck } from "./health.ts";
-export { createMetrics, type MetricDefinition, type Metrics, type Sample } from "./metrics.ts";
+export { type HttpEndpoints, serveHealth, serveMetrics } from "./endpoints.ts";
+export { type ReadinessCheck } from "./health.ts";
+export { createMetrics, type MetricDefinition, type Metrics, type MetricSample } from "./metrics.ts";

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from "prom-client";
 
-export type Sample = { readonly labels?: Readonly<Record<string, string>>; readonly value: number };
+export type MetricSample = { readonly labels?: Readonly<Record<string, string>>; readonly value: number };
 
 /** A metric that is read on each scrape, so that the code that counts does not depend on Prometheus. */
 export type MetricDefinition = {
@@ -13,7 +13,7 @@ export type MetricDefinition = {
   readonly help: string;
   readonly kind: "counter" | "gauge";
   readonly labels?: readonly string[];
-  readonly read: () => readonly Sample[];
+  readonly read: () => readonly MetricSample[];
 };
 
 export type Metrics = {

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { createMetrics, type Endpoints, serveHealth, serveMetrics } from "./index.ts";
+import { createMetrics, type HttpEndpoints, serveHealth, serveMetrics } from "./index.ts";
 
 describe("telemetry", () => {
-  const open: Endpoints[] = [];
+  const open: HttpEndpoints[] = [];
   afterEach(async () => {
     for (const endpoints of open.splice(0)) await endpoints.close();
   });
 
-  async function get({ port }: Endpoints, path: string, method = "GET") {
+  async function get({ port }: HttpEndpoints, path: string, method = "GET") {
     const response = await fetch(`http://127.0.0.1:${port}${path}`, { method });
     return { status: response.status, body: await response.text(), type: response.headers.get("content-type") };
   }

@@ -1,1 +1,1 @@
-export { readYaml, type OffsetMessage, type Spot, type YamlDocument, type YamlOptions } from "./yaml-read.ts";
+export { type OffsetMessage, readYaml, type YamlDocument, type YamlOptions, type YamlPosition } from "./yaml-read.ts";

@@ -17,13 +17,13 @@ import { plainValue, taggedValue } from "./yaml-words.ts";
 export type OffsetMessage = { readonly message: string; readonly offset: number };
 
 /** The position of a value and of its children. */
-export type Spot = {
+export type YamlPosition = {
   /** For a value in a mapping, the offset of its key. */
   readonly offset: number;
   /** The source text of a scalar. */
   readonly source?: string;
-  readonly items?: readonly Spot[];
-  readonly fields?: ReadonlyMap<string, Spot>;
+  readonly items?: readonly YamlPosition[];
+  readonly fields?: ReadonlyMap<string, YamlPosition>;
 };
 
 export type YamlDocument =
@@ -31,7 +31,7 @@ export type YamlDocument =
       readonly kind: "value";
       readonly value: unknown;
       readonly remarks: readonly OffsetMessage[];
-      readonly spot?: Spot;
+      readonly spot?: YamlPosition;
     }
   | ({ readonly kind: "problem" } & OffsetMessage);
 
@@ -39,12 +39,12 @@ export type YamlDocument =
 const maxDepth = 100;
 
 /** At most this many duplicate keys of a document are reported. */
-const maxRemarks = 20;
+const maxWarnings = 20;
 
 export type YamlOptions = {
   /** The text is JSON, some of whose escapes are not valid in YAML. */
   readonly isJson?: boolean;
-  /** Also return the place of each value, which takes more memory than the values. */
+  /** Also return the position of each value, which takes more memory than the values. */
   readonly isTraced?: boolean;
 };
 
@@ -56,7 +56,7 @@ export function readYaml(text: string, options: YamlOptions = {}): YamlDocument 
     // kubectl silently ignores whatever follows a closed bracket.
     const isRest =
       problem.offset > 0 && problem.message.startsWith("end of the stream") && /^(?:\s|#.*\n)*[[{]/.test(text);
-    if (isRest) return withRemark(readYaml(text.slice(0, problem.offset), options), unread, problem.offset);
+    if (isRest) return withWarning(readYaml(text.slice(0, problem.offset), options), unread, problem.offset);
     const relaxed = isStrictness.test(problem.message) ? readRelaxed(text, options) : problem;
     return relaxed.kind === "problem" ? problem : relaxed;
   }
@@ -82,7 +82,7 @@ function readRelaxed(text: string, options: YamlOptions): YamlDocument {
   }
 }
 
-const withRemark = (read: YamlDocument, message: string, offset: number): YamlDocument =>
+const withWarning = (read: YamlDocument, message: string, offset: number): YamlDocument =>
   read.kind === "problem" ? read : { ...read, remarks: [...read.remarks, { message, offset }] };
 
 class YamlError extends Error {
@@ -113,18 +113,18 @@ function compose(
   let tab = 0;
   let brackets = 0;
   const anchors = new Map<string, Anchor>();
-  const remarks: OffsetMessage[] = [];
+  const warnings: OffsetMessage[] = [];
   let index = 0;
   /** The number of values, those of aliases included. */
   let count = 0;
   let aliased = 0;
-  /** The place of the last value, if requested. */
-  let spot: Spot | undefined;
-  /** The end of the last value, since an empty value has no place of its own. */
+  /** The position of the last value, if requested. */
+  let spot: YamlPosition | undefined;
+  /** The end of the last value, since an empty value has no position of its own. */
   let last = 0;
 
-  function remark(message: string, offset: number): void {
-    if (remarks.length < maxRemarks) remarks.push({ message, offset: origin(offset) });
+  function warn(message: string, offset: number): void {
+    if (warnings.length < maxWarnings) warnings.push({ message, offset: origin(offset) });
   }
 
   function allowTabs(start: number, end: number): void {
@@ -136,7 +136,7 @@ function compose(
 
   const range = (start: number, end: number): string => (start === -1 ? "" : text.slice(start, end));
 
-  /** The offset of a value with its quotes. An empty value has the place of what precedes it. */
+  /** The offset of a value with its quotes. An empty value has the position of what precedes it. */
   const startOf = (event: Event): number =>
     event.type === EVENT_ID.SCALAR && event.valueStart !== -1 ? event.valueStart - quoteOf(event) : last;
 
@@ -216,7 +216,7 @@ function compose(
 
   function readSequence(offset: number): unknown[] {
     const values: unknown[] = [];
-    const items: Spot[] = [];
+    const items: YamlPosition[] = [];
     for (let event = next(); event !== undefined; event = next()) {
       values.push(readValue(event));
       if (spot !== undefined) items.push(spot);
@@ -226,7 +226,7 @@ function compose(
   }
 
   function readKey(event: Event, at: number): string {
-    const key = keyOf(read(event), at);
+    const key = jsonKeyOf(read(event), at);
     if (brackets === 0 || event.type !== EVENT_ID.SCALAR) return key;
     // In YAML 1.1 a key ends on its line, and a colon without a space after it is part of the word.
     if (!event.fast && text.slice(event.valueStart, event.valueEnd).includes("\n"))
@@ -238,7 +238,7 @@ function compose(
 
   function readMapping(offset: number): unknown {
     const into: Record<string, unknown> = {};
-    const fields = new Map<string, Spot>();
+    const fields = new Map<string, YamlPosition>();
     let merged: Set<string> | undefined;
     for (let event = next(); event !== undefined; event = next()) {
       const isMerge =
@@ -251,11 +251,10 @@ function compose(
       if (isMerge) {
         merged ??= new Set();
         const replaced = merge(into, value, merged) ?? fail("`<<` needs a mapping or a list of mappings", at);
-        if (replaced.length > 0) remark(`this \`<<\` replaces ${replaced.join(", ")} above it: move it to the top`, at);
+        if (replaced.length > 0) warn(`this \`<<\` replaces ${replaced.join(", ")} above it: move it to the top`, at);
         continue;
       }
-      if (Object.hasOwn(into, key) && merged?.has(key) !== true)
-        remark(`duplicate key ${key}: the last one is used`, at);
+      if (Object.hasOwn(into, key) && merged?.has(key) !== true) warn(`duplicate key ${key}: the last one is used`, at);
       merged?.delete(key);
       set(into, key, value);
       if (spot !== undefined) fields.set(key, { ...spot, offset: origin(at) });
@@ -264,18 +263,18 @@ function compose(
     return into;
   }
 
-  if (next() === undefined) return { kind: "value", value: null, remarks };
+  if (next() === undefined) return { kind: "value", value: null, remarks: warnings };
   const value = readValue(events[index++] ?? fail("the text ends in the middle of a value", 0));
   allowTabs(text.length, text.length);
-  if (events.length > index + 1) remark(unread, text.indexOf("\n...", last) + 1);
-  return { kind: "value", value, remarks, ...(spot !== undefined && { spot }) };
+  if (events.length > index + 1) warn(unread, text.indexOf("\n...", last) + 1);
+  return { kind: "value", value, remarks: warnings, ...(spot !== undefined && { spot }) };
 }
 
 const quoteOf = ({ style }: ScalarEvent): number =>
   style === SCALAR_STYLE.SINGLE_QUOTED || style === SCALAR_STYLE.DOUBLE_QUOTED ? 1 : 0;
 
 /** Converts a key to text, as JSON needs it; kubectl accepts text, numbers and booleans. */
-function keyOf(key: unknown, offset: number): string {
+function jsonKeyOf(key: unknown, offset: number): string {
   if (key === null) return fail("a key is missing before the colon", offset);
   if (typeof key === "number") return keyOfNumber(key);
   return typeof key === "string" || typeof key === "boolean"

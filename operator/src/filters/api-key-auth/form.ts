@@ -13,5 +13,5 @@ export const form: TypedForm<"apiKeyAuth"> = {
     keySources: [{ header }],
     ...(forwardClientHeader !== undefined && { forwarding: { header: forwardClientHeader, hideCredentials: true } }),
   }),
-  places: { credentials: "keysFrom", keySources: "header", "forwarding.header": "forwardClientHeader" },
+  fieldMap: { credentials: "keysFrom", keySources: "header", "forwarding.header": "forwardClientHeader" },
 };

@@ -6,12 +6,12 @@ import {
   KeySourceSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/api_key_auth/v3/api_key_auth_pb";
 import { isFields } from "../../core/lib/index.ts";
-import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core/replay/index.ts";
-import { checkChangeable, checkEach, checkHeaderValues, envoyFilter, type Prepared } from "../kit/index.ts";
+import { type FilterReplay, lacksHeader, mayRespond, responds, unpack } from "../../core/replay/index.ts";
+import { checkChangeable, checkEach, checkHeaderValues, envoyFilter, type PreparedFilter } from "../kit/index.ts";
 import { ownHeader, recordClient } from "./client.ts";
 import { form } from "./form.ts";
 
-const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<Prepared> => ({
+const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<PreparedFilter> => ({
   identityHeaders: { sets: [forwarding?.header ?? ""], reads: keySources.map(({ header }) => header) },
   schemes: keySources.some(({ header }) => header.toLowerCase() === "authorization")
     ? [{ header: "authorization", scheme: "Bearer" }]
@@ -39,12 +39,12 @@ const bearer = /^Bearer +(?=\S)/i;
 const replay: FilterReplay = (config, request) => {
   const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
   const names = keySources.map(({ header }) => header.toLowerCase());
-  if (names.length > 0 && names.every((name) => name !== "" && lacks(request, name)))
-    return answers(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
+  if (names.length > 0 && names.every((name) => name !== "" && lacksHeader(request, name)))
+    return responds(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
   if (forwarding?.hideCredentials) for (const name of names) request.headers.delete(name);
   if (forwarding?.header && forwarding.header !== ownHeader)
     request.headers.set(forwarding.header.toLowerCase(), [undefined]);
-  return mayAnswer(401, "the key is missing or unknown");
+  return mayRespond(401, "the key is missing or unknown");
 };
 
 export const apiKeyAuth = envoyFilter({

@@ -32,7 +32,7 @@ function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): r
   ];
 }
 
-function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefined {
+function headerProblem({ header, oauth2 }: BackendCredential): FormProblem | undefined {
   if (oauth2 !== undefined) return tokenProblems(oauth2)[0];
   const { name = "authorization" } = header ?? {};
   // This prefix is reserved: in a failover cluster, `x-gatewright-backend` decides whose credential a request gets.
@@ -44,7 +44,7 @@ function problemOf({ header, oauth2 }: BackendCredential): FormProblem | undefin
  * Reads a credential from a Secret, and requires one line of ASCII. Envoy sends it as it is, so a line break would add
  * headers.
  */
-function entryOf(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
+function readCredential(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
   // The text is trimmed, because `echo … | base64` ends a secret with a newline.
   const text = values.text(ref, field).trim();
   if (!/^[ -~]{1,16384}$/.test(text))
@@ -52,10 +52,10 @@ function entryOf(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], f
   return text;
 }
 
-function fromServer(oauth2: ClientCredentials, values: ValueReader): Credential {
+function oauthCredential(oauth2: ClientCredentials, values: ValueReader): Credential {
   const { tokenEndpoint, clientID, clientSecretFrom, scopes = [], parameters = [], backendRef, caFrom } = oauth2;
   const field = "spec.backendCredential.oauth2";
-  const secret = entryOf(values, { key: "client-secret", ...clientSecretFrom }, `${field}.clientSecretFrom`);
+  const secret = readCredential(values, { key: "client-secret", ...clientSecretFrom }, `${field}.clientSecretFrom`);
   return {
     header: "authorization",
     secret: new Sensitive(secret),
@@ -72,12 +72,12 @@ function fromServer(oauth2: ClientCredentials, values: ValueReader): Credential 
 
 export const form = typedForm({
   field: "backendCredential",
-  problem: problemOf,
+  problem: headerProblem,
   servers: ({ oauth2 }) => (oauth2?.backendRef ? [{ field: "oauth2.backendRef", ref: oauth2.backendRef }] : []),
   config: ({ header, oauth2 }, values): Credential => {
-    if (oauth2 !== undefined) return fromServer(oauth2, values);
+    if (oauth2 !== undefined) return oauthCredential(oauth2, values);
     const { name = "authorization", prefix = "", valueFrom = { name: "", key: "" } } = header ?? {};
-    const entry = entryOf(values, valueFrom, "spec.backendCredential.header.valueFrom");
+    const entry = readCredential(values, valueFrom, "spec.backendCredential.header.valueFrom");
     return { header: name.toLowerCase(), secret: new Sensitive(prefix + entry) };
   },
 });

@@ -27,12 +27,12 @@ import { adsConfigSource, packAny } from "../../core/proto/index.ts";
 import {
   buildScript,
   credentialName,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   luaFiles,
   type NamedFilter,
   providerCalls,
   removingHeaders,
-  serverOf,
   viaProviderCalls,
 } from "../kit/index.ts";
 import { type Credential, form } from "./form.ts";
@@ -57,7 +57,7 @@ function sourceOf(filter: RequestFilter<Credential>): NamedFilter {
   const typedConfig = packAny(OAuth2Schema, {
     tokenEndpoint: {
       uri: tokens.tokenEndpoint,
-      httpUpstreamType: { case: "cluster", value: serverOf(filter).cluster },
+      httpUpstreamType: { case: "cluster", value: firstServerOf(filter).cluster },
       timeout: durationFromMs(10_000),
     },
     scopes: [...tokens.scopes],
@@ -85,12 +85,12 @@ const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
 
 const holderOf = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
 
-const tokenAnswer = luaFiles("backend-credential/token-answer.lua");
+const tokenResponse = luaFiles("backend-credential/token-answer.lua");
 const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
 const addToken = luaFiles("backend-credential/add-token.lua");
 
 /** The script that checks the responses of a token server, in that server's cluster. */
-export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenAnswer);
+export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenResponse);
 
 /**
  * Unlike other scripts, this one has its own VM, which is created with its cluster. So the script knows the cluster's
@@ -104,7 +104,7 @@ const buildHandOut = (): NamedFilter => ({
   }),
 });
 
-export const backendCredential: Filter<Credential> = {
+export const backendCredential: FilterDefinition<Credential> = {
   name: credentialName,
   traits: { isInstant: true, changesMessages: true, runsInCluster: true },
   form,
@@ -118,7 +118,7 @@ export const backendCredential: Filter<Credential> = {
   tokenClusterOf: (filter) =>
     filter.config.tokens && {
       name: holderOf(filter),
-      provider: serverOf(filter).cluster,
+      provider: firstServerOf(filter).cluster,
       filters: () => [injectorOf(filter), buildHandOut()],
     },
   secretsOf: (filter) => [{ name: secretNameOf(filter), value: filter.config.secret }],

@@ -4,7 +4,7 @@ import {
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
 import { describeRoute, type ExtensionConfig, type RequestFilter } from "../../core/ir/index.ts";
-import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
+import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
 
 /**
  * Warns if an earlier filter may wait for its server while the limit still holds a part of the response. If the backend
@@ -12,7 +12,7 @@ import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
  */
 export function warnOfTruncation(
   limit: RequestFilter<ExtensionConfig>,
-  { route: { origin }, lists }: Passage,
+  { route: { origin }, lists }: FilterPassage,
   { traitsOf, shortNameOf }: OtherFilters,
 ): FilterWarning | undefined {
   const all = lists.flat();

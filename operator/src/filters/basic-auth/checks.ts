@@ -1,15 +1,15 @@
 import type { BasicAuth } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
-import { checkChangeable, checkHeaderValues, inlineText, type Report } from "../kit/index.ts";
+import { checkChangeable, checkHeaderValues, inlineText, type ReportField } from "../kit/index.ts";
 
 /** Checks a configuration of `basic_auth`. Its messages must not quote a secret, since they appear in statuses. */
-export function checkBasicAuth(config: BasicAuth, report: Report): void {
+export function checkBasicAuth(config: BasicAuth, report: ReportField): void {
   const { users, forwardUsernameHeader, allowMissing, emitDynamicMetadata } = config;
   checkHeaderValues({ realm: config.realm }, report);
   const text = inlineText(users);
   if (text === undefined) report(["users"], "is missing: every request would be refused", "MissingField");
   else for (const problem of userProblems(text)) report(["users"], problem);
   if (forwardUsernameHeader !== "") checkChangeable(forwardUsernameHeader, ["forward_username_header"], report);
-  // Envoy names the metadata after the filter's place in the chain, which is an internal detail.
+  // Envoy names the metadata after the filter's position in the chain, which is an internal detail.
   if (emitDynamicMetadata) report(["emit_dynamic_metadata"], "is not supported; forward the user name", "NotSupported");
   if (allowMissing)
     report(["allow_missing"], "is not supported: requests would be allowed without a password", "NotSupported");

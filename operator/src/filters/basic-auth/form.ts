@@ -14,5 +14,5 @@ export const form: TypedForm<"basicAuth"> = {
     ...(forwardUserHeader !== undefined && { forwardUsernameHeader: forwardUserHeader }),
   }),
   consumes: ({ forwardPassword = true }) => (forwardPassword ? undefined : "authorization"),
-  places: { users: "usersFrom", realm: "realm", forwardUsernameHeader: "forwardUserHeader" },
+  fieldMap: { users: "usersFrom", realm: "realm", forwardUsernameHeader: "forwardUserHeader" },
 };

@@ -2,13 +2,13 @@ import {
   type BasicAuth,
   BasicAuthSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
-import { answers, type FilterReplay, lacks, mayAnswer, unpack } from "../../core/replay/index.ts";
-import { checkEach, envoyFilter, type Prepared } from "../kit/index.ts";
+import { type FilterReplay, lacksHeader, mayRespond, responds, unpack } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter, type PreparedFilter } from "../kit/index.ts";
 import { checkBasicAuth } from "./checks.ts";
 import { form } from "./form.ts";
 import { defaultRealm } from "./realm.ts";
 
-function prepare(config: BasicAuth): Partial<Prepared> {
+function prepare(config: BasicAuth): Partial<PreparedFilter> {
   config.realm ||= defaultRealm;
   const { forwardUsernameHeader, authenticationHeader } = config;
   return {
@@ -22,10 +22,10 @@ function prepare(config: BasicAuth): Partial<Prepared> {
 const replay: FilterReplay = (config, request) => {
   const { authenticationHeader, allowMissing, forwardUsernameHeader } = unpack(BasicAuthSchema, config);
   const name = authenticationHeader.toLowerCase() || "authorization";
-  if (!allowMissing && lacks(request, name))
-    return answers(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
+  if (!allowMissing && lacksHeader(request, name))
+    return responds(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
   request.unsettled.add(forwardUsernameHeader.toLowerCase());
-  return mayAnswer(401, "the user name or password is wrong");
+  return mayRespond(401, "the user name or password is wrong");
 };
 
 export const basicAuth = envoyFilter({

@@ -7,16 +7,16 @@ import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/pr
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { connectionBufferBytes, envoyFilter, limitBody, type Traits } from "../kit/index.ts";
+import { connectionBufferBytes, envoyFilter, type FilterTraits, limitBody } from "../kit/index.ts";
 
-const traits: Traits = { keepsPath: true, limitsBody: true, needs: ["wholeBody"] };
+const traits: FilterTraits = { keepsPath: true, limitsBody: true, needs: ["wholeBody"] };
 
 /**
  * A filter of an earlier list, such as a Service's authentication filter, can pause the request. Envoy then reads the
  * body until the route's buffer is full, and would never resume. So that buffer must hold every body that this filter
  * accepts.
  */
-function traitsFor({ typeUrl, value }: ExtensionConfig): Traits {
+function traitsFor({ typeUrl, value }: ExtensionConfig): FilterTraits {
   const { override } = typeUrl.endsWith(BufferPerRouteSchema.typeName) ? fromBinary(BufferPerRouteSchema, value) : {};
   const bufferBytes = override?.case === "buffer" ? (override.value.maxRequestBytes ?? 0) : 0;
   return bufferBytes > connectionBufferBytes ? { ...traits, bufferBytes } : traits;

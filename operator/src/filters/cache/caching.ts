@@ -7,8 +7,8 @@ import {
   type RequestFilter,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import type { OtherFilters, Passage, FilterWarning } from "../kit/index.ts";
-import { credentials, describeBypass } from "./replay.ts";
+import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
+import { credentialHeaders, describeBypass } from "./replay.ts";
 
 export type CacheSettings = {
   readonly sharesAfterLogin: boolean;
@@ -43,14 +43,14 @@ type Caching = {
 function mayHideCredentials(filter: RequestFilter, { traitsOf, headersOf }: OtherFilters): boolean {
   const { changesAnyHeader, runsInCluster } = traitsOf(filter);
   const { writes = [], removesUnnamed } = (!runsInCluster && headersOf(filter)) || {};
-  return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentials.includes(name));
+  return (changesAnyHeader ?? removesUnnamed) === true || writes.some((name) => credentialHeaders.includes(name));
 }
 
 /**
  * Whether the filter restricts what a cache stores, although some requests skip it. The restriction must not apply to
  * those requests.
  */
-export function isSkippableObstacle(filter: RequestFilter, others: OtherFilters): boolean {
+export function restrictsCacheUnlessSkipped(filter: RequestFilter, others: OtherFilters): boolean {
   const { authenticates, skipsOwnAnswers } = others.traitsOf(filter);
   return filter.except !== undefined && (authenticates ?? skipsOwnAnswers ?? mayHideCredentials(filter, others));
 }
@@ -76,9 +76,9 @@ export function cachingOf(others: OtherFilters, all: readonly RequestFilter[]): 
  * Says why a `cache` stores nothing for the requests to one backend. A cache on a listener gets no warning about
  * GRPCRoutes or rules without a backend, which never have responses to store.
  */
-export function whyIdle(
+export function idleCacheWarning(
   cache: RequestFilter,
-  { host, route, lists }: Passage,
+  { host, route, lists }: FilterPassage,
   others: OtherFilters,
 ): FilterWarning | undefined {
   const { origin, action } = route;
@@ -96,7 +96,7 @@ export function whyIdle(
   const { filter, bypass } =
     cachingOf(
       others,
-      lists.flat().filter((each) => !isSkippableObstacle(each, others)),
+      lists.flat().filter((each) => !restrictsCacheUnlessSkipped(each, others)),
     ) ?? {};
   if (filter !== cache) return undefined;
   if (bypass === undefined)

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
-  filtersOnWay,
+  filtersToBackend,
   isAlwaysSkipped,
   isGuardedLater,
   type RequestFilter,
@@ -10,8 +10,8 @@ import {
   type VirtualHost,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { markOf, type OtherFilters, routeBufferBytes } from "../kit/index.ts";
-import { cachingOf, isSkippableObstacle } from "./caching.ts";
+import { type OtherFilters, routeBufferBytes, skipMarkOfFilter } from "../kit/index.ts";
+import { cachingOf, restrictsCacheUnlessSkipped } from "./caching.ts";
 import type { CacheLimits } from "./limits.ts";
 
 type CacheContext = JsonObject & {
@@ -56,7 +56,7 @@ export function cacheContextOf(
   limits: CacheLimits,
 ): CacheContext | undefined {
   if (route.origin.kind === "GRPCRoute") return undefined;
-  const filters = filtersOnWay(host, route, backend);
+  const filters = filtersToBackend(host, route, backend);
   const caching = cachingOf(others, filters);
   // A backend whose node may run guards (with mTLS) gets no cache, since a stored response would skip those guards.
   if (caching === undefined || isGuardedLater(backend)) return undefined;
@@ -69,13 +69,15 @@ export function cacheContextOf(
     const bypass = own.bypass?.reason ?? (backend.isMerged && "sessions");
     return { ...(bypass && { bypass }), mayHaveLogin: own.mayHaveLogin || host.rerouting !== undefined };
   };
-  const skippable = filters.filter((each) => isSkippableObstacle(each, others) && !isAlwaysSkipped(each));
+  const skippable = filters.filter((each) => restrictsCacheUnlessSkipped(each, others) && !isAlwaysSkipped(each));
   const logins = skippable.filter((each) => others.traitsOf(each).authenticates);
   const whenSkipped = [skippable, logins.length < skippable.length ? logins : []].flatMap((skipped) => {
     const rest = filters.filter((each) => !skipped.includes(each));
-    return skipped.length === 0 ? [] : { marks: skipped.map(markOf), ...effectsOf(cachingOf(others, rest)) };
+    return skipped.length === 0 ? [] : { marks: skipped.map(skipMarkOfFilter), ...effectsOf(cachingOf(others, rest)) };
   });
-  const marks = filters.filter((each) => (each.except ?? each.exceptOnHost) && each !== caching.filter).map(markOf);
+  const marks = filters
+    .filter((each) => (each.except ?? each.exceptOnHost) && each !== caching.filter)
+    .map(skipMarkOfFilter);
   return {
     filter: `${origin.namespace}/${origin.name}`,
     namespace,
@@ -84,7 +86,7 @@ export function cacheContextOf(
     ...effectsOf(),
     ...(whenSkipped.length > 0 && { whenSkipped }),
     ...(backend.primaryLabel && { primary: backend.primaryLabel }),
-    ...(caching.filter.except && { skippedBy: markOf(caching.filter) }),
+    ...(caching.filter.except && { skippedBy: skipMarkOfFilter(caching.filter) }),
     ...(marks.length > 0 && { marks }),
     ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
     ...limits,

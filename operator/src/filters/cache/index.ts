@@ -11,12 +11,12 @@
 // a hit would bypass a NetworkPolicy.
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import { type Filter, luaFiles, typedForm } from "../kit/index.ts";
-import { type CacheSettings, mayCache, whyIdle } from "./caching.ts";
+import { type FilterDefinition, luaFiles, typedForm } from "../kit/index.ts";
+import { type CacheSettings, idleCacheWarning, mayCache } from "./caching.ts";
 import { cacheContextOf } from "./context.ts";
-import { type CacheLimits, limitsIn } from "./limits.ts";
-import { replay } from "./replay.ts";
-import { unkeyedHeaders } from "./unkeyed.ts";
+import { type CacheLimits, cacheLimitsIn } from "./limits.ts";
+import { replayCache } from "./replay.ts";
+import { unkeyedHeadersWarning } from "./unkeyed.ts";
 
 const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSettings => ({
   sharesAfterLogin: afterLogin === "SharePublic",
@@ -29,18 +29,18 @@ const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua"
 /** The headers by which a backend marks a response as not to be shared with other clients. */
 const originals = ["cache-control", "cdn-cache-control", "vary"];
 
-export const cache: Filter<CacheSettings, CacheLimits> = {
+export const cache: FilterDefinition<CacheSettings, CacheLimits> = {
   name: "cache",
   traits: { isInstant: true, storesResponses: true },
   form: typedForm({ field: "cache", config: settingsOf }),
-  settingsIn: limitsIn,
-  storedBytesIn: (spec) => limitsIn(spec).settings.maxBytes,
+  settingsIn: cacheLimitsIn,
+  storedBytesIn: (spec) => cacheLimitsIn(spec).settings.maxBytes,
   // The cache adds nothing to the list of filters that it is in: its script runs after all of them.
   build: () => ({ filters: [] }),
   finalScriptOf: (host, limits, others) =>
     mayCache(host)
       ? { source, originals, contextOf: (route, backend) => cacheContextOf(others, host, route, backend, limits) }
       : undefined,
-  remarkOn: (...use) => whyIdle(...use) ?? unkeyedHeaders(...use),
-  replays: { cache: replay },
+  remarkOn: (...use) => idleCacheWarning(...use) ?? unkeyedHeadersWarning(...use),
+  replays: { cache: replayCache },
 };

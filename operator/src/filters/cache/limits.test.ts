@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { limitsIn } from "./limits.ts";
+import { cacheLimitsIn } from "./limits.ts";
 
 const mebibyte = 1024 ** 2;
 
@@ -14,7 +14,7 @@ describe("limitsIn()", () => {
     [{ maxSize: "-1", maxResponseSize: "0" }, [32, 1], ["cache.maxSize", "cache.maxResponseSize"]],
   ] as const)
     it(`takes ${JSON.stringify(cache)} as ${sizes.join(" and ")} MiB`, () => {
-      const { settings: limits, problems } = limitsIn({ cache });
+      const { settings: limits, problems } = cacheLimitsIn({ cache });
       assert.deepEqual([limits.maxBytes / mebibyte, limits.maxBodyBytes / mebibyte], sizes);
       assert.deepEqual(
         problems.map(({ field }) => field),

@@ -1,5 +1,5 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { bytesOfSize, type ClassSettings, type FormProblem } from "../kit/index.ts";
+import { bytesOfSize, type FilterClassSettings, type FormProblem } from "../kit/index.ts";
 
 /**
  * The size limits of the cache in each worker thread of an Envoy: for all entries together, and for the body of one.
@@ -8,7 +8,7 @@ export type CacheLimits = { readonly maxBytes: number; readonly maxBodyBytes: nu
 
 const mebibyte = 1024 ** 2;
 
-export function limitsIn({ cache }: MeshConfigSpec): ClassSettings<CacheLimits> {
+export function cacheLimitsIn({ cache }: MeshConfigSpec): FilterClassSettings<CacheLimits> {
   const problems: FormProblem[] = [];
   function bytesOf(field: "maxSize" | "maxResponseSize", byDefault: number, max: number, range: string): number {
     const stated = cache?.[field];

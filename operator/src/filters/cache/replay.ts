@@ -1,9 +1,9 @@
-import type { FilterReplay, Request } from "../../core/replay/index.ts";
+import type { FilterReplay, ReplayRequest } from "../../core/replay/index.ts";
 import { contextOf } from "../kit/index.ts";
 import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 
 const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
-export const credentials = ["authorization", "cookie", "x-forwarded-client-cert"];
+export const credentialHeaders = ["authorization", "cookie", "x-forwarded-client-cert"];
 
 const bypasses: Readonly<Record<string, string>> = {
   login: "the request is authenticated",
@@ -13,14 +13,14 @@ const bypasses: Readonly<Record<string, string>> = {
 export const describeBypass = (reason: string): string =>
   bypasses[reason] ?? `${reason} would not change a stored response`;
 
-function reasonToBypass({ method, headers }: Request): string | undefined {
+function reasonToBypass({ method, headers }: ReplayRequest): string | undefined {
   if (method !== "GET" && method !== "HEAD") return `the method is ${method}`;
   if ((headers.get("content-length")?.join() ?? "0") !== "0") return "the request has a body";
   const header = backendOnly.find((name) => headers.has(name));
   return header && `the request has ${header}`;
 }
 
-export const replay: FilterReplay = (config, request) => {
+export const replayCache: FilterReplay = (config, request) => {
   const { owner, skippedBy, whenSkipped, ...usual } = contextOf(config);
   const hasSkipped = ({ marks }: Fields) =>
     listOf(marks).every((mark) => request.filterState.get(textOf(mark)) === "true");
@@ -29,7 +29,7 @@ export const replay: FilterReplay = (config, request) => {
     return {};
   const reason = typeof bypass === "string" ? describeBypass(bypass) : reasonToBypass(request);
   if (reason !== undefined) return { text: `is not used, because ${reason}` };
-  const isPersonal = mayHaveLogin === true || credentials.some((name) => request.headers.has(name));
+  const isPersonal = mayHaveLogin === true || credentialHeaders.some((name) => request.headers.has(name));
   return {
     text: `stores the response if it has ${isPersonal ? "public or s-maxage, and its other headers allow it" : "headers that allow it"}`,
     branches: [{ on: "filter", text: "a stored response, if it is fresh" }],

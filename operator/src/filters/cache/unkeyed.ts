@@ -1,12 +1,12 @@
 // Warns about headers with client details that filters add. They are not part of the cache key, because most responses
 // do not depend on them, and each value would need its own cached copy.
 import { describeRoute, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
-import type { FilterWarning, OtherFilters, Passage } from "../kit/index.ts";
+import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
 import { cachingOf } from "./caching.ts";
 
-export function unkeyedHeaders(
+export function unkeyedHeadersWarning(
   cache: RequestFilter,
-  { route, lists }: Passage,
+  { route, lists }: FilterPassage,
   others: OtherFilters,
 ): FilterWarning | undefined {
   const { origin, action, responseHeaders: { set = [], add = [] } = {} } = route;

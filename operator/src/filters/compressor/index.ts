@@ -5,7 +5,7 @@ import {
   CompressorSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
 import { passes } from "../../core/replay/index.ts";
-import { checkEach, compressionLibraries, envoyFilter, noDictionary, type Prepared } from "../kit/index.ts";
+import { checkEach, compressionLibraries, envoyFilter, noDictionary, type PreparedFilter } from "../kit/index.ts";
 import { limitEffort } from "./effort.ts";
 import { restoringEtags } from "./etags.ts";
 import { form } from "./form.ts";
@@ -17,11 +17,11 @@ const maxZstdLevel = 9;
  * Makes zstd skip responses of unknown length. Envoy flushes gzip and Brotli after each piece of a body, but zstd would
  * hold a stream back.
  */
-function prepareCompressor(config: Compressor): Partial<Prepared> {
+function prepareCompressor(config: Compressor): Partial<PreparedFilter> {
   limitEffort(config);
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
-  // A response of unknown length is given a fake length of 0 (`kit/unknown-length.ts`). The compressor skips it only if
+  // A response of unknown length is given a fake length of 0 (`kit/envoy-filter.ts`). The compressor skips it only if
   // the minimum is above that.
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
   return {

@@ -1,6 +1,6 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
-import { answers, type FilterReplay, headerOf, matchesString, mayAnswer, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, headerOf, matchesString, mayRespond, responds, unpack } from "../../core/replay/index.ts";
 import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
 
 const replay: FilterReplay = (config, request) => {
@@ -14,8 +14,8 @@ const replay: FilterReplay = (config, request) => {
   const isPreflight = request.method === "OPTIONS" && headerOf(request, "access-control-request-method") !== "";
   if (!isPreflight || (!isAllowed && policy.forwardNotMatchingPreflights !== false))
     return { text: `${verdict}, so it adds ${isAllowed ? "" : "no "}CORS headers to the response` };
-  if (policy.filterEnabled !== undefined) return mayAnswer(200, "it is enabled for this preflight", "share");
-  return answers(
+  if (policy.filterEnabled !== undefined) return mayRespond(200, "it is enabled for this preflight", "share");
+  return responds(
     200,
     "cors_response",
     `answers the preflight: ${verdict}${isAllowed && policy.allowMethods ? ` for ${policy.allowMethods}` : ""}`,
@@ -26,7 +26,7 @@ export const anyOriginWarning =
   "any origin is allowed with credentials, so every site can read the responses of a user who visits it; list the origins that you trust, or drop allowCredentials";
 
 /** Envoy allows all origins if a matcher accepts `*`. Any page can get the origin `null` from a sandboxed frame. */
-const strangeOrigins = ["*", "null", "https://stranger.invalid", "http://stranger.invalid"];
+const foreignOrigins = ["*", "null", "https://stranger.invalid", "http://stranger.invalid"];
 
 export const cors = envoyFilter({
   name: "envoy.filters.http.cors",
@@ -45,7 +45,7 @@ export const cors = envoyFilter({
   ],
   opaqueWarningsOf: ({ value }) => {
     const { allowCredentials, allowOriginStringMatch: allowed } = fromBinary(CorsPolicySchema, value);
-    return allowCredentials && strangeOrigins.some((origin) => allowed.some((each) => matchesString(each, origin)))
+    return allowCredentials && foreignOrigins.some((origin) => allowed.some((each) => matchesString(each, origin)))
       ? [{ rule: "any-origin", message: anyOriginWarning }]
       : [];
   },

@@ -1,9 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import type { DirectResponse } from "@gatewright/crd-types/config/v1";
-import { isFraming } from "../../core/lib/index.ts";
-import type { Answer, Filter, FormProblem, ValueReader } from "../kit/index.ts";
+import { isFramingHeader } from "../../core/lib/index.ts";
+import type { FilterDefinition, FixedResponse, FormProblem, ValueReader } from "../kit/index.ts";
 
-export const directResponse: Filter = {
+export const directResponse: FilterDefinition = {
   name: "directResponse",
   traits: {},
   answerIn: ({ directResponse: spec }, values) => spec && translate(spec, values),
@@ -18,7 +18,7 @@ const maxBodyBytes = 65_536;
 /** The statuses whose responses must not have a body: https://www.rfc-editor.org/rfc/rfc9110#section-15 */
 const statusesWithoutBody: ReadonlySet<number> = new Set([204, 205, 304]);
 
-function translate(spec: DirectResponse, values: ValueReader): Answer | FormProblem {
+function translate(spec: DirectResponse, values: ValueReader): FixedResponse | FormProblem {
   const { status, bodyFrom, contentType } = spec;
   const body = bodyFrom
     ? Buffer.from(values.text({ ...bodyFrom, kind: "ConfigMap" }, "spec.directResponse.bodyFrom", "base64"), "base64")
@@ -44,7 +44,7 @@ function translate(spec: DirectResponse, values: ValueReader): Answer | FormProb
 
 function headerProblem(name: string): string | undefined {
   if (name === "content-type") return "content-type cannot be set here: use contentType";
-  return isFraming(name) || name === "host" ? `${name} cannot be set; delete the entry` : undefined;
+  return isFramingHeader(name) || name === "host" ? `${name} cannot be set; delete the entry` : undefined;
 }
 
 function bodyProblem({ status, bodyFrom }: DirectResponse, { length }: Buffer): string | undefined {

@@ -7,15 +7,15 @@ import { fieldsOf } from "../../core/lib/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import {
   buildScript,
-  callOf,
   callProblems,
   contextOf,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   type FormProblem,
   luaFiles,
   mutatingResponse,
   type ServerCall,
-  serverOf,
+  serverCallOf,
   typedForm,
   type ValueReader,
   writeHeader,
@@ -81,7 +81,7 @@ const replay: FilterReplay = (config) => {
   };
 };
 
-export const errorPages: Filter<ErrorPages> = {
+export const errorPages: FilterDefinition<ErrorPages> = {
   name: "errorPages",
   traits: { keepsPath: true, replacesResponses: true },
   form: typedForm({
@@ -90,14 +90,14 @@ export const errorPages: Filter<ErrorPages> = {
     servers: ({ backendRef, bodyFrom }) =>
       bodyFrom ? [] : [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
     config: (pages, values): ErrorPages => ({
-      ...(pages.bodyFrom ? fixedPage(pages.bodyFrom, pages.contentType, values) : callOf(pages)),
+      ...(pages.bodyFrom ? fixedPage(pages.bodyFrom, pages.contentType, values) : serverCallOf(pages)),
       statuses: pages.statuses,
       ...(pages.statusCode !== undefined && { statusCode: pages.statusCode }),
     }),
   }),
   build: (filter) => {
     const statuses = Object.fromEntries(filter.config.statuses.map((status) => [status, true]));
-    const server = "page" in filter.config ? {} : { cluster: serverOf(filter).cluster };
+    const server = "page" in filter.config ? {} : { cluster: firstServerOf(filter).cluster };
     const context = { ...filter.config, statuses, ...server, maxBytes: Number(maxPageBytes) };
     const { statusCode } = filter.config;
     const script = buildScript("error_pages", statusCode === undefined ? fetchSource : statusSource, context);

@@ -1,12 +1,12 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { type Filter, gateName, hostWideAnswer } from "../kit/index.ts";
+import { type FilterDefinition, gateName, hostWideResponse } from "../kit/index.ts";
 
 /**
  * A placeholder among a host's filters for an HTTPFilter that sets a property of a rule. It has that filter's
  * exceptions and does nothing else. A request that skips it gets a mark, which selects a copy of the rule without the
  * property.
  */
-export const exceptionGate: Filter<string> = {
+export const exceptionGate: FilterDefinition<string> = {
   name: gateName,
   traits: { isInstant: true },
   build: () => ({ filters: [] }),
@@ -22,8 +22,8 @@ export const gateOf = (filter: Required<Pick<RequestFilter, "origin" | "except">
 });
 
 /** Whether this is a gate of a fixed response, which may be a refusal. */
-export const gatesAnswer = ({ filter, config }: RequestFilter): boolean =>
-  filter === gateName && (config === "answer" || config === hostWideAnswer);
+export const gatesDirectResponse = ({ filter, config }: RequestFilter): boolean =>
+  filter === gateName && (config === "answer" || config === hostWideResponse);
 
 /**
  * A second gate for a fixed response, with those of its exceptions that name no path and no route. Its mark stays true
@@ -31,6 +31,6 @@ export const gatesAnswer = ({ filter, config }: RequestFilter): boolean =>
  */
 export function hostWideGateOf(gate: RequestFilter): RequestFilter | undefined {
   const except = gate.except?.filter(({ path, routes }) => (path ?? routes) === undefined) ?? [];
-  const isNeeded = gatesAnswer(gate) && except.length > 0 && except.length !== gate.except?.length;
-  return isNeeded ? { ...gate, config: hostWideAnswer, except } : undefined;
+  const isNeeded = gatesDirectResponse(gate) && except.length > 0 && except.length !== gate.except?.length;
+  return isNeeded ? { ...gate, config: hostWideResponse, except } : undefined;
 }

@@ -1,7 +1,7 @@
 // A TrafficExtension runs in a stage, which knows no hosts or routes. These two filters represent it among a request's
 // filters, and set a mark that tells the stage whether to run it.
 import type { Origin, RequestFilter } from "../../core/ir/index.ts";
-import { extensionGateName, type Filter, formatFilterState } from "../kit/index.ts";
+import { extensionGateName, type FilterDefinition, formatFilterState } from "../kit/index.ts";
 
 /** The key in filter state that a request has if any extension of its Service runs for it. */
 export const anyMarkKey = "gatewright.route.extended";
@@ -13,7 +13,7 @@ export const markKeyOf = (extension: string): string => `${anyMarkKey}.${extensi
  * A Gateway runs a Service's extension only for the requests that have passed this filter:
  * gatewayapi/extensions/of-services.ts
  */
-export const extensionMark: Filter<{ readonly key: string; readonly isGuard: boolean }> = {
+export const extensionMark: FilterDefinition<{ readonly key: string; readonly isGuard: boolean }> = {
   name: "extensionMark",
   traits: { isInstant: true },
   traitsFor: ({ isGuard }) => ({ isInstant: true, ...(isGuard && { isGuard }) }),
@@ -27,7 +27,7 @@ export const extensionMark: Filter<{ readonly key: string; readonly isGuard: boo
  * Carries the exceptions of a listener's extension: a request that skips this filter also skips the extension.
  * `isFirst` is set for the phase AUTHN, which precedes the listener's filters.
  */
-export const extensionGate: Filter<{ readonly isGuard: boolean; readonly isFirst: boolean }> = {
+export const extensionGate: FilterDefinition<{ readonly isGuard: boolean; readonly isFirst: boolean }> = {
   name: extensionGateName,
   traits: { isInstant: true },
   traitsFor: ({ isGuard }) => ({ isInstant: true, ...(isGuard && { isGuard, runsCode: true }) }),

@@ -3,21 +3,21 @@ import { HeaderMutationRulesSchema } from "@gatewright/crd-types/proto/envoy/con
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import type { Server } from "../../core/ir/index.ts";
+import type { FilterServer } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
 import {
   authorizationNamespace,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   limitBody,
   type NamedFilter,
   normalName,
   removeForgedHeaders,
-  serverOf,
 } from "../kit/index.ts";
 import { replayExternalAuth, replayUnverified } from "./replay.ts";
-import { namesOf, removeOtherSpellingsOfAny, removeUnverified, timeout } from "./shared.ts";
+import { authTimeout, exactNames, removeOtherSpellingsOfAny, removeUnverified } from "./shared.ts";
 
 export { extAuthz } from "./opaque.ts";
 
@@ -35,14 +35,14 @@ export type ExternalAuth = {
 };
 
 /** The Gateway API's filter `ExternalAuth`: https://gateway-api.sigs.k8s.io/geps/gep-1494/ */
-export const externalAuth: Filter<ExternalAuth> = {
+export const externalAuth: FilterDefinition<ExternalAuth> = {
   name: "externalAuth",
   refusals: /^ext_authz_/,
   traits: { isGuard: true, authenticates: true },
   traitsFor: ({ maxBodyBytes }) => ({ ...externalAuth.traits, ...(maxBodyBytes !== undefined && { readsBody: true }) }),
   setsMetadata: (_, { namespace }) => namespace === authorizationNamespace,
   build: (filter) => {
-    const auth = { ...filter.config, ...serverOf(filter) };
+    const auth = { ...filter.config, ...firstServerOf(filter) };
     const { maxBodyBytes, ...withoutBody } = auth;
     return {
       before: removeForgedHeaders({ sets: auth.responseHeaders, reads: auth.requestHeaders }),
@@ -75,13 +75,13 @@ const claimedIn = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly 
  * Builds `ext_authz`, preceded by a limit on the body's size if the server gets the body. Without that limit, a larger
  * body that has arrived while an earlier filter waited would not be refused: the server would get only its start.
  */
-const askServer = (auth: ExternalAuth & Server): readonly NamedFilter[] => [
+const askServer = (auth: ExternalAuth & FilterServer): readonly NamedFilter[] => [
   ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
   buildExtAuthz(auth),
 ];
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_authz_filter */
-function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
+function buildExtAuthz(auth: ExternalAuth & FilterServer): NamedFilter {
   const { requestHeaders, maxBodyBytes } = auth;
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),
@@ -90,7 +90,7 @@ function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
     statusOnError: { code: StatusCode.ServiceUnavailable },
     validateMutations: true,
     decoderHeaderMutationRules: mutationRules,
-    ...(requestHeaders.length > 0 && { allowedHeaders: namesOf(requestHeaders) }),
+    ...(requestHeaders.length > 0 && { allowedHeaders: exactNames(requestHeaders) }),
     ...(maxBodyBytes !== undefined && {
       // The buffer is twice the limit, because after an earlier filter has paused the request, Envoy resumes reading
       // only while the buffer is at most half full. `limitBody` enforces the limit itself.
@@ -102,23 +102,30 @@ function buildExtAuthz(auth: ExternalAuth & Server): NamedFilter {
   return { name: "envoy.filters.http.ext_authz", typedConfig };
 }
 
-function servicesOf(auth: ExternalAuth & Server): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
+function servicesOf(auth: ExternalAuth & FilterServer): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
   const { cluster, authority, pathPrefix, responseHeaders } = auth;
   if (auth.protocol === "grpc")
     return {
       case: "grpcService",
-      value: { targetSpecifier: { case: "envoyGrpc", value: { clusterName: cluster, authority } }, timeout },
+      value: {
+        targetSpecifier: { case: "envoyGrpc", value: { clusterName: cluster, authority } },
+        timeout: authTimeout,
+      },
     };
   return {
     case: "httpService",
     value: {
       // The cluster determines the destination, but Envoy requires a URI.
-      serverUri: { uri: `http://${authority}`, httpUpstreamType: { case: "cluster", value: cluster }, timeout },
+      serverUri: {
+        uri: `http://${authority}`,
+        httpUpstreamType: { case: "cluster", value: cluster },
+        timeout: authTimeout,
+      },
       ...(pathPrefix !== undefined && { pathPrefix }),
       ...(responseHeaders.length > 0 && {
         authorizationResponse: {
-          allowedUpstreamHeaders: namesOf(responseHeaders),
-          dynamicMetadataFromHeaders: namesOf([
+          allowedUpstreamHeaders: exactNames(responseHeaders),
+          dynamicMetadataFromHeaders: exactNames([
             "connection",
             ...claimedIn(auth).filter((name) => responseHeaders.includes(name)),
           ]),

@@ -9,26 +9,26 @@ import {
   HttpServiceSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import { ListStringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import type { RequestFilter, Server } from "../../core/ir/index.ts";
+import type { FilterServer, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import {
   authorizationNamespace,
-  type Built,
+  type BuiltFilters,
   callingFilter,
   checkChangeable,
   checkEach,
   fixedHeadersOf,
   grpcServiceAt,
   limitBody,
+  mutationRulesFor,
   namesServer,
   otherRoute,
   rejectFields,
   removeForgedHeaders,
-  type Report,
-  rulesKeeping,
+  type ReportField,
   spellingsOf,
 } from "../kit/index.ts";
-import { namesOf, removeOtherSpellingsOfAny, removeUnverified, timeout } from "./shared.ts";
+import { authTimeout, exactNames, removeOtherSpellingsOfAny, removeUnverified } from "./shared.ts";
 
 const name = "envoy.filters.http.ext_authz";
 
@@ -60,13 +60,13 @@ export const extAuthz = callingFilter({
   ],
 });
 
-function setServer(config: ExtAuthz, server: Server): void {
+function setServer(config: ExtAuthz, server: FilterServer): void {
   const { services } = config;
   if (services.case === "httpService")
     services.value.serverUri = create(HttpUriSchema, {
       uri: `http://${server.authority}`,
       httpUpstreamType: { case: "cluster", value: server.cluster },
-      timeout: services.value.serverUri?.timeout ?? timeout,
+      timeout: services.value.serverUri?.timeout ?? authTimeout,
     });
   else config.services = { case: "grpcService", value: grpcServiceAt(server, services.value) };
 }
@@ -79,19 +79,19 @@ const copiedHeadersOf = (config: ExtAuthz): readonly string[] =>
     matchPattern.case === "exact" ? matchPattern.value.toLowerCase() : [],
   );
 
-function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): Built {
+function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): BuiltFilters {
   const copied = copiedHeadersOf(config);
   const ofOthers = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
   const fixed = fixedHeadersOf({ guardedHeaders: ofOthers });
   // The server may normally change no header with a protected prefix, such as `x-forwarded-`. A prefix loses that
   // protection if the server is meant to set such a header, for example `x-forwarded-user`.
   const prefixes = fixed.prefixes.filter((prefix) => !copied.some((header) => header.startsWith(prefix)));
-  config.decoderHeaderMutationRules = rulesKeeping({ ...fixed, prefixes }, config.decoderHeaderMutationRules);
+  config.decoderHeaderMutationRules = mutationRulesFor({ ...fixed, prefixes }, config.decoderHeaderMutationRules);
   config.validateMutations = true;
   config.transportApiVersion = ApiVersion.V3;
   const response = responseOf(config);
   if (response && copied.length > 0) {
-    const patterns = [...(response.dynamicMetadataFromHeaders?.patterns ?? []), ...namesOf(["connection"]).patterns];
+    const patterns = [...(response.dynamicMetadataFromHeaders?.patterns ?? []), ...exactNames(["connection"]).patterns];
     response.dynamicMetadataFromHeaders = create(ListStringMatcherSchema, { patterns });
   }
   const { withRequestBody: body, ...withoutBody } = config;
@@ -107,7 +107,7 @@ function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): Built 
   };
 }
 
-function checkFields(config: ExtAuthz, report: Report): void {
+function checkFields(config: ExtAuthz, report: ReportField): void {
   const { clearRouteCache, clearRouteCacheHeaders, bootstrapMetadataLabelsKey, transportApiVersion } = config;
   const rerouting = { clear_route_cache: clearRouteCache, clear_route_cache_headers: clearRouteCacheHeaders.length };
   rejectFields(report, rerouting, otherRoute);
@@ -115,7 +115,7 @@ function checkFields(config: ExtAuthz, report: Report): void {
   rejectFields(report, { transport_api_version: transportApiVersion === ApiVersion.V2 }, "must be V3");
 }
 
-function checkHttpService(service: HttpService, report: Report): void {
+function checkHttpService(service: HttpService, report: ReportField): void {
   const { pathPrefix, pathOverride, retryPolicy, authorizationResponse } = service;
   rejectFields(report, { retry_policy: retryPolicy });
   rejectFields(report, { path_override: pathPrefix && pathOverride }, "cannot be given together with pathPrefix");

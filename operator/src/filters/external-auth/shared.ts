@@ -3,7 +3,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { buildScript, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 /** The timeout for the authorization server. */
-export const timeout = durationFromMs(5_000);
+export const authTimeout = durationFromMs(5_000);
 
 const hopSource = luaFiles("external-auth/hop-headers.lua");
 
@@ -30,6 +30,6 @@ const spellingsSource = luaFiles("external-auth/other-spellings.lua");
  */
 export const removeOtherSpellingsOfAny = (): NamedFilter => buildScript("other_spellings", spellingsSource);
 
-export const namesOf = (names: readonly string[]) => ({
+export const exactNames = (names: readonly string[]) => ({
   patterns: names.map((name) => ({ matchPattern: { case: "exact", value: name } as const, ignoreCase: true })),
 });

@@ -31,24 +31,24 @@ import {
 import { packAny } from "../../core/proto/index.ts";
 import {
   buildScript,
-  type Built,
+  type BuiltFilters,
   connectionBufferBytes,
   type FixedHeaders,
   formatFilterState,
   limitBody,
   luaFiles,
+  mutationRulesFor,
   type NamedFilter,
   routeBufferBytes,
-  rulesKeeping,
 } from "../kit/index.ts";
 
 const methodSource = luaFiles("external-processor/method.lua");
 const beforeSource = luaFiles("external-processor/length.lua", "external-processor/before.lua");
 const afterSource = luaFiles("external-processor/length.lua", "external-processor/after.lua");
 
-export const traits = { isGuard: true, changesMessages: true, changesAnyHeader: true } as const;
+export const processorTraits = { isGuard: true, changesMessages: true, changesAnyHeader: true } as const;
 
-export const buffers = ({ processingMode: mode }: ExternalProcessor): boolean =>
+export const buffersBody = ({ processingMode: mode }: ExternalProcessor): boolean =>
   [mode?.requestBodyMode, mode?.responseBodyMode].includes(BodyMode.BUFFERED);
 
 function unbuffered(config: ExternalProcessor): ExternalProcessor {
@@ -65,7 +65,11 @@ const withModes = (service: GrpcService, mode: ProcessingMode | undefined): Grpc
     : service;
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_proc_filter */
-export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, bufferBytes = routeBufferBytes): Built {
+export function buildProcessor(
+  config: ExternalProcessor,
+  fixed: FixedHeaders,
+  bufferBytes = routeBufferBytes,
+): BuiltFilters {
   const confined = (stated: ExternalProcessor): NamedFilter => ({
     name: "envoy.filters.http.ext_proc",
     typedConfig: packAny(ExternalProcessorSchema, {
@@ -74,7 +78,7 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
       // The route is kept, or the server could move the request to another rule, whose guards it has not passed.
       routeCacheAction: RouteCacheAction.RETAIN,
       disableClearRouteCache: false,
-      mutationRules: rulesKeeping(fixed, stated.mutationRules),
+      mutationRules: mutationRulesFor(fixed, stated.mutationRules),
     }),
   });
   const buffersRequest = config.processingMode?.requestBodyMode === BodyMode.BUFFERED;
@@ -87,17 +91,17 @@ export function buildProcessor(config: ExternalProcessor, fixed: FixedHeaders, b
   return {
     before: [
       formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
-      ...(buffers(config) ? [buildScript("before_processor", beforeSource, context)] : []),
+      ...(buffersBody(config) ? [buildScript("before_processor", beforeSource, context)] : []),
     ],
     // `limitBody` returns 413 for a body that is too large. `ext_proc` alone would wait forever if the buffer has
     // overflowed during an earlier filter, because Envoy then reads no more of the body.
     filters: [...(buffersRequest ? [limitBody(bufferBytes)] : []), confined(config)],
     ...(buffersRequest && { withoutBackend: [limitBody(connectionBufferBytes), confined(config)] }),
-    ...(buffers(config) && { forUpgrades: [confined(unbuffered(config))] }),
+    ...(buffersBody(config) && { forUpgrades: [confined(unbuffered(config))] }),
     after: [
       buildScript("restore_method", methodSource),
       ...(missesTrailers ? [received] : []),
-      ...(buffers(config)
+      ...(buffersBody(config)
         ? [buildScript("after_processor", afterSource, { ...context, missesTrailers, skipsHeaders })]
         : []),
     ],

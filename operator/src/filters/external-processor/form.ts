@@ -3,11 +3,11 @@ import { parseDurationMs } from "../../core/lib/index.ts";
 import { bufferSizeProblem, bytesOfSize, type FormProblem, timeoutProblems, typedForm } from "../kit/index.ts";
 
 /** What the server gets of a request or a response. */
-export type Parts = Required<api.ProcessedParts>;
+export type ProcessedParts = Required<api.ProcessedParts>;
 
 export type ExternalProcessor = {
-  readonly request: Parts;
-  readonly response: Parts;
+  readonly request: ProcessedParts;
+  readonly response: ProcessedParts;
   /** The size of the buffer for a body. If undefined, the default of all routes applies. */
   readonly bufferBytes?: number;
   readonly timeoutMs: number;
@@ -15,11 +15,14 @@ export type ExternalProcessor = {
   readonly changesPath: boolean;
 };
 
-const partsOf = ({ headers = "Send", body = "Skip" }: api.ProcessedParts = {}): Parts => ({ headers, body });
+const withDefaultParts = ({ headers = "Send", body = "Skip" }: api.ProcessedParts = {}): ProcessedParts => ({
+  headers,
+  body,
+});
 
 const configOf = (spec: api.ExternalProcessor): ExternalProcessor => ({
-  request: partsOf(spec.request),
-  response: partsOf(spec.response),
+  request: withDefaultParts(spec.request),
+  response: withDefaultParts(spec.response),
   ...(spec.bufferSize !== undefined && { bufferBytes: bytesOfSize(spec.bufferSize) }),
   timeoutMs: parseDurationMs(spec.timeout ?? "1s") ?? 0,
   failsOpen: spec.failureMode === "Open",

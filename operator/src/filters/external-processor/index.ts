@@ -11,22 +11,22 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { passes } from "../../core/replay/index.ts";
-import { type Filter, fixedHeadersOf, grpcServiceAt, routeBufferBytes, serverOf } from "../kit/index.ts";
-import { buildProcessor, traits } from "./build.ts";
-import { type ExternalProcessor, form, hasBufferedBody, type Parts } from "./form.ts";
+import { type FilterDefinition, firstServerOf, fixedHeadersOf, grpcServiceAt, routeBufferBytes } from "../kit/index.ts";
+import { buildProcessor, processorTraits } from "./build.ts";
+import { type ExternalProcessor, form, hasBufferedBody, type ProcessedParts } from "./form.ts";
 import { safeOverrides } from "./modes.ts";
-import { replay } from "./replay.ts";
+import { replayProcessor } from "./replay.ts";
 
 export { extProc } from "./opaque.ts";
 export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./picker.ts";
 
 /** A gRPC server reads and changes messages, within limits: filters/external-processor/build.ts. */
-export const externalProcessor: Filter<ExternalProcessor> = {
+export const externalProcessor: FilterDefinition<ExternalProcessor> = {
   name: "externalProcessor",
   refusals: /^ext_proc_/,
-  traits,
+  traits: processorTraits,
   traitsFor: (config) => ({
-    ...traits,
+    ...processorTraits,
     ...(config.changesPath ? { rewritesPath: true } : { keepsPath: true }),
     ...(hasBufferedBody(config) && { readsBody: true, bufferBytes: config.bufferBytes ?? routeBufferBytes }),
   }),
@@ -34,7 +34,7 @@ export const externalProcessor: Filter<ExternalProcessor> = {
   build: (filter) => {
     const { request, response, timeoutMs, failsOpen, changesPath, bufferBytes } = filter.config;
     const config = create(ExternalProcessorSchema, {
-      grpcService: grpcServiceAt(serverOf(filter)),
+      grpcService: grpcServiceAt(firstServerOf(filter)),
       processingMode: {
         requestHeaderMode: headerModes[request.headers],
         requestBodyMode: bodyModes[request.body],
@@ -51,7 +51,7 @@ export const externalProcessor: Filter<ExternalProcessor> = {
     config.allowModeOverride = config.allowedOverrideModes.length > 0;
     return buildProcessor(config, fixedHeadersOf(filter, changesPath), bufferBytes);
   },
-  replays: { ext_proc: replay, before_processor: passes, restore_method: passes, after_processor: passes },
+  replays: { ext_proc: replayProcessor, before_processor: passes, restore_method: passes, after_processor: passes },
 };
 
 const headerModes = { Send: HeaderMode.SEND, Skip: HeaderMode.SKIP } as const;
@@ -64,4 +64,4 @@ const bodyModes = {
 } as const;
 
 /** Whether the server gets trailers. It does in full duplex, where they tell it that the body has ended. */
-const trailerMode = ({ body }: Parts) => (body === "FullDuplex" ? HeaderMode.SEND : HeaderMode.SKIP);
+const trailerMode = ({ body }: ProcessedParts) => (body === "FullDuplex" ? HeaderMode.SEND : HeaderMode.SKIP);

@@ -14,10 +14,10 @@ import {
   grpcServiceAt,
   otherRoute,
   rejectFields,
-  type Report,
+  type ReportField,
   routeBufferBytes,
 } from "../kit/index.ts";
-import { buffers, buildProcessor, traits } from "./build.ts";
+import { buffersBody, buildProcessor, processorTraits } from "./build.ts";
 import { isSafeOverride, safeOverrides } from "./modes.ts";
 
 export const extProc = callingFilter({
@@ -25,8 +25,8 @@ export const extProc = callingFilter({
   refusals: /^ext_proc_/,
   does: "lets a gRPC server read and change requests and responses, or respond itself",
   schema: ExternalProcessorSchema,
-  traits: { ...traits, keepsPath: true, readsLate: true },
-  traitsFor: (config) => (buffers(config) ? { readsBody: true, bufferBytes: routeBufferBytes } : {}),
+  traits: { ...processorTraits, keepsPath: true, readsLate: true },
+  traitsFor: (config) => (buffersBody(config) ? { readsBody: true, bufferBytes: routeBufferBytes } : {}),
   setServer: (config, server) => void (config.grpcService = grpcServiceAt(server, config.grpcService)),
   build: (config, filter) => buildProcessor(withOverrides(config), fixedHeadersOf(filter)),
   setsMetadata: ({ metadataOptions }, { namespace = "" }) =>
@@ -36,7 +36,7 @@ export const extProc = callingFilter({
   ),
 });
 
-function checkFields(config: ExternalProcessor, report: Report): void {
+function checkFields(config: ExternalProcessor, report: ReportField): void {
   rejectFields(report, { route_cache_action: config.routeCacheAction === RouteCacheAction.CLEAR }, otherRoute);
   rejectFields(report, {
     http_service: config.httpService,
@@ -52,9 +52,9 @@ const withOverrides = (config: ExternalProcessor): ExternalProcessor =>
     ? { ...config, allowedOverrideModes: safeOverrides(config.processingMode) }
     : config;
 
-function checkOverrides(config: ExternalProcessor, report: Report): void {
+function checkOverrides(config: ExternalProcessor, report: ReportField): void {
   const { allowModeOverride, allowedOverrideModes, processingMode } = config;
-  const canSwitch = buffers(config) && safeOverrides(processingMode).length > 0;
+  const canSwitch = buffersBody(config) && safeOverrides(processingMode).length > 0;
   rejectFields(
     report,
     { allow_mode_override: allowModeOverride && !canSwitch },
@@ -74,7 +74,10 @@ function checkOverrides(config: ExternalProcessor, report: Report): void {
       );
 }
 
-function checkModes({ processingMode: mode, failureModeAllow, observabilityMode }: ExternalProcessor, report: Report) {
+function checkModes(
+  { processingMode: mode, failureModeAllow, observabilityMode }: ExternalProcessor,
+  report: ReportField,
+) {
   const modes = (["NONE", "STREAMED", "BUFFERED", "FULL_DUPLEX_STREAMED"] as const).slice(0, observabilityMode ? 2 : 4);
   for (const part of ["request", "response"] as const) {
     const body = mode?.[`${part}BodyMode`] ?? BodyMode.NONE;
@@ -95,7 +98,7 @@ function checkModes({ processingMode: mode, failureModeAllow, observabilityMode 
 const attribute =
   /^(?:(?:request|response|source|destination|connection)\.[a-z][a-z0-9]+(?:_[a-z0-9]+)*|xds\.route_name)$/;
 
-function checkData({ requestAttributes, responseAttributes, metadataOptions }: ExternalProcessor, report: Report) {
+function checkData({ requestAttributes, responseAttributes, metadataOptions }: ExternalProcessor, report: ReportField) {
   for (const [field, names] of Object.entries({ request: requestAttributes, response: responseAttributes }))
     for (const [index, name] of names.entries())
       if (!attribute.test(name))

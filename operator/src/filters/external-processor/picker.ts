@@ -17,9 +17,9 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { passes } from "../../core/replay/index.ts";
-import { type Filter, fixedHeadersOf, grpcServiceAt, removingHeaders, serverOf } from "../kit/index.ts";
+import { type FilterDefinition, firstServerOf, fixedHeadersOf, grpcServiceAt, removingHeaders } from "../kit/index.ts";
 import { buildProcessor } from "./build.ts";
-import { type Rewritten, showing } from "./rewritten-target.ts";
+import { rewriteForPicker, type RewrittenTarget } from "./rewritten-target.ts";
 
 /**
  * The metadata that the picker and Envoy exchange. Under `key`, the picker names the endpoints that it has chosen.
@@ -32,14 +32,14 @@ export const pickedEndpoint = {
 } as const;
 
 /** A processor that chooses the endpoint of a backend for each request. */
-export const endpointPicker: Filter<{ readonly failsOpen: boolean; readonly rewritten?: Rewritten }> = {
+export const endpointPicker: FilterDefinition<{ readonly failsOpen: boolean; readonly rewritten?: RewrittenTarget }> = {
   name: "endpointPicker",
   refusals: /^ext_proc_/,
   traits: { keepsPath: true, changesMessages: true, changesAnyHeader: true, needs: ["finalRequest"] },
   build: (filter) => {
     const namespaces = { untyped: [pickedEndpoint.namespace] };
     const config = create(ExternalProcessorSchema, {
-      grpcService: grpcServiceAt(serverOf(filter)),
+      grpcService: grpcServiceAt(firstServerOf(filter)),
       processingMode: {
         requestHeaderMode: HeaderMode.SEND,
         requestBodyMode: BodyMode.FULL_DUPLEX_STREAMED,
@@ -53,7 +53,7 @@ export const endpointPicker: Filter<{ readonly failsOpen: boolean; readonly rewr
       metadataOptions: { receivingNamespaces: namespaces, forwardingNamespaces: namespaces },
     });
     const built = buildProcessor(config, fixedHeadersOf(filter));
-    const { before = [], after = [] } = filter.config.rewritten ? showing(filter.config.rewritten) : {};
+    const { before = [], after = [] } = filter.config.rewritten ? rewriteForPicker(filter.config.rewritten) : {};
     return {
       ...built,
       before: [withoutClientsChoice(), ...before, ...(built.before ?? [])],

@@ -18,7 +18,7 @@ const overflow = {
   text: "500, if the body of the response does not fit the buffer",
 } as const;
 
-export const replay: FilterReplay = (config, request) => {
+export const replayProcessor: FilterReplay = (config, request) => {
   const {
     processingMode: mode,
     failureModeAllow,

@@ -3,7 +3,7 @@
 import { buildScript, formatFilterState, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 /** A rule's new host, and its new path as a pattern for the whole path with a substitution, in the syntax of RE2. */
-export type Rewritten = {
+export type RewrittenTarget = {
   readonly host?: string;
   readonly path?: { readonly pattern: string; readonly substitution: string };
 };
@@ -18,7 +18,7 @@ const quote = (text: string): string =>
   `"${text.replaceAll(/[^\w/\x80-\uffff]/g, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
 /** The filters that go before and after the picker. */
-export function showing({ host, path }: Rewritten): Record<"before" | "after", readonly NamedFilter[]> {
+export function rewriteForPicker({ host, path }: RewrittenTarget): Record<"before" | "after", readonly NamedFilter[]> {
   const formats = {
     ...(path && {
       [sent.path]: "%CEL(request.url_path)%",

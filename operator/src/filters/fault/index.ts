@@ -1,11 +1,11 @@
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
 import {
-  answers,
   type FilterReplay,
   formatPercent,
   fractionOf,
   matchesAll,
-  mayAnswer,
+  mayRespond,
+  responds,
   unpack,
 } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
@@ -20,8 +20,8 @@ const replay: FilterReplay = (config, request) => {
   const isUnconditional =
     applies && upstreamCluster === "" && downstreamNodes.length === 0 && maxActiveFaults === undefined;
   return fraction === 1 && isUnconditional
-    ? answers(abort.errorType.value, "fault_filter_abort", "answers the request")
-    : mayAnswer(abort.errorType.value, `the request is among the ${formatPercent(fraction)} that it aborts`, "share");
+    ? responds(abort.errorType.value, "fault_filter_abort", "answers the request")
+    : mayRespond(abort.errorType.value, `the request is among the ${formatPercent(fraction)} that it aborts`, "share");
 };
 
 export const fault = envoyFilter({

@@ -7,10 +7,10 @@ import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import {
   buildScript,
-  callOf,
   callProblems,
   contextOf,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   luaFiles,
   nameProblems,
   navigatesBy,
@@ -18,7 +18,7 @@ import {
   overridingHeaders,
   requestVariables,
   type ServerCall,
-  serverOf,
+  serverCallOf,
   storingRewrites,
   type Substitution,
   templateProblems,
@@ -82,7 +82,7 @@ const replay: FilterReplay = (config, request) => {
 /**
  * Asks an HTTP server from a script, because Envoy's `ext_authz` accepts only 200 and cannot redirect.
  */
-export const forwardAuth: Filter<ForwardAuth> = {
+export const forwardAuth: FilterDefinition<ForwardAuth> = {
   name: "forwardAuth",
   refusals: /^lua_response$/,
   traits: { keepsPath: true, isGuard: true, authenticates: true },
@@ -96,7 +96,7 @@ export const forwardAuth: Filter<ForwardAuth> = {
       ][0],
     servers: ({ backendRef }) => [{ field: "backendRef", ref: backendRef }],
     config: ({ method = "GET", responseHeaders = [], signInURL, ...call }): ForwardAuth => ({
-      ...callOf(call),
+      ...serverCallOf(call),
       method,
       responseHeaders: [...new Set(responseHeaders.map((name) => name.toLowerCase()))],
       ...(signInURL !== undefined && { signInUrl: signInURL }),
@@ -108,7 +108,7 @@ export const forwardAuth: Filter<ForwardAuth> = {
     const context = {
       ...config,
       responseHeaders: [...config.responseHeaders],
-      cluster: serverOf(filter).cluster,
+      cluster: firstServerOf(filter).cluster,
       ...Object.fromEntries(rewrites.map(([route, each]) => [rewriteKey + route, each])),
     };
     const byRegex = rewrites.flatMap(([route, each]) => ("pattern" in each ? [[route, each] as const] : []));

@@ -1,9 +1,9 @@
 import type { GeoIP } from "@gatewright/crd-types/config/v1";
-import { framingHeaders, type Lookup } from "../../core/lib/index.ts";
+import { framingHeaders, type GeoIpLookup } from "../../core/lib/index.ts";
 import {
   buildLookup,
   databasesIn,
-  type Filter,
+  type FilterDefinition,
   fixedHeadersOf,
   type FormProblem,
   normalName,
@@ -14,13 +14,13 @@ import {
  * Tells the backend the client's country or network in headers. It counts as a guard, because if it were left out, a
  * client could send these headers itself.
  */
-export const geoIP: Filter<Lookup["headers"]> = {
+export const geoIP: FilterDefinition<GeoIpLookup["headers"]> = {
   name: "geoIP",
   traits: { keepsPath: true, isGuard: true, provides: "country" },
   form: typedForm({
     field: "geoIP",
     problem,
-    config: ({ countryHeader, asnHeader }): Lookup["headers"] => ({
+    config: ({ countryHeader, asnHeader }): GeoIpLookup["headers"] => ({
       ...(countryHeader !== undefined && { country: countryHeader.toLowerCase() }),
       ...(asnHeader !== undefined && { asn: asnHeader.toLowerCase() }),
     }),

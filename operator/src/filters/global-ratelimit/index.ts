@@ -26,7 +26,8 @@ import { type FilterReplay, unpack } from "../../core/replay/index.ts";
 import {
   buildDigest,
   digestNameOf,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   grpcServiceAt,
   identityTraits,
   ipv6Warnings,
@@ -35,10 +36,9 @@ import {
   keyTraits,
   mergeLimitHeaders,
   type NamedFilter,
-  serverOf,
   typedForm,
 } from "../kit/index.ts";
-import { ownerEntry, traits } from "./shared.ts";
+import { globalLimitTraits, ownerEntry } from "./shared.ts";
 
 export { ratelimit } from "./opaque.ts";
 
@@ -63,7 +63,7 @@ function askService(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
   const typedConfig = packAny(RateLimitSchema, {
     domain,
     rateLimitService: {
-      grpcService: grpcServiceAt(serverOf(filter)),
+      grpcService: grpcServiceAt(firstServerOf(filter)),
       transportApiVersion: ApiVersion.V3,
     },
     rateLimits: [
@@ -99,12 +99,12 @@ const replay: FilterReplay = (config) => {
   };
 };
 
-export const globalRateLimit: Filter<GlobalRateLimit> = {
+export const globalRateLimit: FilterDefinition<GlobalRateLimit> = {
   name: "globalRateLimit",
   refusals: /^(request_rate_limited|rate_limiter_error)$/,
-  traits,
+  traits: globalLimitTraits,
   traitsFor: ({ keys }) => ({
-    ...traits,
+    ...globalLimitTraits,
     ...identityTraits([digestNameOf(keys)]),
     ...keyTraits([{ digest: digestNameOf(keys) }, ...(keys?.clientAddress ? (["address"] as const) : [])]),
   }),

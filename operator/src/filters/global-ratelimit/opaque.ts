@@ -22,10 +22,10 @@ import {
   mergeLimitHeaders,
   ofRoutePatch,
   rejectFields,
-  type Report,
-  restoring,
+  type ReportField,
+  restoreFixedHeaders,
 } from "../kit/index.ts";
-import { ownerEntry, traits } from "./shared.ts";
+import { globalLimitTraits, ownerEntry } from "./shared.ts";
 
 const name = "envoy.filters.http.ratelimit";
 
@@ -34,7 +34,7 @@ export const ratelimit = callingFilter({
   refusals: /^(request_rate_limited|rate_limiter_error)$/,
   does: "asks a rate limit service whether a request may pass",
   schema: RateLimitSchema,
-  traits: { ...traits, changesAnyHeader: true, readsLate: true },
+  traits: { ...globalLimitTraits, changesAnyHeader: true, readsLate: true },
   traitsFor: ({ rateLimits }) => {
     const actions = rateLimits.flatMap((each) => each.actions);
     const readsMetadata = actions.some(({ actionSpecifier }) => actionSpecifier.case === "metadata");
@@ -49,7 +49,7 @@ export const ratelimit = callingFilter({
     const merging = config.enableXRatelimitHeaders === HeadersVersion.OFF ? [] : [mergeLimitHeaders()];
     // The rate limit service can add any request header, so the fixed headers are restored after it.
     return {
-      ...restoring(fixedHeadersOf(filter)),
+      ...restoreFixedHeaders(fixedHeadersOf(filter)),
       filters: [...merging, { name, typedConfig: packAny(RateLimitSchema, config) }],
     };
   },
@@ -67,7 +67,7 @@ export const ratelimit = callingFilter({
 
 const nesting = "and nest the descriptors in the service's own files below `- key: filter`";
 
-function checkFields({ domain, rateLimits, stage, metadataNamespace }: RateLimit, report: Report): void {
+function checkFields({ domain, rateLimits, stage, metadataNamespace }: RateLimit, report: ReportField): void {
   if (rateLimits.length === 0)
     report(["rate_limits"], `is missing: no request would be counted${ofRoutePatch}, ${nesting}`, "MissingField");
   if (domain.includes("_"))

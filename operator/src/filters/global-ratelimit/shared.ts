@@ -1,7 +1,7 @@
 // What the typed and the opaque form have in common.
 import type { RequestFilter } from "../../core/ir/index.ts";
 
-export const traits = {
+export const globalLimitTraits = {
   keepsPath: true,
   isGuard: true,
   limit: "global",

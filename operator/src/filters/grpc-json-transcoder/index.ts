@@ -5,10 +5,10 @@ import {
   GrpcJsonTranscoderSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_json_transcoder/v3/transcoder_pb";
 import { converts } from "../../core/replay/index.ts";
-import { checkEach, envoyFilter, type Report } from "../kit/index.ts";
+import { checkEach, envoyFilter, type ReportField } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/grpc_json_transcoder_filter */
-function checkTranscoder(config: GrpcJsonTranscoder, report: Report): void {
+function checkTranscoder(config: GrpcJsonTranscoder, report: ReportField): void {
   const { descriptorSet, services, matchIncomingRequestRoute } = config;
   if (!matchIncomingRequestRoute)
     report(

@@ -1,5 +1,5 @@
 import type { HeaderChanges, NamedValue, ParameterChanges } from "@gatewright/crd-types/config/v1";
-import { whyLeftOut, whyLiteral } from "../../core/lib/index.ts";
+import { ignoredHeaderWarning, literalGroupWarning } from "../../core/lib/index.ts";
 import type { FormProblem, FormWarning, TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/header_mutation_filter */
@@ -19,41 +19,41 @@ export const form: TypedForm<"headerMutation"> = {
       ...(queryParameters && { queryParameterMutations: parameterMutations(queryParameters) }),
     },
   }),
-  places: {
+  fieldMap: {
     "mutations.requestMutations": "request",
     "mutations.responseMutations": "response",
     "mutations.queryParameterMutations": "queryParameters",
   },
 };
 
-type Direction = "request" | "response";
+type MessageDirection = "request" | "response";
 
 /** The changes, in the order in which they apply. */
-const entriesOf = ({ set = [], add = [], remove = [] }: HeaderChanges, of: Direction) => [
+const entriesOf = ({ set = [], add = [], remove = [] }: HeaderChanges, of: MessageDirection) => [
   ...remove.map((name, index) => ({
     field: `${of}.remove[${index}]`,
-    warning: whyLeftOut(name, "remove", of),
+    warning: ignoredHeaderWarning(name, "remove", of),
     mutation: { remove: name },
   })),
   ...(["set", "add"] as const).flatMap((list) =>
     ({ set, add })[list].map((header, index) => ({
       field: `${of}.${list}[${index}].name`,
-      warning: whyLeftOut(header.name, list, of),
+      warning: ignoredHeaderWarning(header.name, list, of),
       mutation: append(header, list === "set" ? "OVERWRITE_IF_EXISTS_OR_ADD" : "APPEND_IF_EXISTS_OR_ADD"),
     })),
   ),
 ];
 
-const headerMutations = (changes: HeaderChanges, of: Direction): readonly object[] =>
+const headerMutations = (changes: HeaderChanges, of: MessageDirection): readonly object[] =>
   entriesOf(changes, of).flatMap(({ warning, mutation }) => (warning === undefined ? [mutation] : []));
 
-const leftOut = (changes: HeaderChanges, of: Direction): readonly FormProblem[] =>
+const leftOut = (changes: HeaderChanges, of: MessageDirection): readonly FormProblem[] =>
   entriesOf(changes, of).flatMap(({ field, warning }) => (warning === undefined ? [] : [{ field, message: warning }]));
 
-const literals = (changes: HeaderChanges, of: Direction): readonly FormWarning[] =>
+const literals = (changes: HeaderChanges, of: MessageDirection): readonly FormWarning[] =>
   (["set", "add"] as const).flatMap((list) =>
     (changes[list] ?? []).flatMap(({ value }, index) => {
-      const message = whyLiteral(value);
+      const message = literalGroupWarning(value);
       return message === undefined ? [] : { field: `${of}.${list}[${index}].value`, message, rule: "literal-variable" };
     }),
   );

@@ -13,9 +13,9 @@ import {
 } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 import { form } from "./form.ts";
-import { formatOf, withoutLateReads } from "./late-reads.ts";
+import { dropLateReads, mutationValueOf } from "./late-reads.ts";
 import { prepareHeaderMutation } from "./prepare.ts";
-import { warnOfRemoval } from "./removals.ts";
+import { warnOfRemoval } from "./removal-warning.ts";
 
 const replay: FilterReplay = (config, request, isSecret) => {
   const { requestMutations = [], responseMutations = [] } = unpack(HeaderMutationSchema, config).mutations ?? {};
@@ -37,9 +37,9 @@ export const headerMutation = envoyFilter({
   traits: { isInstant: true, changesMessages: true },
   perRoute: HeaderMutationPerRouteSchema,
   prepare: prepareHeaderMutation,
-  withoutLateReads,
+  withoutLateReads: dropLateReads,
   requestFormatsOf: ({ mutations }) => [
-    ...(mutations?.requestMutations ?? []).map(formatOf),
+    ...(mutations?.requestMutations ?? []).map(mutationValueOf),
     ...(mutations?.queryParameterMutations ?? []).flatMap(({ append }) => {
       const { kind } = append?.record?.value ?? {};
       return kind?.case === "stringValue" ? kind.value : [];

@@ -10,13 +10,13 @@ const ofHeaders = /%(?:REQ|REQUEST_HEADER)\(([^)]*)\)/g;
 const ofRest = /%(?:PATH|QUERY_PARAMS?|DYNAMIC_METADATA)\b/;
 
 /** The value that a mutation writes, with its commands. */
-export function formatOf({ action }: HeaderMutation): string {
+export function mutationValueOf({ action }: HeaderMutation): string {
   const { value = "", rawValue = [] } = (action.case === "append" && action.value.header) || {};
   return value + Buffer.from(rawValue).toString("latin1");
 }
 
 function headersReadBy(mutation: HeaderMutation): readonly string[] {
-  const format = formatOf(mutation);
+  const format = mutationValueOf(mutation);
   const headers = [...format.matchAll(ofHeaders)].flatMap(([, names = ""]) => names.split("?"));
   return ofRest.test(format) ? [...headers, ":path"] : headers;
 }
@@ -25,7 +25,7 @@ function headersReadBy(mutation: HeaderMutation): readonly string[] {
  * Drops each mutation of the response whose value reads a request header that this filter must not see (`isHidden`).
  * Envoy would take that header from the request as the backend got it, after all later filters have changed it.
  */
-export function withoutLateReads(config: ExtensionConfig, isHidden: (header: string) => boolean): ExtensionConfig {
+export function dropLateReads(config: ExtensionConfig, isHidden: (header: string) => boolean): ExtensionConfig {
   const message = fromBinary(HeaderMutationPerRouteSchema, config.value);
   const { mutations } = message;
   const reads = (mutation: HeaderMutation) => headersReadBy(mutation).some(isHidden);

@@ -10,13 +10,13 @@ import { packAny } from "../../core/proto/index.ts";
 import {
   headersChangedBy,
   type Mutation,
-  type Prepared,
+  type PreparedFilter,
   removeHeader,
   removeSpellings,
   spellingsOf,
 } from "../kit/index.ts";
 
-export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): Prepared {
+export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): PreparedFilter {
   if (mutations === undefined) return { typedConfig: packAny(HeaderMutationSchema, {}) };
   const { $typeName: _, queryParameterMutations, ...others } = mutations;
   const requestMutations = replacing(mutations.requestMutations, "REQ");

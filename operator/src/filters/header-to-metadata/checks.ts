@@ -4,7 +4,7 @@ import {
   Config_RuleSchema,
   ConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
-import { checkChangeable, checkEach, type MessageCheck, type Report } from "../kit/index.ts";
+import { checkChangeable, checkEach, type MessageCheck, type ReportField } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/header_to_metadata_filter */
 export const headerToMetadataChecks: readonly MessageCheck[] = [
@@ -14,7 +14,7 @@ export const headerToMetadataChecks: readonly MessageCheck[] = [
   checkEach(Config_RuleSchema, checkRule),
 ];
 
-function checkRule({ header, cookie, onHeaderPresent, onHeaderMissing, remove }: Config_Rule, report: Report) {
+function checkRule({ header, cookie, onHeaderPresent, onHeaderMissing, remove }: Config_Rule, report: ReportField) {
   if (header === "" && cookie === "") report([], "needs one of: header, cookie");
   if (header !== "" && cookie !== "") report(["cookie"], "cannot be given together with header");
   if (header !== "" && remove) checkChangeable(header, ["header"], report);

@@ -12,7 +12,7 @@ export const form: TypedForm<"headerToMetadata"> = {
       onHeaderPresent: { metadataNamespace, key: metadataKey, type: "STRING" },
     })),
   }),
-  places: {
+  fieldMap: {
     requestRules: "rules",
     "requestRules[]": "rules[]",
     "requestRules[].header": "rules[].header",

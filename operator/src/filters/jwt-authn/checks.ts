@@ -8,16 +8,23 @@ import {
   type JwtRequirement,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { isFields, parseJson } from "../../core/lib/index.ts";
-import { checkChangeable, checkEach, inlineText, type MessageCheck, otherRoute, type Report } from "../kit/index.ts";
+import {
+  checkChangeable,
+  checkEach,
+  inlineText,
+  type MessageCheck,
+  otherRoute,
+  type ReportField,
+} from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
 export const jwtChecks: readonly MessageCheck[] = [
   checkEach(JwtAuthenticationSchema, ({ providers, rules, requirementMap, filterStateRules }, report) => {
     if (rules.length === 0) report(["rules"], "is missing: no request would need a token", "MissingField");
     if (filterStateRules !== undefined) report(["filter_state_rules"], "is not supported; use rules", "NotSupported");
-    const refuseUnknown = (requirement: JwtRequirement | undefined, at: Way) => {
-      for (const [name, way] of providersOf(requirement, at))
-        if (!Object.hasOwn(providers, name)) report(way, `${JSON.stringify(name)} is not in providers`);
+    const refuseUnknown = (requirement: JwtRequirement | undefined, at: ConfigPath) => {
+      for (const [name, path] of providersOf(requirement, at))
+        if (!Object.hasOwn(providers, name)) report(path, `${JSON.stringify(name)} is not in providers`);
     };
     for (const [index, { requirementType: type }] of rules.entries()) {
       if (type.case === "requires") refuseUnknown(type.value, ["rules", index, "requires"]);
@@ -34,7 +41,7 @@ export const jwtChecks: readonly MessageCheck[] = [
   }),
 ];
 
-function checkProvider(provider: JwtProvider, report: Report): void {
+function checkProvider(provider: JwtProvider, report: ReportField): void {
   const { jwksSourceSpecifier: source, clearRouteCache, forwardPayloadHeader } = provider;
   if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
   if (forwardPayloadHeader !== "") checkChangeable(forwardPayloadHeader, ["forward_payload_header"], report);
@@ -43,10 +50,13 @@ function checkProvider(provider: JwtProvider, report: Report): void {
   if (source.case === "localJwks") checkKeys(source.value, report);
 }
 
-type Way = readonly (string | number)[];
+type ConfigPath = readonly (string | number)[];
 
 /** All provider names in a requirement, with their field paths. */
-function providersOf(requirement: JwtRequirement | undefined, at: Way): readonly (readonly [string, Way])[] {
+function providersOf(
+  requirement: JwtRequirement | undefined,
+  at: ConfigPath,
+): readonly (readonly [string, ConfigPath])[] {
   const type = requirement?.requiresType;
   switch (type?.case) {
     case "providerName":
@@ -67,7 +77,7 @@ function providersOf(requirement: JwtRequirement | undefined, at: Way): readonly
  * Checks an inline JSON Web Key Set. Envoy would accept an invalid one, and then refuse every token.
  * https://www.rfc-editor.org/rfc/rfc7517#section-5
  */
-function checkKeys(source: DataSource, report: Report): void {
+function checkKeys(source: DataSource, report: ReportField): void {
   const text = inlineText(source);
   // Another check reports keys that are in a file.
   if (text === undefined) return;

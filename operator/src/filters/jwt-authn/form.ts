@@ -35,7 +35,7 @@ export const form: TypedForm<"jwt"> = {
       ],
     };
   },
-  places: {
+  fieldMap: {
     providers: "providers",
     "providers[]": "providers[]",
     "providers[].localJwks": "providers[].keysFrom",

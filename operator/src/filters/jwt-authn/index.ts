@@ -1,12 +1,12 @@
 // What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a token is valid.
 import { fromBinary } from "@bufbuild/protobuf";
 import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { answers, type FilterReplay, headerOf, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, headerOf, responds, unpack } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 import { jwtChecks } from "./checks.ts";
 import { form } from "./form.ts";
 import { lacksToken, tokenHeadersOf } from "./missing-token.ts";
-import { askingForKeys } from "./new-keys.ts";
+import { withKeyRefetch } from "./new-keys.ts";
 import { prepareJwt } from "./prepare.ts";
 
 const replay: FilterReplay = (config, request) => {
@@ -16,7 +16,7 @@ const replay: FilterReplay = (config, request) => {
     request.method === "OPTIONS" &&
     ["origin", "access-control-request-method"].every((name) => headerOf(request, name) !== "");
   if (bypassCorsPreflight && isPreflight) return { text: "lets the CORS preflight pass" };
-  if (lacksToken(message, request)) return answers(401, "jwt_authn_access_denied", "the request has no token");
+  if (lacksToken(message, request)) return responds(401, "jwt_authn_access_denied", "the request has no token");
   for (const provider of Object.values(providers)) {
     const names = [provider.forwardPayloadHeader, ...provider.claimToHeaders.map(({ headerName }) => headerName)];
     const removed = provider.forward ? [] : tokenHeadersOf(provider);
@@ -48,4 +48,4 @@ const jwt = envoyFilter({
   replay,
 });
 
-export const jwtAuthn = askingForKeys(jwt);
+export const jwtAuthn = withKeyRefetch(jwt);

@@ -3,11 +3,11 @@ import type {
   JwtProvider,
   JwtRequirement,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { lacks, type Request } from "../../core/replay/index.ts";
+import { lacksHeader, type ReplayRequest } from "../../core/replay/index.ts";
 import { hasDefaultSources } from "./prepare.ts";
 
 /** Whether the filter requires a token of all requests, and this one surely has none. */
-export function lacksToken({ rules: [rule], providers }: JwtAuthentication, request: Request): boolean {
+export function lacksToken({ rules: [rule], providers }: JwtAuthentication, request: ReplayRequest): boolean {
   const { pathSpecifier: path, headers = [], queryParameters = [] } = rule?.match ?? {};
   const isForAll = path?.case === "prefix" && path.value === "/" && headers.length + queryParameters.length === 0;
   if (!isForAll || rule?.requirementType.case !== "requires" || !needsToken(rule.requirementType.value)) return false;
@@ -22,12 +22,12 @@ const needsToken = ({ requiresType: type }: JwtRequirement): boolean =>
 export const tokenHeadersOf = (provider: JwtProvider): readonly string[] =>
   hasDefaultSources(provider) ? ["authorization"] : provider.fromHeaders.map(({ name }) => name.toLowerCase());
 
-function findsNoToken(provider: JwtProvider, request: Request): boolean {
+function findsNoToken(provider: JwtProvider, request: ReplayRequest): boolean {
   const { fromParams, fromCookies } = provider;
   const query = new URLSearchParams(/\?(.*)/s.exec(request.path)?.[1]);
   return (
-    tokenHeadersOf(provider).every((name) => lacks(request, name)) &&
+    tokenHeadersOf(provider).every((name) => lacksHeader(request, name)) &&
     (hasDefaultSources(provider) ? ["access_token"] : fromParams).every((name) => !query.has(name)) &&
-    (fromCookies.length === 0 || lacks(request, "cookie"))
+    (fromCookies.length === 0 || lacksHeader(request, "cookie"))
   );
 }

@@ -17,7 +17,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { asksForKeys, type Built, type KnownFilter, newKeysOf } from "../kit/index.ts";
+import { asksForKeys, type BuiltFilters, type KnownFilter, newKeysOf } from "../kit/index.ts";
 
 /**
  * For each provider whose keys the operator fetches, adds a copy that asks for new keys, and lets the rule accept the
@@ -43,9 +43,9 @@ function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>
 }
 
 /** Lets the filter ask for unknown keys. It may then pause a request, so it must be the last filter of its slot. */
-export const askingForKeys = (jwt: KnownFilter): KnownFilter => ({
+export const withKeyRefetch = (jwt: KnownFilter): KnownFilter => ({
   ...jwt,
-  build: (filter): Built => {
+  build: (filter): BuiltFilters => {
     if (!asksForKeys(filter)) return jwt.build(filter);
     const built = jwt.build({ ...filter, config: withNewKeys(filter) });
     const end = built.filters.findIndex(({ name }) => name === jwt.name) + 1;

@@ -11,12 +11,12 @@ import {
 import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
 import {
   anyParameters,
-  disguisingSlashes,
   ignoringParameters,
   inAnyCase,
+  keptSlashesPattern,
   type MatchInit,
-  whosePath,
   withParameters,
+  withPathRegex,
 } from "../kit/index.ts";
 
 /**
@@ -37,16 +37,16 @@ export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
       .flatMap((other) => other.required);
     const { $typeName: _, ...match } = rule.match;
     const regex = ignoringParameters(pattern);
-    const disguised = whosePath(match, regex ?? anyParameters, { invertMatch: regex !== undefined });
-    const slashes = disguisingSlashes(pattern);
-    const disguises = [disguised, ...(slashes === undefined ? [] : [whosePath(match, slashes)])];
+    const ambiguous = withPathRegex(match, regex ?? anyParameters, { invertMatch: regex !== undefined });
+    const slashes = keptSlashesPattern(pattern);
+    const variants = [ambiguous, ...(slashes === undefined ? [] : [withPathRegex(match, slashes)])];
     const pathSpecifier = {
       case: "safeRegex",
       value: { regex: ignoringParameters(inAnyCase(pattern)) ?? anyParameters },
     } as const;
     return [
       ...(match.pathSpecifier.case === "safeRegex"
-        ? disguises.flatMap((each) => requiring(together, withParameters(each)))
+        ? variants.flatMap((each) => requiring(together, withParameters(each)))
         : []),
       rule,
       ...(required.length > 0 ? requiring(together, { ...match, pathSpecifier }) : []),

@@ -9,10 +9,10 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { claimPaths } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type AuthScheme, buildScript, luaFiles, type Prepared, tokenCache } from "../kit/index.ts";
+import { type AuthScheme, buildScript, luaFiles, type PreparedFilter, tokenCache } from "../kit/index.ts";
 import { coverJwtPaths } from "./paths.ts";
 
-export function prepareJwt(config: JwtAuthentication): Prepared {
+export function prepareJwt(config: JwtAuthentication): PreparedFilter {
   const providers = Object.values(config.providers);
   const sets = providers.flatMap(({ forwardPayloadHeader, claimToHeaders }) => [
     forwardPayloadHeader,
@@ -20,7 +20,7 @@ export function prepareJwt(config: JwtAuthentication): Prepared {
   ]);
   const reads = providers.flatMap(({ fromHeaders }) => fromHeaders.map(({ name }) => name));
   for (const provider of providers) {
-    provider.claimToHeaders = provider.claimToHeaders.flatMap(inEachReading);
+    provider.claimToHeaders = provider.claimToHeaders.flatMap(forEachClaimPath);
     if (provider.jwksSourceSpecifier.case === "localJwks")
       provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, tokenCache);
   }
@@ -40,7 +40,7 @@ const tokenCookies = luaFiles("jwt-authn/token-cookies.lua");
  * Expands an entry of `claimToHeaders` into one for each interpretation of the claim's name: a dot may mean nesting, or
  * be part of a key. Envoy itself would split `claimName` at each dot.
  */
-function inEachReading(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
+function forEachClaimPath(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   const { headerName, claimName } = copy;
   if (!claimName.includes(".")) return [copy];
   return claimPaths(claimName).map((path) =>

@@ -16,34 +16,39 @@ import {
   GrpcService_EnvoyGrpcSchema,
   GrpcServiceSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
-import { remembering } from "../../core/lib/index.ts";
-import type { ExtensionConfig, RequestFilter, Server } from "../../core/ir/index.ts";
+import { memoize } from "../../core/lib/index.ts";
+import type { ExtensionConfig, FilterServer, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { checkChangeable, checkCommands, checkEach, type MessageCheck, type Report } from "./checks.ts";
+import { checkChangeable, checkCommands, checkEach, type MessageCheck, type ReportField } from "./checks.ts";
 import type { KnownFilter } from "./envoy-filter.ts";
-import { type Built, type HeaderUse, type MetadataEntry, serverOf } from "./filter.ts";
-import { type FixedHeaders, patternOf } from "./fixed-headers.ts";
-import { decodingOnce } from "./metadata.ts";
-import type { Traits } from "./traits.ts";
+import { type BuiltFilters, firstServerOf, type HeaderUse, type MetadataEntry } from "./filter.ts";
+import { type FixedHeaders, fixedHeadersPattern } from "./fixed-headers.ts";
+import { withDecodedConfig } from "./metadata.ts";
+import type { FilterTraits } from "./traits.ts";
 
-type Definition<Desc extends DescMessage> = Pick<KnownFilter, "name" | "does" | "traits" | "checks" | "refusals"> & {
+type CallingFilterDefinition<Desc extends DescMessage> = Pick<
+  KnownFilter,
+  "name" | "does" | "traits" | "checks" | "refusals"
+> & {
   /** The filter's own message. */
   readonly schema: Desc;
   /** Tells from the configuration, as JSON, whether the server speaks plain HTTP. By default it speaks gRPC. */
   readonly isHttp?: (typedConfig: object) => boolean;
-  readonly setServer: (config: MessageShape<Desc>, server: Server) => void;
+  readonly setServer: (config: MessageShape<Desc>, server: FilterServer) => void;
   /** Builds Envoy's filters. `config` already names the server's cluster, and this function may change it. */
-  readonly build: (config: MessageShape<Desc>, filter: RequestFilter) => Built;
+  readonly build: (config: MessageShape<Desc>, filter: RequestFilter) => BuiltFilters;
   /** The traits that one configuration has in addition to `traits`. */
-  readonly traitsFor: (config: MessageShape<Desc>) => Traits;
+  readonly traitsFor: (config: MessageShape<Desc>) => FilterTraits;
   readonly headersOf?: (config: MessageShape<Desc>) => HeaderUse;
   readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
 };
 
-export function callingFilter<Desc extends DescMessage>(definition: Definition<Desc>): KnownFilter {
+export function callingFilter<Desc extends DescMessage>(definition: CallingFilterDefinition<Desc>): KnownFilter {
   const { name, does, schema, traits, checks, isHttp, setServer, build, traitsFor, headersOf } = definition;
-  const traitsIn = remembering((bytes: Uint8Array): Traits => ({ ...traits, ...traitsFor(fromBinary(schema, bytes)) }));
-  function calling(bytes: Uint8Array, server: Server) {
+  const traitsIn = memoize(
+    (bytes: Uint8Array): FilterTraits => ({ ...traits, ...traitsFor(fromBinary(schema, bytes)) }),
+  );
+  function calling(bytes: Uint8Array, server: FilterServer) {
     const config = fromBinary(schema, bytes);
     setServer(config, server);
     return config;
@@ -63,16 +68,16 @@ export function callingFilter<Desc extends DescMessage>(definition: Definition<D
       withStandIn: (bytes) => calling(bytes, { cluster: "server", authority: "server" }),
     },
     prepare: (bytes) => ({ typedConfig: packAny<DescMessage>(schema, fromBinary(schema, bytes)) }),
-    build: (filter) => build(calling(filter.config.value, serverOf(filter)), filter),
+    build: (filter) => build(calling(filter.config.value, firstServerOf(filter)), filter),
     ...(headersOf && { headersOf: ({ value }: ExtensionConfig) => headersOf(fromBinary(schema, value)) }),
-    ...(definition.setsMetadata && { setsMetadata: decodingOnce(schema, definition.setsMetadata) }),
+    ...(definition.setsMetadata && { setsMetadata: withDecodedConfig(schema, definition.setsMetadata) }),
     // `explain` uses the replays of the typed form for this filter.
     replays: {},
   };
 }
 
 /** Returns the gRPC service `stated` with the server's cluster filled in. An authority in `stated` is kept. */
-export function grpcServiceAt({ cluster, authority }: Server, stated?: GrpcService): GrpcService {
+export function grpcServiceAt({ cluster, authority }: FilterServer, stated?: GrpcService): GrpcService {
   const service = stated ? clone(GrpcServiceSchema, stated) : create(GrpcServiceSchema);
   const own = service.targetSpecifier.case === "envoyGrpc" ? service.targetSpecifier.value : undefined;
   const value = own ?? create(GrpcService_EnvoyGrpcSchema);
@@ -87,8 +92,8 @@ export function grpcServiceAt({ cluster, authority }: Server, stated?: GrpcServi
  * rules, which can only forbid more. The user's regular expression comes last, so that a flag in it, such as `(?i)`,
  * does not affect ours.
  */
-export function rulesKeeping(fixed: FixedHeaders, stated?: HeaderMutationRules): HeaderMutationRules {
-  const regex = [patternOf(fixed), stated?.disallowExpression?.regex ?? []].flat().join("|");
+export function mutationRulesFor(fixed: FixedHeaders, stated?: HeaderMutationRules): HeaderMutationRules {
+  const regex = [fixedHeadersPattern(fixed), stated?.disallowExpression?.regex ?? []].flat().join("|");
   const { disallowAll, disallowSystem, disallowIsError } = stated ?? {};
   return create(HeaderMutationRulesSchema, {
     ...(disallowAll && { disallowAll }),
@@ -101,7 +106,11 @@ export function rulesKeeping(fixed: FixedHeaders, stated?: HeaderMutationRules):
 export const namesServer = "is not supported: remove it, since spec.backendRef names the server";
 
 /** Reports each field whose value is set, by its name in Envoy's API. */
-export function rejectFields(report: Report, fields: Readonly<Record<string, unknown>>, message = "is not supported") {
+export function rejectFields(
+  report: ReportField,
+  fields: Readonly<Record<string, unknown>>,
+  message = "is not supported",
+) {
   for (const [field, value] of Object.entries(fields)) if (value) report([field], message, "NotSupported");
 }
 

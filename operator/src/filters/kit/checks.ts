@@ -3,17 +3,24 @@
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
-import { type FormatPlace, formatProblem, isFraming, isHeaderValue, isToken } from "../../core/lib/index.ts";
+import { type FormatContext, formatProblem, isFramingHeader, isHeaderValue, isToken } from "../../core/lib/index.ts";
 
 /** Reports a problem at a field path in the current message. An empty path means the message itself. */
-export type Report = (fields: readonly (string | number)[], message: string, reason?: ExtensionProblemReason) => void;
+export type ReportField = (
+  fields: readonly (string | number)[],
+  message: string,
+  reason?: ExtensionProblemReason,
+) => void;
 
 /** Visits the messages of one type at any depth of a configuration. */
-export type MessageCheck = { readonly typeName: string; readonly check: (message: Message, report: Report) => void };
+export type MessageCheck = {
+  readonly typeName: string;
+  readonly check: (message: Message, report: ReportField) => void;
+};
 
 export function checkEach<Desc extends DescMessage>(
   schema: Desc,
-  check: (message: MessageShape<Desc>, report: Report) => void,
+  check: (message: MessageShape<Desc>, report: ReportField) => void,
 ): MessageCheck {
   return {
     typeName: schema.typeName,
@@ -28,8 +35,13 @@ export const otherRoute =
   "is not supported: the request could go to another route, and bypass the filters of its original route";
 
 /** Checks a format string with commands such as `%REQ(x-tenant)%`. */
-export function checkCommands(text: string, fields: readonly string[], report: Report, place?: FormatPlace): void {
-  const problem = formatProblem(text, place);
+export function checkCommands(
+  text: string,
+  fields: readonly string[],
+  report: ReportField,
+  context?: FormatContext,
+): void {
+  const problem = formatProblem(text, context);
   if (problem !== undefined) report(fields, problem.message, problem.reason);
 }
 
@@ -37,7 +49,7 @@ export function checkCommands(text: string, fields: readonly string[], report: R
  * Checks texts that Envoy puts into headers as they are, where a line break would begin another header. `values` maps
  * field names to these texts.
  */
-export function checkHeaderValues(values: Readonly<Record<string, string>>, report: Report): void {
+export function checkHeaderValues(values: Readonly<Record<string, string>>, report: ReportField): void {
   for (const [field, value] of Object.entries(values))
     if (!isHeaderValue(value)) report([field], "has control characters or is too long", "InvalidValue");
 }
@@ -46,9 +58,9 @@ export function checkHeaderValues(values: Readonly<Record<string, string>>, repo
  * Reports a header that a filter may not set or remove. Envoy accepts some such changes, but they break requests, even
  * those of other rules.
  */
-export function checkChangeable(name: string, fields: readonly string[], report: Report): void {
+export function checkChangeable(name: string, fields: readonly string[], report: ReportField): void {
   if (name.startsWith(":") || name.toLowerCase() === "host") report(fields, `may not be ${name}`);
-  else if (isFraming(name)) report(fields, `may not be ${name}, which is a connection header`, "NotSupported");
+  else if (isFramingHeader(name)) report(fields, `may not be ${name}, which is a connection header`, "NotSupported");
   else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not a valid header name`, "InvalidValue");
 }
 

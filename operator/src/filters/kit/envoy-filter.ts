@@ -1,29 +1,31 @@
 import { type DescMessage, fromBinary, type JsonObject, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, passes } from "../../core/replay/index.ts";
 import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
 import type { MessageCheck } from "./checks.ts";
-import type { Filter, MetadataEntry, NamedFilter } from "./filter.ts";
+import type { FilterDefinition, MetadataEntry, NamedFilter } from "./filter.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
-import { replayLookup } from "./lookup.ts";
-import { decodingOnce, entriesInFormat } from "./metadata.ts";
-import type { Prepared } from "./prepared.ts";
+import { replayLookup } from "./geo-ip-lookup.ts";
+import { writeHeader } from "./messages.ts";
+import { entriesInFormat, withDecodedConfig } from "./metadata.ts";
+import type { PreparedFilter } from "./prepared.ts";
 import { preservingQuery, replayQueryMutation } from "./query.ts";
-import { removingHeaders } from "./spellings.ts";
-import { type TypedForm, typedForm } from "./typed-form.ts";
-import { skippingUnknownLength } from "./unknown-length.ts";
+import { buildScript, luaFiles } from "./script.ts";
+import { mutatingResponse, removingHeaders } from "./spellings.ts";
+import { typedForm, type TypedForm } from "./typed-form.ts";
 
 /** A filter whose configuration we know how to check. */
-export type KnownFilter = Filter<ExtensionConfig> & {
+export type KnownFilter = FilterDefinition<ExtensionConfig> & {
   /** Whether an HTTPFilter may name the filter if the administrator has set no allow-list. */
   readonly byDefault?: true;
   /** The only message type that an HTTPFilter may use. Envoy ignores another type, or rejects the route table. */
   readonly perRoute: DescMessage;
   /** Converts the per-route `config` to the filter's own configuration. The filter must not change the request's host. */
-  readonly prepare: (config: Uint8Array) => Prepared;
+  readonly prepare: (config: Uint8Array) => PreparedFilter;
   /** What the filter does, for its page in the documentation. */
   readonly does: string;
   /** Why an HTTPFilter may name the filter by default, or why an administrator has to allow it. */
@@ -46,7 +48,7 @@ export type KnownFilter = Filter<ExtensionConfig> & {
   readonly redact?: (config: JsonObject) => JsonObject;
 };
 
-type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = Pick<
+type EnvoyFilterDefinition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = Pick<
   KnownFilter,
   "name" | "does" | "reason" | "traits"
 > &
@@ -56,7 +58,7 @@ type Definition<Desc extends DescMessage, Field extends keyof HTTPFilterSpec> = 
      * Adapts the per-route `config`, and may change it in place. Envoy's filter gets `config`, unless the result has a
      * `typedConfig`.
      */
-    readonly prepare?: (config: MessageShape<Desc>) => Partial<Prepared>;
+    readonly prepare?: (config: MessageShape<Desc>) => Partial<PreparedFilter>;
     readonly form?: TypedForm<Field>;
     readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
     /** The format strings that the filter expands before the request continues. */
@@ -73,9 +75,9 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   setsMetadata,
   requestFormatsOf,
   ...rest
-}: Definition<Desc, Field>): KnownFilter {
+}: EnvoyFilterDefinition<Desc, Field>): KnownFilter {
   const { name, perRoute, traits } = rest;
-  const prepared = remembering((bytes: Uint8Array): Prepared => {
+  const prepared = memoize((bytes: Uint8Array): PreparedFilter => {
     const config = fromBinary(perRoute, bytes);
     const parts = prepare?.(config);
     const identity = parts?.identityHeaders;
@@ -86,7 +88,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
   });
-  const copied = remembering((bytes: Uint8Array) =>
+  const copied = memoize((bytes: Uint8Array) =>
     (requestFormatsOf?.(fromBinary(perRoute, bytes)) ?? []).flatMap(entriesInFormat),
   );
   return {
@@ -95,7 +97,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     ...rest,
     prepare: prepared,
     ...(form && { form: typedForm(form) }),
-    ...(setsMetadata && { setsMetadata: decodingOnce(perRoute, setsMetadata) }),
+    ...(setsMetadata && { setsMetadata: withDecodedConfig(perRoute, setsMetadata) }),
     ...(requestFormatsOf && { metadataCopiedBy: ({ value }) => copied(value) }),
     build: ({ config }) => {
       const parts = prepared(config.value);
@@ -131,7 +133,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   };
 }
 
-function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
+function withHelpers(name: string, prepared: PreparedFilter): readonly NamedFilter[] {
   const { identityHeaders, schemes, needsLength, leaders = [], followers = [] } = prepared;
   const own = preservingQuery(name, prepared);
   return [
@@ -144,7 +146,7 @@ function withHelpers(name: string, prepared: Prepared): readonly NamedFilter[] {
 }
 
 /** The replays of the scripts that support other filters. */
-export const helperReplays: Filter["replays"] = {
+export const helperReplays: FilterDefinition["replays"] = {
   auth_scheme: replayAuthScheme,
   geoip: replayLookup,
   limit_headers: passes,
@@ -165,3 +167,20 @@ export const compressionLibraries = (direction: "compressor" | "decompressor"): 
   ["Brotli", "Gzip", "Zstd"].map(
     (name) => `envoy.extensions.compression.${name.toLowerCase()}.${direction}.v3.${name}`,
   );
+
+// Envoy's compressor compresses every response of unknown length. To make it skip such a response, we give the response
+// a `Content-Length` of zero before the compressor, and remove that afterwards.
+
+/**
+ * The length that we give such a response: zero, spelled so that it differs from a backend's own `Content-Length: 0`.
+ * The Lua script has the same constant.
+ */
+const claimed = "000";
+
+/** Wraps a compressor so that it skips responses of unknown length. Responses pass these filters from last to first. */
+function skippingUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
+  const claim = writeHeader("content-length", claimed, Action.ADD_IF_ABSENT);
+  return [buildScript("unknown_length", source), ...compressor, mutatingResponse(claim)];
+}
+
+const source = luaFiles("kit/unknown-length.lua");

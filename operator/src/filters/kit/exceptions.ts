@@ -1,6 +1,6 @@
 // The code for `except` that all filters share: docs/adr/0120-exceptions.md
 import { hash } from "node:crypto";
-import type { ExceptedDetour, FilterException, RequestFilter } from "../../core/ir/index.ts";
+import type { ExceptionBypass, FilterException, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
 import { fitsEnvoy } from "./path-parameters.ts";
 
@@ -33,7 +33,7 @@ const oddEscape = `${percent}(?:c[01]|[ef]0${percent}8|u[0-9a-f]{4}|[0-9a-f]?${p
 /**
  * Matches a path, with any query, in which a backend may find a dot segment. Only such a path can escape its prefix.
  */
-export const leavingPrefix = `(?i)[^?]*(?:${dotSegment}|${oddEscape}).*`;
+export const dotSegmentPath = `(?i)[^?]*(?:${dotSegment}|${oddEscape}).*`;
 
 /**
  * A pattern for the strings that are neither empty nor one of these methods (case-insensitive). RE2 has no negation.
@@ -69,7 +69,7 @@ export const decisionKey = "envoy.filters.http.rbac:except_shadow_effective_poli
 export const gateName = "exceptionGate";
 
 /** The config of the gate that `hostWideGateOf` returns. */
-export const hostWideAnswer = "hostWideAnswer";
+export const hostWideResponse = "hostWideAnswer";
 
 /** How many settings of a rule can have exceptions, and how many of its CORS filters. Each doubles the rule's routes. */
 export const maxExceptedSettings = 3;
@@ -87,10 +87,10 @@ export const credentialName = "backendCredential";
  * differs for each list of exceptions, since these depend on the route. Gates, credentials and extensions have a single
  * key: a gate has one list on a host, and the other two are read in a cluster or stage that all routes share.
  */
-export function markOf({ filter, config, origin, except, exceptOnHost = except }: RequestFilter): string {
+export function skipMarkOfFilter({ filter, config, origin, except, exceptOnHost = except }: RequestFilter): string {
   if (filter === extensionGateName) return skipMarkOf(`${origin?.namespace}/${origin?.name}`);
   return filter === gateName || filter === credentialName
-    ? `${markPrefix}${origin?.namespace}/${origin?.name}${config === hostWideAnswer ? "/host-wide" : ""}`
+    ? `${markPrefix}${origin?.namespace}/${origin?.name}${config === hostWideResponse ? "/host-wide" : ""}`
     : `${markPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
 }
 
@@ -101,21 +101,21 @@ export const flagsNamespace = "gatewright.except";
  * The flag of an exception that depends on the route, as a key of metadata and of filter state. A route has the flag if
  * it is among the exception's `routes`. Without `routes`, a route has the flag if the exception is ignored on it.
  */
-export const flagOf = ({ routes, unless }: FilterException): string =>
+export const exceptionFlagOf = ({ routes, unless }: FilterException): string =>
   `${markPrefix}route-${hash("sha256", JSON.stringify([routes, unless])).slice(0, 12)}`;
 
 /** The flag of the routes that are made from a rule whose rewrite can reach guarded paths. */
-export const flagOfDetour = ({ rule }: ExceptedDetour): string =>
+export const flagOfBypass = ({ rule }: ExceptionBypass): string =>
   `${markPrefix}rule-${hash("sha256", JSON.stringify(rule)).slice(0, 12)}`;
 
 /**
  * A pattern for the ambiguous paths that a backend may interpret as an exception's path: those that contain its
  * segments in order.
  */
-export function disguisesOf(entries: readonly FilterException[]): string {
+export function ambiguousPathsPattern(entries: readonly FilterException[]): string {
   const paths = entries.flatMap(({ path }) => path ?? []);
   const starts = paths.map(({ kind, value }) => (kind === "regex" ? literalPrefix(value) : value));
   const loose = starts.map((start) => start.split("/").map(escapeRegex).join("[^?]*"));
-  const pattern = `${leavingPrefix}|[^?]*%25[0-9a-f][0-9a-f].*|(?:${loose.join("|")}).*`;
+  const pattern = `${dotSegmentPath}|[^?]*%25[0-9a-f][0-9a-f].*|(?:${loose.join("|")}).*`;
   return fitsEnvoy(pattern) ? pattern : ".*";
 }

@@ -7,7 +7,7 @@ import { textFormat } from "./messages.ts";
  * A filter that stores a text in the request's filter state. `key` must begin with `gatewright.`, which HTTPFilters
  * cannot write.
  */
-export const setFilterState = (key: string, text: string): NamedFilter =>
+export const storeFilterState = (key: string, text: string): NamedFilter =>
   formatFilterState({ [key]: text.replaceAll("%", "%%") });
 
 /** Stores the results of Envoy's format strings with the request, by key. Each format can read the keys before it. */

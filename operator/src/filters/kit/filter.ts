@@ -1,22 +1,23 @@
-// Everything that is special to a filter is in its folder, which exports one `Filter`. Other code asks for a filter's
-// traits and never looks at its name: if a filter needs something new, `Filter` gets a member that any filter may use.
-// Traits are not stored in the IR, where each route would repeat them, and they could disagree with the configuration.
+// Everything that is special to a filter is in its folder, which exports one `FilterDefinition`. Other code asks for a
+// filter's traits and never looks at its name: if a filter needs something new, `FilterDefinition` gets a member that
+// any filter may use. Traits are not stored in the IR, where each route would repeat them, and they could disagree with
+// the configuration.
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { RequestFilter, Route, Server, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import type { FilterServer, RequestFilter, Route, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind, Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
-import type { Answer } from "./answer.ts";
-import type { Traits } from "./traits.ts";
-import type { Form, FormProblem, FormWarning, ValueReader } from "./typed-form.ts";
+import type { FixedResponse } from "./direct-response.ts";
+import type { FilterTraits } from "./traits.ts";
+import type { AnyTypedForm, FormProblem, FormWarning, ValueReader } from "./typed-form.ts";
 
 /** A filter of Envoy with its name, as it goes into a route's list of filters or into a slot of the chain. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
 /** The filters of Envoy that together do the work of one of our filters. */
-export type Built = {
+export type BuiltFilters = {
   /** The main filters. Only the last of them may pause a request. */
   readonly filters: readonly NamedFilter[];
   /** `before` runs before `filters`, and `after` runs after them. Neither pauses a request, except as stated below. */
@@ -57,13 +58,13 @@ export type MetadataEntry = { readonly namespace?: string; readonly key: string 
 export type FilterSecret = { readonly name: string; readonly value: Sensitive };
 
 /**
- * A path that a filter handles itself. `field` is its place in the HTTPFilter. `isVital` is set if the filter does not
- * work without it.
+ * A path that a filter handles itself. `field` is its field path in the HTTPFilter. `isVital` is set if the filter does
+ * not work without it.
  */
 export type OwnPath = { readonly field: string; readonly path: string; readonly isVital?: true };
 
 /**
- * A server that a filter calls by URL instead of by a Service. `field` is the URL's place in the HTTPFilter, and
+ * A server that a filter calls by URL instead of by a Service. `field` is the URL's field path in the HTTPFilter, and
  * `authorities` replace the public CAs.
  */
 export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
@@ -83,7 +84,7 @@ export type TokenCluster = {
  * A filter's settings from a MeshConfig, with defaults in place of absent or wrong values. The field of each problem is
  * relative to the spec.
  */
-export type ClassSettings<Settings> = { readonly settings: Settings; readonly problems: readonly FormProblem[] };
+export type FilterClassSettings<Settings> = { readonly settings: Settings; readonly problems: readonly FormProblem[] };
 
 /**
  * A script that runs after all filters and extensions, for each backend for which `contextOf` returns a context. The
@@ -108,7 +109,7 @@ export type FinalScript = {
 export type Rate = { readonly perSecond: number; readonly burst: number; readonly keys: string };
 
 /** The lists of filters that the requests to one backend of a route pass, in order. */
-export type Passage = {
+export type FilterPassage = {
   readonly host: VirtualHost;
   readonly route: Route;
   readonly lists: readonly (readonly RequestFilter[])[];
@@ -126,32 +127,32 @@ export type OpaqueWarning = Required<Omit<FormWarning, "field">>;
  * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that
  * filters with different configurations fit into one list.
  */
-export type Filter<Config = unknown, Settings = unknown> = {
+export type FilterDefinition<Config = unknown, Settings = unknown> = {
   /** The name that `RequestFilter.filter` has in the IR. */
   readonly name: string;
   /**
    * The traits that hold for every configuration. They also apply to an invalid HTTPFilter, for example to tell that it
    * was meant as a guard.
    */
-  readonly traits: Traits;
+  readonly traits: FilterTraits;
   /** The traits of one configuration, if they depend on the configuration. */
-  traitsFor?(config: Config): Traits;
+  traitsFor?(config: Config): FilterTraits;
   /** The filter's typed form in an HTTPFilter, if it has one. */
-  readonly form?: Form;
+  readonly form?: AnyTypedForm;
   /**
    * Reads the response of a filter that responds in place of a backend. Such a filter has no `form` and joins no list
    * of filters, and its `name` is its field in the HTTPFilter.
    */
-  answerIn?(spec: HTTPFilterSpec, values: ValueReader): Answer | FormProblem | undefined;
+  answerIn?(spec: HTTPFilterSpec, values: ValueReader): FixedResponse | FormProblem | undefined;
   /** Whether that response is an error, even if the filter is invalid. */
   refusesIn?(spec: HTTPFilterSpec): boolean;
   /** Reads the filter's settings from the MeshConfig of a class. */
-  settingsIn?(spec: MeshConfigSpec): ClassSettings<Settings>;
+  settingsIn?(spec: MeshConfigSpec): FilterClassSettings<Settings>;
   /** The most that a filter with the trait `storesResponses` keeps in each worker, by that MeshConfig. */
   storedBytesIn?(spec: MeshConfigSpec): number;
   /** Puts those settings into the configuration, for a filter whose `build` needs them. */
   withSettings?(config: Config, settings: Settings, origin?: RequestFilter["origin"]): Config;
-  build(filter: RequestFilter<Config>): Built;
+  build(filter: RequestFilter<Config>): BuiltFilters;
   /**
    * The script that runs last on a host that has the filter. `settings` come from `settingsIn`, which the filter must
    * have too.
@@ -160,7 +161,7 @@ export type Filter<Config = unknown, Settings = unknown> = {
   /** Finds what is valid in the opaque form, but will not do what its author intends. No message may quote a value. */
   opaqueWarningsOf?(config: Config): readonly OpaqueWarning[];
   /** Says why the filter does not do its job for these requests, if it does not. */
-  remarkOn?(filter: RequestFilter<Config>, passage: Passage, others: OtherFilters): FilterWarning | undefined;
+  remarkOn?(filter: RequestFilter<Config>, passage: FilterPassage, others: OtherFilters): FilterWarning | undefined;
   /** Builds the filter that runs in the backend's cluster. Only a filter with the trait `runsInCluster` has this. */
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */
@@ -223,17 +224,19 @@ export type Filter<Config = unknown, Settings = unknown> = {
  * because one filter may not import the others.
  */
 export type OtherFilters = {
-  readonly traitsOf: (filter: RequestFilter) => Traits;
+  readonly traitsOf: (filter: RequestFilter) => FilterTraits;
   readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;
   readonly shortNameOf: (name: string) => string;
-  readonly buildFilter: (filter: RequestFilter) => Built;
+  readonly buildFilter: (filter: RequestFilter) => BuiltFilters;
 };
 
-export const isOf = <Config>({ name }: Filter<Config>, filter: RequestFilter): filter is RequestFilter<Config> =>
-  filter.filter === name;
+export const isFilterOf = <Config>(
+  { name }: FilterDefinition<Config>,
+  filter: RequestFilter,
+): filter is RequestFilter<Config> => filter.filter === name;
 
 /** The first server of a filter. Translation gives it one for each reference of its form. */
-export function serverOf({ filter, servers: [server] = [] }: RequestFilter): Server {
+export function firstServerOf({ filter, servers: [server] = [] }: RequestFilter): FilterServer {
   if (server === undefined) throw new Error(`${filter} has no server`);
   return server;
 }

@@ -2,7 +2,7 @@
 // change them.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
-import type { Built } from "./filter.ts";
+import type { BuiltFilters } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 import { normalName, spellingsOf } from "./spellings.ts";
 
@@ -21,7 +21,7 @@ export function fixedHeadersOf(
 }
 
 /** A regular expression that matches all variants of the fixed headers' names. */
-export const patternOf = (fixed: FixedHeaders): string =>
+export const fixedHeadersPattern = (fixed: FixedHeaders): string =>
   [...fixed.names.map(spellingsOf), ...fixed.prefixes.map((prefix) => `${spellingsOf(prefix)}.*`)].join("|");
 
 const source = luaFiles("kit/is-fixed.lua", "kit/restore-headers.lua");
@@ -30,7 +30,7 @@ const source = luaFiles("kit/is-fixed.lua", "kit/restore-headers.lua");
  * Two scripts that enclose a filter whose header changes Envoy cannot restrict: the first saves the fixed headers, and
  * the second restores them.
  */
-export function restoring(fixed: FixedHeaders): Required<Pick<Built, "before" | "after">> {
+export function restoreFixedHeaders(fixed: FixedHeaders): Required<Pick<BuiltFilters, "before" | "after">> {
   const context = { names: Object.fromEntries(fixed.names.map((name) => [name, true])), prefixes: [...fixed.prefixes] };
   return {
     before: [buildScript("note_headers", source, context)],

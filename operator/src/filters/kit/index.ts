@@ -1,5 +1,5 @@
 // The parts that all filters are built from.
-export * from "./answer.ts";
+export * from "./direct-response.ts";
 export { normalizeSchemes } from "./auth-scheme.ts";
 export * from "./body.ts";
 export * from "./buffer-size.ts";
@@ -25,7 +25,7 @@ export * from "./identity-headers.ts";
 export * from "./ipv6-clients.ts";
 export * from "./limit-headers.ts";
 export * from "./limit-keys.ts";
-export * from "./lookup.ts";
+export * from "./geo-ip-lookup.ts";
 export * from "./rewritten-path.ts";
 export * from "./script.ts";
 export * from "./server-call.ts";
@@ -33,9 +33,9 @@ export * from "./traits.ts";
 export {
   fetchFieldOf,
   keyTimesOf,
+  placeholderProvider,
   providerProblem,
   type ProviderRef,
-  standInProvider,
   tokenCache,
   usesDiscovery,
 } from "./provider.ts";

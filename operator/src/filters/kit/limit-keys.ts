@@ -6,7 +6,7 @@ import { claimPaths } from "../../core/lib/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { apiKeyClient, claimsKey } from "./prepared.ts";
 import { buildScript, luaFiles } from "./script.ts";
-import type { Traits } from "./traits.ts";
+import type { FilterTraits } from "./traits.ts";
 import { normalName } from "./spellings.ts";
 import type { RateLimit_Action } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 
@@ -46,7 +46,7 @@ export const keysProblem = ({ clientAddress, ipv6PrefixLength }: RateLimitKeys =
  * The traits of a limit that counts by these digests: whether it needs the claims or the API key's client from an
  * earlier authentication filter.
  */
-export function identityTraits(digestNames: readonly string[]): Traits {
+export function identityTraits(digestNames: readonly string[]): FilterTraits {
   const hasPart = (part: string) => digestNames.some((name) => new URLSearchParams(name).has(part));
   const needs = [...(hasPart("claim") ? ["claims" as const] : []), ...(hasPart("client") ? ["client" as const] : [])];
   return needs.length === 0 ? {} : { needs };
@@ -56,7 +56,7 @@ export function identityTraits(digestNames: readonly string[]): Traits {
 export type KeyPart = "address" | "other" | { readonly header: string } | { readonly digest: string };
 
 /** The traits that say whether a limit counts by the client's address alone, and by which headers. */
-export function keyTraits(parts: readonly KeyPart[]): Traits {
+export function keyTraits(parts: readonly KeyPart[]): FilterTraits {
   const all = parts.flatMap((part): readonly Exclude<KeyPart, { digest: string }>[] =>
     typeof part === "object" && "digest" in part
       ? [...new URLSearchParams(part.digest)].map(([kind, header]) =>
@@ -105,12 +105,12 @@ export function keyEntries(keys: RateLimitKeys = {}) {
   const name = digestNameOf(keys);
   const metadataKey = { key: digestNamespace, path: [{ key: name }] };
   const metadata = { descriptorKey: "key", metadataKey, defaultValue: "none" };
-  const ofAddress: Entry = { key: "remote_address", action: { remoteAddress: {} } };
-  const ofDigest: Entry = { key: metadata.descriptorKey, action: { metadata } };
+  const ofAddress: DescriptorEntry = { key: "remote_address", action: { remoteAddress: {} } };
+  const ofDigest: DescriptorEntry = { key: metadata.descriptorKey, action: { metadata } };
   return [
     ...(keys.clientAddress === true && !isByNetwork(keys) ? [ofAddress] : []),
     ...(name === "" ? [] : [ofDigest]),
   ];
 }
 
-type Entry = { readonly key: string; readonly action: JsonObject };
+type DescriptorEntry = { readonly key: string; readonly action: JsonObject };

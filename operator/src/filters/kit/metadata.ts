@@ -4,7 +4,7 @@ import { FilterStateMatcherSchema } from "@gatewright/crd-types/proto/envoy/type
 import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";
 import { MetadataKeySchema } from "@gatewright/crd-types/proto/envoy/type/metadata/v3/metadata_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import type { MetadataEntry } from "./filter.ts";
 import { claimsNamespace } from "./prepared.ts";
 
@@ -41,17 +41,17 @@ export const entriesInFormat = (format: string): readonly MetadataEntry[] =>
     ([, command, first = "", key = ""]) => (command === "FILTER_STATE" ? { key: first } : { namespace: first, key }),
   );
 
-type Pair = { readonly metadataNamespace: string; readonly key: string };
+type MetadataPair = { readonly metadataNamespace: string; readonly key: string };
 
 /** Whether one of the `pairs` of a filter such as `header_to_metadata` is this entry. The default namespace is the filter's name. */
-export const hasEntry = (filter: string, pairs: readonly (Pair | undefined)[], entry: MetadataEntry): boolean =>
+export const hasEntry = (filter: string, pairs: readonly (MetadataPair | undefined)[], entry: MetadataEntry): boolean =>
   pairs.some((pair) => pair?.key === entry.key && (pair.metadataNamespace || filter) === entry.namespace);
 
 /** Makes a `setsMetadata` for encoded configurations. */
-export function decodingOnce<Desc extends DescMessage>(
+export function withDecodedConfig<Desc extends DescMessage>(
   schema: Desc,
   sets: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean,
 ): (config: ExtensionConfig, entry: MetadataEntry) => boolean {
-  const decoded = remembering((bytes: Uint8Array) => fromBinary(schema, bytes));
+  const decoded = memoize((bytes: Uint8Array) => fromBinary(schema, bytes));
   return ({ value }, entry) => sets(decoded(value), entry);
 }

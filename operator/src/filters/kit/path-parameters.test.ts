@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { literalPrefix, parseRegex } from "../../core/lib/index.ts";
-import { disguisingSlashes, ignoringParameters } from "./path-parameters.ts";
+import { ignoringParameters, keptSlashesPattern } from "./path-parameters.ts";
 
 const segments = ["a", "A", "b", "a.c", "a;b", "b;.c", "a;;", ";a"];
 const longer = (paths: readonly string[]) => paths.flatMap((path) => segments.map((segment) => `${path}/${segment}`));
@@ -53,13 +53,13 @@ describe("a path with kept slashes", () => {
   ])
     it(`neither hides from ${pattern} nor passes for it`, () => {
       const [original, converted] = [compile(pattern), compile(ignoringParameters(pattern))];
-      const disguises = compile(disguisingSlashes(pattern) ?? "none");
+      const disguises = compile(keptSlashesPattern(pattern) ?? "none");
       for (const path of kept)
         if (original(decoded(path))) assert.ok(converted(path), path);
         else if (original(path) && !path.includes(";")) assert.ok(disguises(path), path);
     });
 
   it("is no disguise for a pattern that is a prefix", () => {
-    for (const pattern of prefixes) assert.equal(disguisingSlashes(pattern), undefined, pattern);
+    for (const pattern of prefixes) assert.equal(keptSlashesPattern(pattern), undefined, pattern);
   });
 });

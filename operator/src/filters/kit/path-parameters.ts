@@ -22,7 +22,7 @@ export const anyParameters = `[^?]*(?:;|//|${escapedSlash}).*`;
  * as a backend reads it. Otherwise returns undefined. `ignoringParameters` cannot cover this case: RE2 has no way to
  * say that `[^/]+` does not match `%2F`.
  */
-export function disguisingSlashes(pattern: string): string | undefined {
+export function keptSlashesPattern(pattern: string): string | undefined {
   const head = pattern.replace(/(?<!\\)(?:\.\*|\(\.\*\)|\.\*\)\?)+\$?$/, "");
   // Optional segments, as in `(/v1)?/api`, leave no empty one behind.
   const tokens = regexTokens(head.replaceAll(/(?<!\\|\/)\((?:\?:)?((?:\/[\w-]+)+)\)\?/g, "$1"));
@@ -91,7 +91,7 @@ function convertClass(token: string): string {
 export type MatchInit = Init<typeof RouteMatchSchema>;
 
 /** Narrows `match` to requests whose path and query match the pattern. */
-export function whosePath(match: MatchInit, regex: string, { invertMatch = false } = {}): MatchInit {
+export function withPathRegex(match: MatchInit, regex: string, { invertMatch = false } = {}): MatchInit {
   return { ...match, headers: [...(match.headers ?? []), { ...headerByRegex(":path", regex), invertMatch }] };
 }
 

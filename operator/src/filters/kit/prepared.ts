@@ -9,7 +9,7 @@ export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads
 export type AuthScheme = { readonly header: string; readonly scheme: string };
 
 /** A filter's own configuration, and what the filters around it must do for it. */
-export type Prepared = {
+export type PreparedFilter = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
   /** Filters that never wait and run before this one, in a step of their own. */

@@ -17,7 +17,7 @@ export const providerCalls = "gatewright-providers";
 export const viaProviderCalls = (cluster: string): string => `${providerCalls}|${cluster}`;
 
 /**
- * Where Envoy asks for a key that it does not know. The internal listener caches the answer, so the filter need not
+ * Where Envoy asks for a key that it does not know. The internal listener caches the response, so the filter need not
  * keep it for long.
  */
 export const newKeysOf = ({ id, fallback }: KeySource): Init<typeof RemoteJwksSchema> => ({

@@ -70,7 +70,7 @@ const unusableKey = {
 };
 
 /** A placeholder for a provider that has not been fetched. No token is valid with its keys. */
-export const standInProvider = ({ issuer, hasTenants }: ProviderRef): Provider => ({
+export const placeholderProvider = ({ issuer, hasTenants }: ProviderRef): Provider => ({
   ...(hasTenants && { issuerOfTenants: `${issuer}/${tenantPlaceholder}` }),
   keys: JSON.stringify({ keys: [unusableKey] }),
   authorizationEndpoint: `${issuer}/authorize`,

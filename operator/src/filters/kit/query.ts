@@ -9,7 +9,7 @@ import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { type FilterReplay, splitPair, splitPath, unknownValue } from "../../core/replay/index.ts";
 import { formatFilterState } from "./filter-state.ts";
 import type { NamedFilter } from "./filter.ts";
-import type { Prepared } from "./prepared.ts";
+import type { PreparedFilter } from "./prepared.ts";
 import { buildScript, contextOf, luaFiles } from "./script.ts";
 
 /**
@@ -17,8 +17,11 @@ import { buildScript, contextOf, luaFiles } from "./script.ts";
  */
 export const preservingQuery = (
   name: string,
-  { typedConfig, hiddenParameters = [], queryMutations = [] }: Prepared,
-): readonly NamedFilter[] => [...hiding({ name, typedConfig }, hiddenParameters), ...mutating(queryMutations)];
+  { typedConfig, hiddenParameters = [], queryMutations = [] }: PreparedFilter,
+): readonly NamedFilter[] => [
+  ...removingParameters({ name, typedConfig }, hiddenParameters),
+  ...mutatingQuery(queryMutations),
+];
 
 const stateKey = (index: number): string => `gatewright.query.${index}`;
 
@@ -26,7 +29,7 @@ const stateKey = (index: number): string => `gatewright.query.${index}`;
  * Wraps a filter that removes these query parameters. Envoy's removal garbles the other parameters. So if the filter
  * has changed the path, a script restores the original path and removes just these parameters.
  */
-function hiding(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
+function removingParameters(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
   if (names.length === 0) return [filter];
   const edits = [...new Set(names)].map((name) => ({ name, removes: true }));
   return [
@@ -47,7 +50,7 @@ const actions: Readonly<Record<number, JsonObject>> = {
  * The filters that apply changes to the query. The values are format strings, so Envoy first evaluates them into filter
  * state, where the script reads them.
  */
-function mutating(mutations: readonly KeyValueMutation[]): readonly NamedFilter[] {
+function mutatingQuery(mutations: readonly KeyValueMutation[]): readonly NamedFilter[] {
   if (mutations.length === 0) return [];
   const values = mutations.flatMap(({ append }, index) =>
     append

@@ -1,5 +1,5 @@
 import type * as api from "@gatewright/crd-types/config/v1";
-import { isFraming, parseDurationMs } from "../../core/lib/index.ts";
+import { isFramingHeader, parseDurationMs } from "../../core/lib/index.ts";
 import type { FormProblem } from "./typed-form.ts";
 
 /** A request that a filter sends to a server. Its texts may have variables such as `{host}`. */
@@ -12,11 +12,11 @@ export type ServerCall = {
   readonly timeoutMs: number;
 };
 
-type Call = api.ForwardAuth | api.ErrorPages;
+type CallSpec = api.ForwardAuth | api.ErrorPages;
 
 export const requestVariables = ["{method}", "{scheme}", "{host}", "{path}", "{url}"];
 
-export const callOf = ({ path = "/", host, setHeaders = [], timeout = "5s" }: Call): ServerCall => ({
+export const serverCallOf = ({ path = "/", host, setHeaders = [], timeout = "5s" }: CallSpec): ServerCall => ({
   path,
   ...(host !== undefined && { host }),
   headers: Object.fromEntries(setHeaders.map(({ name, value }) => [name.toLowerCase(), value])),
@@ -28,8 +28,8 @@ const maxTimeoutMs = 3_600_000;
 export const timeoutProblems = (timeoutMs: number): readonly FormProblem[] =>
   timeoutMs > 0 && timeoutMs <= maxTimeoutMs ? [] : [{ field: "timeout", message: "must be from 1ms to 1h" }];
 
-export function callProblems(call: Call, ownVariables: readonly string[]): readonly FormProblem[] {
-  const { path, timeoutMs } = callOf(call);
+export function callProblems(call: CallSpec, ownVariables: readonly string[]): readonly FormProblem[] {
+  const { path, timeoutMs } = serverCallOf(call);
   const variables = [...requestVariables, ...ownVariables];
   // Variables from the request are allowed only in the query. Otherwise a client could steer the call to a public page
   // of the server, whose 2xx would allow the request.
@@ -46,7 +46,7 @@ export function callProblems(call: Call, ownVariables: readonly string[]): reado
 }
 
 export const nameProblems = (name: string, field: string): readonly FormProblem[] =>
-  isFraming(name.toLowerCase()) || /^(host$|expect$|x-envoy-)/i.test(name)
+  isFramingHeader(name.toLowerCase()) || /^(host$|expect$|x-envoy-)/i.test(name)
     ? [{ field, message: `the header ${name} cannot be set` }]
     : [];
 

@@ -1,17 +1,17 @@
 /**
- * What a filter can get only at some places in the order:
+ * What a filter can get only at some positions in the order:
  * - `identity`: any authentication filter has run. `claims` and `client`: an authentication filter that provides them
  *   has run.
  * - `wholeBody`: no filter has paused the request, so no part of the body has been missed.
  * - `finalRequest`: all other filters have run, so the request is the one that the backend will get.
  */
-export type Need = "identity" | "claims" | "client" | "wholeBody" | "finalRequest";
+export type OrderNeed = "identity" | "claims" | "client" | "wholeBody" | "finalRequest";
 
 /**
  * The properties of a filter that decide how translation and the filter chain treat it. Neither looks at a filter's
  * name.
  */
-export type Traits = {
+export type FilterTraits = {
   /** The filter never pauses a request or a response: it forwards or responds at once. */
   readonly isInstant?: true;
   /**
@@ -40,7 +40,7 @@ export type Traits = {
    * headers with the client's country and network.
    */
   readonly provides?: "claims" | "client" | "country";
-  readonly needs?: readonly Need[];
+  readonly needs?: readonly OrderNeed[];
   /** The filter distinguishes clients by their address or country alone, so it can run before authentication. */
   readonly isByAddress?: true;
   /** The request headers by whose values a guard decides or counts, each as `normalName` spells it. */
@@ -104,33 +104,35 @@ export type Traits = {
 };
 
 /** Whether the filter lets only some clients through. A body limit keeps no client out. */
-export const restrictsAccess = ({ isGuard, limitsBody }: Traits): boolean => isGuard === true && limitsBody !== true;
+export const restrictsAccess = ({ isGuard, limitsBody }: FilterTraits): boolean =>
+  isGuard === true && limitsBody !== true;
 
 /** Whether the filter decides who gets through, and not only how often. */
-export const choosesClients = (traits: Traits): boolean => restrictsAccess(traits) && traits.limit === undefined;
+export const choosesClients = (traits: FilterTraits): boolean => restrictsAccess(traits) && traits.limit === undefined;
 
-export const needs = (traits: Traits, need: Need): boolean => traits.needs?.includes(need) === true;
+export const needs = (traits: FilterTraits, need: OrderNeed): boolean => traits.needs?.includes(need) === true;
 
 /** Whether backends trust the headers that the filter sets. Other filters may not change these headers. */
-export const vouchesForHeaders = ({ authenticates, provides }: Traits): boolean =>
+export const vouchesForHeaders = ({ authenticates, provides }: FilterTraits): boolean =>
   (authenticates ?? provides) !== undefined;
 
 /** Whether the filter lets a request pass, or refuses it, by the claims of its token. */
-export const decidesByClaims = (traits: Traits): boolean => traits.limit === undefined && needs(traits, "claims");
+export const decidesByClaims = (traits: FilterTraits): boolean => traits.limit === undefined && needs(traits, "claims");
 
 /** Whether the filter is a limit with a counter for each authenticated client. */
-export const countsByIdentity = (traits: Traits): boolean => traits.limit !== undefined && traits.needs !== undefined;
+export const countsByIdentity = (traits: FilterTraits): boolean =>
+  traits.limit !== undefined && traits.needs !== undefined;
 
 /**
  * Whether the filter is an enforced rate limit that can run before authentication. A limit that counts by identity
  * cannot.
  */
-export const isRateLimit = (traits: Traits): boolean =>
+export const isRateLimit = (traits: FilterTraits): boolean =>
   traits.limit !== undefined && traits.isGuard === true && !countsByIdentity(traits);
 
 /**
  * Whether the filter selects the route again based on what it has learned about a request. It cannot be attached to a
  * single backend: the request could go to another one, without passing that backend's filters.
  */
-export const needsOwnRoute = ({ reselectsRoute, changesMessages }: Traits): boolean =>
+export const needsOwnRoute = ({ reselectsRoute, changesMessages }: FilterTraits): boolean =>
   reselectsRoute === true && changesMessages !== true;

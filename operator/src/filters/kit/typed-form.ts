@@ -68,7 +68,7 @@ export type TypedForm<
    * Maps paths in Envoy's configuration to the user's fields; the longest prefix wins. `[]` matches any index or key. Other paths map to
    * the whole form.
    */
-  readonly places?: Readonly<Record<string, string>>;
+  readonly fieldMap?: Readonly<Record<string, string>>;
   /**
    * For a list of the form that becomes a map in Envoy's configuration: the names of its entries, in the author's
    * order. They turn a key of the map back into an index.
@@ -85,7 +85,7 @@ const step = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
 function authorsPath(
   path: string,
   field: string,
-  places: Readonly<Record<string, string>> = {},
+  fieldMap: Readonly<Record<string, string>> = {},
   names?: readonly string[],
 ): string {
   const indices: string[] = [];
@@ -96,10 +96,10 @@ function authorsPath(
     const [text, name, index] = match;
     if (index !== undefined) indices.push(index.startsWith('"') ? indexOf(index, names) : index);
     pattern += name === undefined ? "[]" : `${pattern === "" ? "" : "."}${name}`;
-    const place = places[pattern];
-    if (place !== undefined) {
+    const userField = fieldMap[pattern];
+    if (userField !== undefined) {
       let next = 0;
-      found = `${field}.${place.replaceAll("[]", () => `[${indices[next++] ?? ""}]`)}`;
+      found = `${field}.${userField.replaceAll("[]", () => `[${indices[next++] ?? ""}]`)}`;
     }
     rest = rest.slice(text.length);
   }
@@ -127,7 +127,7 @@ export type StatedForm = {
 };
 
 /** A `TypedForm` of any field. */
-export type Form = {
+export type AnyTypedForm = {
   readonly field: string;
   readonly read: (filter: string, spec: HTTPFilterSpec) => StatedForm | undefined;
 };
@@ -139,9 +139,9 @@ export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
   warnings,
   servers,
   consumes,
-  places,
+  fieldMap,
   names,
-}: TypedForm<Field, Config>): Form => ({
+}: TypedForm<Field, Config>): AnyTypedForm => ({
   field,
   read: (filter, { [field]: spec }) =>
     spec === undefined || spec === null
@@ -154,6 +154,6 @@ export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
           servers: servers?.(spec) ?? [],
           consumes: consumes?.(spec),
           specOf: (values) => ({ filter, typedConfig: config(spec, values) }),
-          authorsPath: (path) => authorsPath(path, field, places, names?.(spec)),
+          authorsPath: (path) => authorsPath(path, field, fieldMap, names?.(spec)),
         },
 });

@@ -5,20 +5,21 @@ import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { isFields } from "../../core/lib/index.ts";
 import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
 
-type Fields = { readonly [key: string]: unknown };
+type StructFields = { readonly [key: string]: unknown };
 
 const wrappers: readonly unknown[] = ["udpa.type.v1", "xds.type.v3"].map(
   (api) => `type.googleapis.com/${api}.TypedStruct`,
 );
 
-export const isTypedStruct = (json: unknown): json is Fields => isFields(json) && wrappers.includes(json["@type"]);
+export const isTypedStruct = (json: unknown): json is StructFields =>
+  isFields(json) && wrappers.includes(json["@type"]);
 
 /** The key under which a TypedStruct names its type. */
-export const typeKeyOf = (struct: Fields): string =>
+export const typeKeyOf = (struct: StructFields): string =>
   "typeUrl" in struct && !("type_url" in struct) ? "typeUrl" : "type_url";
 
 /** The message in a TypedStruct, with its `@type`. Any other value stays as it is. */
-export function unwrapped<T>(json: T): T | Fields {
+export function unwrapped<T>(json: T): T | StructFields {
   if (!isTypedStruct(json)) return json;
   const { value } = json;
   return { ...(isFields(value) && value), "@type": json[typeKeyOf(json)] };

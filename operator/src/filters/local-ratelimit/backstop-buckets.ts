@@ -1,7 +1,7 @@
 // The fixed buckets of backstops, and which limits they reproduce: docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationMs } from "@bufbuild/protobuf/wkt";
 import type { LocalRateLimit } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
-import type { Counting } from "./counting.ts";
+import type { LimitCounting } from "./counting.ts";
 import { endless } from "./form.ts";
 
 export const backstopBuckets = {
@@ -22,10 +22,10 @@ export const backstopBuckets = {
 };
 
 /** The seconds in which a limit's own bucket fills. */
-export const fillTimeOf = ({ burst, perSecond }: Counting): number => Number((burst / perSecond).toPrecision(12));
+export const fillTimeOf = ({ burst, perSecond }: LimitCounting): number => Number((burst / perSecond).toPrecision(12));
 
 /** The fill times of the buckets in which a backstop counts a limit: its own, or else the two next to it. */
-export function fillTimesNear(counting: Counting): readonly number[] {
+export function fillTimesNear(counting: LimitCounting): readonly number[] {
   const [{ fillTimes }, own] = [backstopBuckets, fillTimeOf(counting)];
   const near = [fillTimes.findLast((time) => time <= own), fillTimes.find((time) => time >= own)];
   return [...new Set(near)].filter((time) => time !== undefined);
@@ -35,7 +35,7 @@ export function fillTimesNear(counting: Counting): readonly number[] {
 const maxRoundedBurst = 100_000;
 
 /** What a backstop cannot reproduce of a limit, as a clause for a message. Undefined if it can take the limit's place. */
-export function differenceFromBackstop(counting: Counting | undefined): string | undefined {
+export function differenceFromBackstop(counting: LimitCounting | undefined): string | undefined {
   if (counting === undefined || hasExtras(counting.config)) return "it is not a plain localRateLimit";
   const { fillTimes, capacity } = backstopBuckets;
   if (!fillTimes.includes(fillTimeOf(counting)))
@@ -45,7 +45,7 @@ export function differenceFromBackstop(counting: Counting | undefined): string |
     : undefined;
 }
 
-/** Whether an opaque limit reports its tokens in headers, or counts in more than the bucket of `Counting`. */
+/** Whether an opaque limit reports its tokens in headers, or counts in more than the bucket of `LimitCounting`. */
 function hasExtras({ enableXRatelimitHeaders, rateLimits, descriptors, tokenBucket }: LocalRateLimit): boolean {
   const isEndless =
     tokenBucket?.fillInterval !== undefined &&

@@ -5,14 +5,14 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { backstopBuckets } from "./backstop-buckets.ts";
-import { type Counting, digestOf } from "./counting.ts";
+import { digestOf, type LimitCounting } from "./counting.ts";
 import { anyClient, endless } from "./form.ts";
 import { countingIn } from "./index.ts";
 
-type Keys = Pick<Init<typeof LocalRateLimitSchema>, "rateLimits" | "descriptors">;
+type LimitDescriptors = Pick<Init<typeof LocalRateLimitSchema>, "rateLimits" | "descriptors">;
 
 /** With these prefix lengths, the mapped IPv4 addresses and those behind NAT64 each fill a reserved network. */
 const prefixLengths = { least: 32, most: 80 };
@@ -22,7 +22,10 @@ const prefixLengths = { least: 32, most: 80 };
  * mapped to IPv6 or behind NAT64. So their two networks have no limit, and each address in them has its own. Matching
  * address ranges would be simpler, but Envoy warns that its API for them is work in progress.
  */
-function byNetwork({ rateLimits: [only, ...more], descriptors: [descriptor] }: LocalRateLimit): Keys | undefined {
+function byNetwork({
+  rateLimits: [only, ...more],
+  descriptors: [descriptor],
+}: LocalRateLimit): LimitDescriptors | undefined {
   const [last, others] = [only?.actions.at(-1)?.actionSpecifier, only?.actions.slice(0, -1) ?? []];
   const bits = Number(/^network=(\d+)$/.exec((last && digestOf(last)) ?? "")?.[1]);
   const onlyExempt = others.every(
@@ -49,7 +52,7 @@ function byNetwork({ rateLimits: [only, ...more], descriptors: [descriptor] }: L
   };
 }
 
-const formsOf = remembering(({ config, mode, keys }: Counting): readonly Any[] => {
+const formsOf = memoize(({ config, mode, keys }: LimitCounting): readonly Any[] => {
   const needsScript = config.rateLimits.some(({ actions }) => actions.some((each) => digestOf(each.actionSpecifier)));
   const ownKeys = needsScript ? byNetwork(config) : {};
   if (ownKeys === undefined || mode !== "enforce" || config.enableXRatelimitHeaders) return [];

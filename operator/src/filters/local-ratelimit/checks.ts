@@ -5,7 +5,7 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { RateLimitSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { checkEach, descriptorChecks, type MessageCheck, ofRoutePatch, type Report } from "../kit/index.ts";
+import { checkEach, descriptorChecks, type MessageCheck, ofRoutePatch, type ReportField } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const rateLimitChecks: readonly MessageCheck[] = [
@@ -21,7 +21,7 @@ export const rateLimitChecks: readonly MessageCheck[] = [
 
 const always = "{defaultValue: {numerator: 100}}";
 
-function checkRateLimit(config: LocalRateLimit, report: Report): void {
+function checkRateLimit(config: LocalRateLimit, report: ReportField): void {
   const { tokenBucket, filterEnabled, descriptors, rateLimits } = config;
   if (tokenBucket === undefined) report(["token_bucket"], `is missing${ofRoutePatch}`, "MissingField");
   else checkInterval(tokenBucket, ["token_bucket"], report);
@@ -51,7 +51,7 @@ function checkRateLimit(config: LocalRateLimit, report: Report): void {
 
 const minIntervalMs = 50;
 
-function checkInterval({ fillInterval }: TokenBucket, at: readonly (string | number)[], report: Report): void {
+function checkInterval({ fillInterval }: TokenBucket, at: readonly (string | number)[], report: ReportField): void {
   if (fillInterval !== undefined && durationMs(fillInterval) < minIntervalMs)
     report([...at, "fill_interval"], `must be at least ${minIntervalMs / 1000}s`);
 }

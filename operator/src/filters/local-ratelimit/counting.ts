@@ -11,7 +11,7 @@ import { digestNamespace, type NamedFilter } from "../kit/index.ts";
 import { anyClient, clientAddress, maxClients, statPrefix } from "./form.ts";
 
 /** How a local rate limit counts, so that another filter can count in the same way. */
-export type Counting = {
+export type LimitCounting = {
   readonly config: LocalRateLimit;
   readonly mode: "enforce" | "audit";
   readonly burst: number;
@@ -32,7 +32,7 @@ export type Counting = {
  * Reads how a limit counts. Defined for each `localRateLimit`, and for opaque limits that a `localRateLimit` could
  * express.
  */
-export function countingOf({ typedConfig }: NamedFilter): Counting | undefined {
+export function countingOf({ typedConfig }: NamedFilter): LimitCounting | undefined {
   const bytes = typedConfig?.value;
   if (bytes === undefined) return undefined;
   if (!countings.has(bytes)) countings.set(bytes, readCounting(typedConfig));
@@ -40,13 +40,13 @@ export function countingOf({ typedConfig }: NamedFilter): Counting | undefined {
 }
 
 /** All uses of a limit share its bytes, and each host asks several times. */
-const countings = new WeakMap<Uint8Array, Counting | undefined>();
+const countings = new WeakMap<Uint8Array, LimitCounting | undefined>();
 
-function readCounting(typedConfig: NamedFilter["typedConfig"]): Counting | undefined {
+function readCounting(typedConfig: NamedFilter["typedConfig"]): LimitCounting | undefined {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   const mode = config && modeOf(config);
   if (config === undefined || mode === undefined || config.localRateLimitPerDownstreamConnection) return undefined;
-  const keys = keysOf(config);
+  const keys = limitKeysOf(config);
   const bucket = (config.descriptors[0] ?? config).tokenBucket;
   if (keys === undefined || bucket?.fillInterval === undefined || bucket.maxTokens === 0) return undefined;
   return {
@@ -61,7 +61,7 @@ function readCounting(typedConfig: NamedFilter["typedConfig"]): Counting | undef
   };
 }
 
-function modeOf(config: LocalRateLimit): Counting["mode"] | undefined {
+function modeOf(config: LocalRateLimit): LimitCounting["mode"] | undefined {
   if (!isAlways(config.filterEnabled)) return undefined;
   if (isAlways(config.filterEnforced)) return "enforce";
   const onlyCounts = !config.filterEnforced?.defaultValue?.numerator && !config.requestHeadersToAddWhenNotEnforced[0];
@@ -71,20 +71,23 @@ function modeOf(config: LocalRateLimit): Counting["mode"] | undefined {
 const isAlways = (share: RuntimeFractionalPercent | undefined): boolean =>
   share?.defaultValue !== undefined && share.defaultValue.numerator >= 100 ** (share.defaultValue.denominator + 1);
 
-type Key = { name: string; format: string; isChosen?: boolean; exempt?: readonly CidrRange[] };
+type LimitKey = { name: string; format: string; isChosen?: boolean; exempt?: readonly CidrRange[] };
 
 /**
  * The keys by which a limit counts. Undefined unless every combination of their values gets the same kind of bucket.
  */
-function keysOf({ descriptors: [descriptor, ...more], rateLimits }: LocalRateLimit): readonly Key[] | undefined {
+function limitKeysOf({
+  descriptors: [descriptor, ...more],
+  rateLimits,
+}: LocalRateLimit): readonly LimitKey[] | undefined {
   if (descriptor === undefined) return [];
   if (more.length > 0 || descriptor.shadowMode || rateLimits.length > 1 || rateLimits[0]?.hitsAddend) return undefined;
-  const keys = rateLimits.flatMap(({ actions }) => actions.map(keyOf));
+  const keys = rateLimits.flatMap(({ actions }) => actions.map(limitKeyOf));
   const isMatch = descriptor.entries.every(({ key, value }, index) => key === keys[index]?.name && value === "");
   return isMatch && keys.length === descriptor.entries.length ? keys.flatMap((key) => key ?? []) : undefined;
 }
 
-function keyOf({ actionSpecifier: action }: RateLimit_Action): Key | undefined {
+function limitKeyOf({ actionSpecifier: action }: RateLimit_Action): LimitKey | undefined {
   if (action.case === "remoteAddress") return { name: "remote_address", format: clientAddress };
   if (action.case === "remoteAddressMatch") {
     const { descriptorKey: name, descriptorValue: format, addressMatcher: matcher } = action.value;

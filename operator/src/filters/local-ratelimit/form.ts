@@ -41,7 +41,7 @@ export const form: TypedForm<"localRateLimit"> = {
       rateLimitedAsResourceExhausted: (status ?? 429) === 429,
     };
   },
-  places: {
+  fieldMap: {
     "tokenBucket.maxTokens": "burst",
     "tokenBucket.tokensPerFill": "requests",
     "tokenBucket.fillInterval": "per",
@@ -60,18 +60,18 @@ export const maxClients = 10_000;
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */
 export const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
 
-type Entry = { readonly key: string; readonly action: object };
+type ClientEntry = { readonly key: string; readonly action: object };
 
 /** The constant value of a descriptor entry whose only job is to exclude the exempt clients. */
 export const anyClient = "any";
 
-function clientEntries({ exempt = [], ...prefix }: PerClientLimit): readonly Entry[] {
+function clientEntries({ exempt = [], ...prefix }: PerClientLimit): readonly ClientEntry[] {
   if (!isByNetwork(prefix)) return [addressEntry(exempt, clientAddress)];
   const ofNetwork = keyEntries({ clientAddress: true, ...prefix });
   return exempt.length === 0 ? ofNetwork : [addressEntry(exempt, anyClient), ...ofNetwork];
 }
 
-function addressEntry(exempt: readonly string[], descriptorValue: string): Entry {
+function addressEntry(exempt: readonly string[], descriptorValue: string): ClientEntry {
   const key = "remote_address";
   const ranges = withMappedRanges(parseRanges(exempt)).map(cidrOf);
   const remoteAddressMatch = {
@@ -82,7 +82,7 @@ function addressEntry(exempt: readonly string[], descriptorValue: string): Entry
   return { key, action: ranges.length === 0 ? { remoteAddress: {} } : { remoteAddressMatch } };
 }
 
-function bucketsOfClients(tokenBucket: object, entries: readonly Entry[]): object {
+function bucketsOfClients(tokenBucket: object, entries: readonly ClientEntry[]): object {
   return {
     tokenBucket: endless,
     alwaysConsumeDefaultTokenBucket: false,

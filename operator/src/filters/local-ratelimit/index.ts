@@ -7,24 +7,24 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
-import { mayAnswer, unpack } from "../../core/replay/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { mayRespond, unpack } from "../../core/replay/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import {
   buildDigest,
   envoyFilter,
+  type FilterTraits,
   identityTraits,
-  isOf,
+  isFilterOf,
   keyPartOf,
   keyTraits,
   mergeLimitHeaders,
-  type Traits,
 } from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";
-import { type Counting, countingOf, digestOf } from "./counting.ts";
+import { countingOf, digestOf, type LimitCounting } from "./counting.ts";
 import { form } from "./form.ts";
 
 export { backstopBuckets, differenceFromBackstop, fillTimeOf, fillTimesNear } from "./backstop-buckets.ts";
-export { type Counting, countingOf } from "./counting.ts";
+export { countingOf, type LimitCounting } from "./counting.ts";
 
 const traits = { keepsPath: true, limit: "local", isGuard: true } as const;
 
@@ -32,7 +32,7 @@ const traits = { keepsPath: true, limit: "local", isGuard: true } as const;
 const digestsOf = ({ rateLimits }: LocalRateLimit): readonly string[] =>
   rateLimits.flatMap(({ actions }) => actions).flatMap(({ actionSpecifier }) => digestOf(actionSpecifier) ?? []);
 
-const traitsFor = remembering((typedConfig: ExtensionConfig): Traits => {
+const traitsFor = memoize((typedConfig: ExtensionConfig): FilterTraits => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   if (config === undefined) return traits;
   const parts = config.rateLimits.flatMap(({ actions }) => actions).flatMap(keyPartOf);
@@ -66,21 +66,21 @@ export const localRatelimit = envoyFilter({
   prepare: (config) => (helpersOf(config).length > 0 ? { before: helpersOf(config) } : {}),
   checks: rateLimitChecks,
   form,
-  replay: (config) => mayAnswer(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),
+  replay: (config) => mayRespond(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),
 });
 
 /** How the filter counts, if it is a local limit that has a backstop. */
-export const countingIn = (filter: RequestFilter): Counting | undefined =>
-  isOf(localRatelimit, filter) ? countingOf({ name: "", typedConfig: filter.config }) : undefined;
+export const countingIn = (filter: RequestFilter): LimitCounting | undefined =>
+  isFilterOf(localRatelimit, filter) ? countingOf({ name: "", typedConfig: filter.config }) : undefined;
 
 /**
  * How many clients the filter remembers, if it is a local limit. Envoy has a table for each descriptor in which an
  * entry has no value. `rawClients` are those among them whose key is a part of the request, of any length.
  */
 export const clientsIn = (filter: RequestFilter): { readonly clients: number; readonly rawClients: number } =>
-  isOf(localRatelimit, filter) ? clientsOf(filter.config) : { clients: 0, rawClients: 0 };
+  isFilterOf(localRatelimit, filter) ? clientsOf(filter.config) : { clients: 0, rawClients: 0 };
 
-const clientsOf = remembering((typedConfig: ExtensionConfig) => {
+const clientsOf = memoize((typedConfig: ExtensionConfig) => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   // 20 is Envoy's default.
   const { descriptors = [], rateLimits = [], maxDynamicDescriptors = 20 } = config ?? {};
@@ -111,7 +111,7 @@ const defaultKeys: Readonly<Record<string, string>> = {
  * protected by a backstop (a second limit that survives edits), but no backstop can reproduce how this one counts.
  */
 export function isRefilledByEdits(filter: RequestFilter): boolean {
-  if (!isOf(localRatelimit, filter)) return false;
+  if (!isFilterOf(localRatelimit, filter)) return false;
   const config = anyUnpack(create(AnySchema, filter.config), LocalRateLimitSchema);
   // An edit does not refill a limit per connection: its bucket lasts as long as the connection.
   return config?.localRateLimitPerDownstreamConnection === false && !countingIn(filter);

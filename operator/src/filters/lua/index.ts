@@ -4,9 +4,9 @@
 // size nor depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { configText, type OwnLimits, scriptNameOf, sizeProblem } from "../../core/ir/index.ts";
+import { configSizeProblem, configText, type OwnLimits, scriptNameOf } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { bufferSizeProblem, bytesOfSize, type Filter, fixedHeadersOf, typedForm } from "../kit/index.ts";
+import { bufferSizeProblem, bytesOfSize, type FilterDefinition, fixedHeadersOf, typedForm } from "../kit/index.ts";
 import { type ClassLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts";
 import { sandboxed } from "./sandbox.ts";
 import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
@@ -28,7 +28,7 @@ const traits = {
 /**
  * Runs a user's Lua script, under the same restrictions as an external processor.
  */
-export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
+export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
   name: "lua",
   refusals: /^lua_response$/,
   traits,
@@ -43,7 +43,7 @@ export const lua: Filter<LimitedScript, ClassLimits | undefined> = {
       const script = parseScript(inlineCode);
       return script.kind === "invalid"
         ? { field, message: script.message }
-        : (sizeProblem(inlineCode, field) ?? bufferSizeProblem(bufferSize));
+        : (configSizeProblem(inlineCode, field) ?? bufferSizeProblem(bufferSize));
     },
     warnings: (spec) => {
       const script = parseScript(spec.inlineCode);

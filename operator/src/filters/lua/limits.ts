@@ -1,12 +1,12 @@
 import { hash } from "node:crypto";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { defaultScriptLimits, type OwnLimits, type ScriptLimits } from "../../core/ir/index.ts";
-import { bytesOfSize, type ClassSettings } from "../kit/index.ts";
+import { bytesOfSize, type FilterClassSettings } from "../kit/index.ts";
 
 export type ClassLimits = ScriptLimits & { readonly exemptNamespaces?: readonly string[] };
 
 /** The limits that a class sets for scripts. Undefined if it sets none. */
-export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): ClassSettings<ClassLimits | undefined> {
+export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): FilterClassSettings<ClassLimits | undefined> {
   const stated = trafficExtensions?.luaLimits;
   if (stated === undefined) return { settings: undefined, problems: [] };
   const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = stated;

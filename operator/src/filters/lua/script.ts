@@ -3,18 +3,18 @@ import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from ".
 import { messageOf } from "../../core/lib/index.ts";
 import { type FixedHeaders, normalName } from "../kit/index.ts";
 
-export type Script =
+export type ParsedScript =
   { readonly kind: "parsed"; readonly nodes: readonly Node[] } | { readonly kind: "invalid"; readonly message: string };
 
 /** A script is invalid if Envoy cannot load it, as far as its text shows. */
-export function parseScript(source: string): Script {
+export function parseScript(source: string): ParsedScript {
   const script = parse(source);
   // The parser reads `load[[…]]()` as two statements if the text has several lines, but not `load[[…]]._()`.
   const isAmbiguous = script.kind === "invalid" && script.message.includes("ambiguous syntax");
   return isAmbiguous ? parse(source.replaceAll(/(?<=\]=*\])(?=[ \t]*\()/g, "._")) : script;
 }
 
-function parse(source: string): Script {
+function parse(source: string): ParsedScript {
   const nodes: Node[] = [];
   try {
     // Non-ASCII characters become `_`, because LuaJIT treats them as letters and the parser does not.
@@ -28,8 +28,9 @@ function parse(source: string): Script {
     const message = loadFailure(chunk, nodes);
     return message === undefined ? { kind: "parsed", nodes } : { kind: "invalid", message };
   } catch (error) {
-    const place = error instanceof SyntaxError ? messageOf(error).replace(/^\[(\d+):\d+\]/, "line $1:") : "the script";
-    return { kind: "invalid", message: `syntax error in ${place}` };
+    const position =
+      error instanceof SyntaxError ? messageOf(error).replace(/^\[(\d+):\d+\]/, "line $1:") : "the script";
+    return { kind: "invalid", message: `syntax error in ${position}` };
   }
 }
 
@@ -47,7 +48,7 @@ function loadFailure({ body }: Chunk, nodes: readonly Node[]): string | undefine
   const end = body.findIndex(({ type }) => !/^(?:(?:Local|Assignment|Call)Statement|FunctionDeclaration)$/.test(type));
   for (const statement of end === -1 ? body : body.slice(0, end))
     for (const node of evaluatedIn(statement)) {
-      const lack = lackOf(node, defined);
+      const lack = missingFeatureOf(node, defined);
       if (lack !== undefined) return `line ${node.loc?.start.line}: ${lack}, so Envoy cannot load the script`;
     }
   return undefined;
@@ -65,7 +66,7 @@ function evaluatedIn(node: Node): readonly Node[] {
 }
 
 /** Says what a call or a lookup needs that the sandbox lacks. */
-function lackOf(node: Node, defined: ReadonlySet<string>): string | undefined {
+function missingFeatureOf(node: Node, defined: ReadonlySet<string>): string | undefined {
   if (!("base" in node)) return undefined;
   const { base } = node;
   const name = globalOf(base);
@@ -86,10 +87,10 @@ const definedBy = (targets: readonly Node[]): ReadonlySet<string> =>
   new Set([...luaGlobals, ...targets.flatMap((target) => globalOf(target) ?? [])]);
 
 /** How a script is used. `refs` is the name of the field that lists its `clusters`. */
-type Use = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
+type ScriptUse = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
 
 /** What will fail or have no effect when the script runs, as far as its text shows. */
-export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard }: Use): readonly string[] {
+export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard }: ScriptUse): readonly string[] {
   const targets = nodes.flatMap(targetsOf);
   const defined = definedBy(targets);
   const textOf = createTextReader(nodes, targets);
@@ -144,12 +145,12 @@ export function fixedHeaderWarnings(nodes: readonly Node[], { names, prefixes }:
     const header = normalName(textOf(firstArgumentOf(node)) ?? "");
     const isFixed = names.includes(header) || prefixes.some((prefix) => header.startsWith(prefix));
     if (!isFixed || !(inHandler.has(node) || /^:(?!status)/.test(header))) return [];
-    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that reaches this line gets 500${waysOut.get(header) ?? ""}`;
+    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that reaches this line gets 500${alternatives.get(header) ?? ""}`;
   });
 }
 
 const rewriteHost = "; use the hostname of a URLRewrite filter";
-const waysOut = new Map(
+const alternatives = new Map(
   Object.entries({ ":path": "; set allowPathChange", ":authority": rewriteHost, host: rewriteHost }),
 );
 

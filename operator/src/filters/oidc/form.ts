@@ -10,7 +10,7 @@ import {
   type ValueReader,
 } from "../kit/index.ts";
 
-export type Login = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cookieDomain"> & {
+export type OidcLogin = Pick<OIDC, "issuer" | "callbackPath" | "logoutPath" | "cookieDomain"> & {
   readonly clientId: string;
   /** The accepted values of the claim `iss`. */
   readonly tokenIssuers: readonly string[];
@@ -121,7 +121,7 @@ export const form = typedForm({
   field: "oidc",
   problem: (oidc) => problemsOf(oidc)[0],
   servers: ({ backendRef }) => (backendRef ? [{ field: "backendRef", ref: backendRef }] : []),
-  config: (oidc, values): Login => {
+  config: (oidc, values): OidcLogin => {
     const { issuer, callbackPath, logoutPath, cookieDomain, caFrom, scopes = ["email", "profile"] } = oidc;
     const { clientSecretFrom: from } = oidc;
     // The secret is trimmed, because `echo … | base64` ends it with a newline.

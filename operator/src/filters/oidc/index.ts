@@ -27,18 +27,18 @@ import { passes } from "../../core/replay/index.ts";
 import {
   buildScript,
   byRegex,
-  type Filter,
+  type FilterDefinition,
+  firstServerOf,
   luaFiles,
   type NamedFilter,
   normalizeSchemes,
   removeForgedHeaders,
-  serverOf,
   viaProviderCalls,
 } from "../kit/index.ts";
-import { form, idTokenHeader, type Login } from "./form.ts";
+import { form, idTokenHeader, type OidcLogin } from "./form.ts";
 import { replayLogin } from "./replay.ts";
 import { restoreCookies } from "./request.ts";
-import { cookiePrefixOf, formEncoded, keyOf, pathsOf, secretsOf } from "./session.ts";
+import { formEncoded, oidcCookiePrefix, oidcFilterKey, oidcPathsOf, oidcSecretsOf } from "./session.ts";
 import { buildVerifier } from "./verifier.ts";
 
 /** A format string for the scheme and host that the client has used. Only trusted proxies can set these headers. */
@@ -86,10 +86,10 @@ const lax = { sameSite: CookieConfig_SameSite.LAX };
  * removes it before it calls the provider. An Envoy without that listener passes the parameter on, which is harmless:
  * providers must ignore unknown parameters (RFC 6749, section 3.2).
  */
-function tokenEndpointOf(filter: RequestFilter<Login>) {
-  const { cluster } = serverOf(filter);
+function tokenEndpointOf(filter: RequestFilter<OidcLogin>) {
+  const { cluster } = firstServerOf(filter);
   const [url = ""] = filter.config.tokenEndpoint.split("#");
-  const settings = [keyOf(filter), cluster, ...(filter.config.triesBasicAuth ? ["basic"] : [])];
+  const settings = [oidcFilterKey(filter), cluster, ...(filter.config.triesBasicAuth ? ["basic"] : [])];
   return {
     uri: `${url}${url.includes("?") ? "&" : "?"}gatewright=${settings.map(formEncoded).join(",")}`,
     httpUpstreamType: { case: "cluster", value: viaProviderCalls(cluster) },
@@ -97,18 +97,18 @@ function tokenEndpointOf(filter: RequestFilter<Login>) {
   } as const;
 }
 
-function authTypeOf({ clientSecret, usesBasicAuth }: Login): OAuth2Config_AuthType {
+function authTypeOf({ clientSecret, usesBasicAuth }: OidcLogin): OAuth2Config_AuthType {
   // A public client uses this type, because with it Envoy sends only the client's ID, and needs no certificate.
   if (clientSecret === undefined) return OAuth2Config_AuthType.TLS_CLIENT_AUTH;
   return usesBasicAuth ? OAuth2Config_AuthType.BASIC_AUTH : OAuth2Config_AuthType.URL_ENCODED_BODY;
 }
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/oauth2_filter */
-function buildLogin(filter: RequestFilter<Login>): NamedFilter {
+function buildLogin(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { config } = filter;
-  const [callback, logout] = pathsOf(filter);
-  const { client, sessions } = secretsOf(filter);
-  const prefix = cookiePrefixOf(filter);
+  const [callback, logout] = oidcPathsOf(filter);
+  const { client, sessions } = oidcSecretsOf(filter);
+  const prefix = oidcCookiePrefix(filter);
   const typedConfig = packAny(OAuth2Schema, {
     config: {
       authorizationEndpoint: config.authorizationEndpoint,
@@ -172,14 +172,14 @@ const source = luaFiles(
 );
 
 /** Prepares requests for `oauth2`, and corrects its responses. Two scripts would cost each request more than one. */
-function buildLoginScript(filter: RequestFilter<Login>): NamedFilter {
+function buildLoginScript(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { cookieDomain, endSessionEndpoint } = filter.config;
-  const [callback, logout] = pathsOf(filter);
+  const [callback, logout] = oidcPathsOf(filter);
   // Reading the context would add 1.5 % to a request's cost, so the prefix is in the code. That is safe: it is a
   // digest, not user input.
-  const code = () => `local cookie_prefix = "${cookiePrefixOf(filter)}"\n${source()}`;
+  const code = () => `local cookie_prefix = "${oidcCookiePrefix(filter)}"\n${source()}`;
   return buildScript("login_answers", code, {
-    filter: keyOf(filter),
+    filter: oidcFilterKey(filter),
     domain: cookieDomain === undefined ? "" : `; Domain=${cookieDomain}`,
     callback: callback.path,
     logout: logout.path,
@@ -187,16 +187,16 @@ function buildLoginScript(filter: RequestFilter<Login>): NamedFilter {
   });
 }
 
-const claimHeadersOf = ({ claimsToHeaders }: Login) => claimsToHeaders.map(({ header }) => header.toLowerCase());
+const claimHeadersOf = ({ claimsToHeaders }: OidcLogin) => claimsToHeaders.map(({ header }) => header.toLowerCase());
 
-const identityHeadersOf = (login: Login): readonly string[] => [idTokenHeader, ...claimHeadersOf(login)];
+const identityHeadersOf = (login: OidcLogin): readonly string[] => [idTokenHeader, ...claimHeadersOf(login)];
 
-function removingClaimHeaders(login: Login) {
+function removingClaimHeaders(login: OidcLogin) {
   const before = removeForgedHeaders({ sets: claimHeadersOf(login), reads: [] });
   return before.length > 0 && { before };
 }
 
-export const oidc: Filter<Login> = {
+export const oidc: FilterDefinition<OidcLogin> = {
   name: "oidc",
   refusals: /^oauth\.(?!logged_in|sign_out|race_redirect)/,
   traits: { keepsPath: true, isGuard: true, authenticates: true, provides: "claims" },
@@ -210,15 +210,15 @@ export const oidc: Filter<Login> = {
     ],
     last: buildVerifier(filter),
   }),
-  secretsOf: (filter) => Object.values(secretsOf(filter)).flatMap((secret) => secret ?? []),
+  secretsOf: (filter) => Object.values(oidcSecretsOf(filter)).flatMap((secret) => secret ?? []),
   tokenClusterOf: (filter) => ({
-    name: viaProviderCalls(serverOf(filter).cluster),
-    provider: serverOf(filter).cluster,
+    name: viaProviderCalls(firstServerOf(filter).cluster),
+    provider: firstServerOf(filter).cluster,
   }),
-  cookiePrefixOf,
+  cookiePrefixOf: oidcCookiePrefix,
   // `Authorization` stays, since the webhooks on public paths have credentials of their own.
   identityHeadersOf,
-  pathsOf,
+  pathsOf: oidcPathsOf,
   urlOf: ({ tokenEndpoint, direct }) => direct && { ...direct, url: tokenEndpoint },
   headersOf: (login) => ({
     writes: [...identityHeadersOf(login), ...(login.forwardsAccessToken ? ["authorization"] : [])],

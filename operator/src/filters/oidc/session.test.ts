@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { Sensitive } from "../../core/lib/index.ts";
-import type { Filter } from "../kit/index.ts";
+import type { FilterDefinition } from "../kit/index.ts";
 import { oidc } from "./index.ts";
 
 describe("the sessions of a login", () => {
   it("keep the cookie names and the key of release 0.2.0", () => {
-    const login: Filter = oidc;
+    const login: FilterDefinition = oidc;
     const config = { issuer: "https://id.example.com", clientId: "a+b", rootKey: new Sensitive("root") };
     const filter = { filter: "oidc", config, origin: { kind: "HTTPFilter", namespace: "a", name: "sso" } } as const;
     assert.deepEqual(

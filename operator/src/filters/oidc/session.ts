@@ -2,20 +2,20 @@
 import { createHmac, hash } from "node:crypto";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
-import type { Login } from "./form.ts";
+import type { OidcLogin } from "./form.ts";
 
-type LoginFilter = RequestFilter<Login>;
+type LoginFilter = RequestFilter<OidcLogin>;
 
-export const keyOf = ({ origin }: LoginFilter): string => `${origin?.namespace}/${origin?.name}`;
+export const oidcFilterKey = ({ origin }: LoginFilter): string => `${origin?.namespace}/${origin?.name}`;
 
 /**
  * The values to which an OIDC filter's sessions are bound. If the provider, client or cookie domain changes, earlier
  * sessions become invalid.
  */
 const identityOf = (filter: LoginFilter): string =>
-  JSON.stringify([keyOf(filter), filter.config.issuer, filter.config.clientId, filter.config.cookieDomain]);
+  JSON.stringify([oidcFilterKey(filter), filter.config.issuer, filter.config.clientId, filter.config.cookieDomain]);
 
-export const cookiePrefixOf = (filter: LoginFilter): string =>
+export const oidcCookiePrefix = (filter: LoginFilter): string =>
   `oidc-${hash("sha256", identityOf(filter)).slice(0, 10)}-`;
 
 /**
@@ -28,9 +28,9 @@ export const formEncoded = (text: string): string => encodeURIComponent(text.toW
  * The SDS secrets of an OIDC filter. Their names change with the provider and client, so that during an edit no
  * provider gets the secret of another.
  */
-export function secretsOf(filter: LoginFilter) {
+export function oidcSecretsOf(filter: LoginFilter) {
   const { clientSecret, rootKey } = filter.config;
-  const prefix = `${keyOf(filter)}/${cookiePrefixOf(filter)}`;
+  const prefix = `${oidcFilterKey(filter)}/${oidcCookiePrefix(filter)}`;
   const key = createHmac("sha256", rootKey.reveal()).update(identityOf(filter)).digest("base64");
   return {
     sessions: { name: `${prefix}sessions`, value: new Sensitive(key) },
@@ -38,7 +38,7 @@ export function secretsOf(filter: LoginFilter) {
   };
 }
 
-export const pathsOf = ({ origin, config }: LoginFilter) =>
+export const oidcPathsOf = ({ origin, config }: LoginFilter) =>
   [
     { field: "spec.oidc.callbackPath", path: config.callbackPath ?? `/oauth2/${origin?.name}/callback`, isVital: true },
     { field: "spec.oidc.logoutPath", path: config.logoutPath ?? `/oauth2/${origin?.name}/logout` },

@@ -9,14 +9,14 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { claimPaths } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { claimsKey, type MatchInit, type NamedFilter, newKeysOf, tokenCache } from "../kit/index.ts";
-import { idTokenHeader, type Login } from "./form.ts";
-import { cookiePrefixOf } from "./session.ts";
+import { idTokenHeader, type OidcLogin } from "./form.ts";
+import { oidcCookiePrefix } from "./session.ts";
 
-type Provider = Init<typeof JwtProviderSchema>;
-type Providers = readonly (readonly [name: string, provider: Provider])[];
+type JwtProviderInit = Init<typeof JwtProviderSchema>;
+type NamedJwtProviders = readonly (readonly [name: string, provider: JwtProviderInit])[];
 
 /** Verifies the ID token of a session, or the token of an API client. */
-export function buildVerifier(filter: RequestFilter<Login>): NamedFilter {
+export function buildVerifier(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { clientId, forwardsIdToken, forwardsAccessToken, bearerAudiences } = filter.config;
   const ofSessions = providersOf("login", filter, {
     audiences: [clientId],
@@ -34,7 +34,7 @@ export function buildVerifier(filter: RequestFilter<Login>): NamedFilter {
   // Only the last provider records its failure in metadata, which ends the session. Envoy tries that provider only
   // after all others have failed.
   for (const [name, last] of ofSessions.slice(-1))
-    providers[name] = { ...last, failedStatusInMetadata: cookiePrefixOf(filter) };
+    providers[name] = { ...last, failedStatusInMetadata: oidcCookiePrefix(filter) };
   const hasSession = { name: idTokenHeader, headerMatchSpecifier: { case: "presentMatch", value: true } } as const;
   const rules = ofClients ? [requiring(ofSessions, [hasSession]), requiring(ofClients)] : [requiring(ofSessions)];
   return { name: "envoy.filters.http.jwt_authn", typedConfig: packAny(JwtAuthenticationSchema, { providers, rules }) };
@@ -46,9 +46,9 @@ export function buildVerifier(filter: RequestFilter<Login>): NamedFilter {
  */
 function providersOf(
   name: string,
-  { config: { tokenIssuers, keys, claimsToHeaders }, keySources = [] }: RequestFilter<Login>,
-  own: Pick<Provider, "audiences" | "fromHeaders" | "forward">,
-): Providers {
+  { config: { tokenIssuers, keys, claimsToHeaders }, keySources = [] }: RequestFilter<OidcLogin>,
+  own: Pick<JwtProviderInit, "audiences" | "fromHeaders" | "forward">,
+): NamedJwtProviders {
   const common = {
     ...own,
     requireExpiration: true,
@@ -57,7 +57,7 @@ function providersOf(
       claimPaths(claim).map((path) => ({ headerName: header, claimPath: path.map((key) => ({ key })) })),
     ),
   };
-  const sources: readonly NonNullable<Provider["jwksSourceSpecifier"]>[] = [
+  const sources: readonly NonNullable<JwtProviderInit["jwksSourceSpecifier"]>[] = [
     { case: "localJwks", value: { specifier: { case: "inlineString", value: keys } } },
     ...keySources.map((source) => ({ case: "remoteJwks", value: newKeysOf(source) }) as const),
   ];
@@ -73,7 +73,10 @@ function providersOf(
     .map((provider, index) => [index === 0 ? name : `${name}-${index}`, provider]);
 }
 
-function requiring(providers: Providers, headers: MatchInit["headers"] = []): Init<typeof RequirementRuleSchema> {
+function requiring(
+  providers: NamedJwtProviders,
+  headers: MatchInit["headers"] = [],
+): Init<typeof RequirementRuleSchema> {
   const requirements = providers.map(([value]) => ({ requiresType: { case: "providerName", value } }) as const);
   const [only] = requirements;
   const any = { requiresType: { case: "requiresAny", value: { requirements } } } as const;

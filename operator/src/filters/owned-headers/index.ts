@@ -3,11 +3,11 @@
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
-import type { FilterReplay, Headers, Request } from "../../core/replay/index.ts";
+import type { FilterReplay, HeaderLines, ReplayRequest } from "../../core/replay/index.ts";
 import {
   buildScript,
   contextOf,
-  type Filter,
+  type FilterDefinition,
   luaFiles,
   mutatingRequest,
   normalName,
@@ -19,7 +19,7 @@ import {
 /** The prefix of the keys, in filter state or metadata, under which saved headers are kept. */
 export const notesKey = "gatewright.route.fixed";
 
-export type Kept = {
+export type KeptHeadersConfig = {
   /** Names this pair of saving and restoring filters, so that nested pairs keep separate copies. */
   readonly place: "listener" | "early" | "extensions" | "service" | "route" | "authorization" | `server${number}`;
   /** The names of the headers, each as `normalName` spells it. */
@@ -38,9 +38,9 @@ const setOf = (names: readonly string[]) => Object.fromEntries(names.map((name) 
 const among = (headers: Iterable<string>, names: unknown): readonly string[] =>
   [...headers].filter((name) => Object.hasOwn(fieldsOf(names), normalName(name)));
 
-type Noted = { readonly headers: [string, (string | null)[]][]; readonly unsettled: readonly string[] };
+type SavedHeaders = { readonly headers: [string, (string | null)[]][]; readonly unsettled: readonly string[] };
 
-function restore({ headers, unsettled }: Request, names: unknown, noted: Noted): void {
+function restore({ headers, unsettled }: ReplayRequest, names: unknown, noted: SavedHeaders): void {
   for (const name of among(headers.keys(), names)) headers.delete(name);
   for (const name of among(unsettled, names)) unsettled.delete(name);
   for (const name of noted.unsettled) unsettled.add(name);
@@ -51,7 +51,7 @@ function restore({ headers, unsettled }: Request, names: unknown, noted: Noted):
     );
 }
 
-const linesAt = (headers: Headers, names: unknown) =>
+const linesAt = (headers: HeaderLines, names: unknown) =>
   among(headers.keys(), names).map((name) => [name, headers.get(name)]);
 
 const replay: FilterReplay = (config, request) => {
@@ -78,7 +78,7 @@ const replay: FilterReplay = (config, request) => {
 /**
  * Used in pairs: the first filter saves some headers, under each variant of their names, and a later one restores them.
  */
-export const keptHeaders: Filter<Kept> = {
+export const keptHeaders: FilterDefinition<KeptHeadersConfig> = {
   name: "keptHeaders",
   traits: { isInstant: true },
   build: ({ config: { place, names, hidden = [], yields, restores } }) => {
@@ -99,7 +99,9 @@ export const keptHeaders: Filter<Kept> = {
 };
 
 /** The pair of filters that goes before and after those that must not change the headers. */
-export const keeping = (kept: Omit<Kept, "restores">): readonly [RequestFilter<Kept>, RequestFilter<Kept>] => [
+export const saveAndRestore = (
+  kept: Omit<KeptHeadersConfig, "restores">,
+): readonly [RequestFilter<KeptHeadersConfig>, RequestFilter<KeptHeadersConfig>] => [
   { filter: keptHeaders.name, config: kept },
   {
     filter: keptHeaders.name,
@@ -110,7 +112,7 @@ export const keeping = (kept: Omit<Kept, "restores">): readonly [RequestFilter<K
 const append = ({ name, value }: Header, how: Action) => writeHeader(name, value.replaceAll("%", "%%"), how);
 
 /** A RequestHeaderModifier that must run before other filters. Envoy's router would apply it after all of them. */
-export const headerModifier: Filter<HeaderChange> = {
+export const headerModifier: FilterDefinition<HeaderChange> = {
   name: "RequestHeaderModifier",
   traits: { isInstant: true, changesMessages: true },
   build: ({ config: { set, add, remove } }) => {

@@ -3,15 +3,15 @@ import { hash } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BasicAuthSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
-import { buildScript, type Filter, luaFiles } from "../kit/index.ts";
+import { buildScript, type FilterDefinition, luaFiles } from "../kit/index.ts";
 
 const ofAll = luaFiles("password-removal/remove.lua");
 const ofUsers = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
 
 /** The names of a `basicAuth`'s users come from a Secret, so the script gets only their digests. */
-export const digestsOfUsers = remembering(({ value }: ExtensionConfig): readonly string[] =>
+export const digestsOfUsers = memoize(({ value }: ExtensionConfig): readonly string[] =>
   String(fromBinary(BasicAuthSchema, value).users?.specifier.value)
     .split("\n")
     .map((line) => hash("sha256", line.replace(/:.*/, ""))),
@@ -34,7 +34,7 @@ const replayOfUsers: FilterReplay = (_, request) => {
 };
 
 /** With `users`, only the passwords of those users are removed. */
-export const passwordRemoval: Filter<{ readonly users?: readonly string[] }> = {
+export const passwordRemoval: FilterDefinition<{ readonly users?: readonly string[] }> = {
   name: "passwordRemoval",
   traits: { isInstant: true },
   build: ({ config: { users } }) => ({

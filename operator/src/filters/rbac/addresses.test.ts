@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { create } from "@bufbuild/protobuf";
 import { PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
-import { coverMappedAddresses } from "./addresses.ts";
+import { coverMappedAddresses } from "./paths.ts";
 
 describe("an IPv4 range of rbac", () => {
   for (const kind of ["remoteIp", "sourceIp", "directRemoteIp"] as const)

@@ -6,7 +6,7 @@ import {
   PrincipalSchema,
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { Matcher_OnMatchSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { checkEach, type MessageCheck, rejectFields, type Report } from "../kit/index.ts";
+import { checkEach, type MessageCheck, rejectFields, type ReportField } from "../kit/index.ts";
 
 const maxPort = 65_536;
 
@@ -34,7 +34,7 @@ export const rbacChecks: readonly MessageCheck[] = [
 ];
 
 /** Rejects conditions in a policy. They are programs in CEL, which only Envoy could check. */
-function checkPolicy({ condition, checkedCondition, celConfig }: Policy, report: Report) {
+function checkPolicy({ condition, checkedCondition, celConfig }: Policy, report: ReportField) {
   const message = "is not supported; use permissions and principals";
   rejectFields(report, { condition, checked_condition: checkedCondition, cel_config: celConfig }, message);
 }

@@ -2,14 +2,14 @@ import { fromBinary, isMessage } from "@bufbuild/protobuf";
 import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";
-import { remembering } from "../../core/lib/index.ts";
-import { claimsNamespace, type Traits } from "../kit/index.ts";
+import { memoize } from "../../core/lib/index.ts";
+import { claimsNamespace, type FilterTraits } from "../kit/index.ts";
 
 const textOf = (message: unknown): string =>
   JSON.stringify(message, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 
 /** Whether a configuration checks claims, and what it does without them. */
-export const claimTraitsOf = remembering((bytes: Uint8Array): Traits => {
+export const claimTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
   if (!Buffer.from(bytes).includes(claimsNamespace)) return {};
   const { action, policies = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
   const byClaims = Object.values(policies)

@@ -8,7 +8,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import type { FilterWarning } from "../kit/index.ts";
 import { readsCertificates } from "./certificates.ts";
 
@@ -20,7 +20,7 @@ function admitting(principal: Principal, denies: boolean): readonly Principal[] 
   return !denies && (id.case === "authenticated" || id.case === "custom") ? [principal] : [];
 }
 
-const withoutCertificates = remembering((config: ExtensionConfig): ExtensionConfig => {
+const withoutCertificates = memoize((config: ExtensionConfig): ExtensionConfig => {
   const message = fromBinary(RBACPerRouteSchema, config.value);
   const { rbac } = message;
   if (rbac?.matcher && readsCertificates(config.value)) {

@@ -1,14 +1,14 @@
 import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
 import { claimsKey, type TypedForm } from "../kit/index.ts";
-import { countryProblem, locatedIn } from "./places.ts";
-import { starsIn } from "./warnings.ts";
+import { countryProblem, locatedIn } from "./geo-ip.ts";
+import { wildcardWarnings } from "./warnings.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
 export const form: TypedForm<"rbac"> = {
   field: "rbac",
   problem: countryProblem,
-  warnings: ({ policies }) => starsIn(policies),
+  warnings: ({ policies }) => wildcardWarnings(policies),
   config: ({ action: stated = "ALLOW", mode = "ENFORCE", policies }) => {
     const action = stated === "ACTION_UNSPECIFIED" ? "ALLOW" : stated.replace(/^ACTION_/, "");
     const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };
@@ -17,7 +17,7 @@ export const form: TypedForm<"rbac"> = {
       rbac: mode === "AUDIT" || mode === "MODE_AUDIT" ? { shadowRules: rules } : { rules },
     };
   },
-  places: {
+  fieldMap: {
     "rbac.rules.policies": "policies",
     "rbac.rules.policies[]": "policies[]",
     "rbac.rules.policies[].principals": "policies[].principals",
@@ -68,7 +68,7 @@ function rangeOf(cidr: string) {
 
 function claims({ name, value }: ClaimMatch, action: string): object {
   const valueMatchers = [
-    ...readingsOf(value, action).flatMap((oneOf) => [oneOf, { listMatch: { oneOf } }]),
+    ...valueMatchersOf(value, action).flatMap((oneOf) => [oneOf, { listMatch: { oneOf } }]),
     ...(wordLists.has(name) && value !== "" ? asWord(value) : []),
   ];
   const ids = claimPaths(name).map((path) => ({
@@ -84,7 +84,7 @@ function claims({ name, value }: ClaimMatch, action: string): object {
 }
 
 /** Matchers for a claim's value: as text, and as the boolean, null or number that the text spells. */
-function readingsOf(value: string, action: string): readonly object[] {
+function valueMatchersOf(value: string, action: string): readonly object[] {
   const text = { stringMatch: { exact: value } };
   if (value === "true" || value === "false") return [text, { boolMatch: value === "true" }];
   if (value === "null") return [text, { nullMatch: {} }];
@@ -107,7 +107,7 @@ const asWord = (word: string): readonly object[] =>
 function permission({ path, pathPrefix, method, header }: RBACPermission): object {
   const parts = [
     ...(path === undefined ? [] : [urlPath({ exact: path })]),
-    ...(pathPrefix === undefined ? [] : [below(pathPrefix)]),
+    ...(pathPrefix === undefined ? [] : [segmentPrefix(pathPrefix)]),
     ...(method === undefined ? [] : [hasHeader(":method", method)]),
     ...(header === undefined ? [] : [hasHeader(header.name, header.value)]),
   ];
@@ -118,7 +118,7 @@ const urlPath = (path: object) => ({ urlPath: { path } });
 const hasHeader = (name: string, exact: string) => ({ header: { name, stringMatch: { exact } } });
 
 /** Matches a prefix by whole segments, as routes do. */
-function below(prefix: string): object {
+function segmentPrefix(prefix: string): object {
   const segments = prefix.replace(/\/+$/, "");
   if (segments === "") return urlPath({ prefix: "/" });
   return { orRules: { rules: [urlPath({ exact: segments }), urlPath({ prefix: `${segments}/` })] } };

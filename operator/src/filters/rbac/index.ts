@@ -10,17 +10,17 @@ import { claimKeysIn, claimTraitsOf } from "./claims.ts";
 import { warnOfDistrust } from "./distrust.ts";
 import { form } from "./form.ts";
 import { coverRbacPaths } from "./paths.ts";
-import { resultsReadBy } from "./places.ts";
+import { geoIpHeadersReadBy } from "./geo-ip.ts";
 import { replayRbac } from "./replay.ts";
 import { subjectTraitsOf } from "./subjects.ts";
-import { opaqueWarningsOf } from "./warnings.ts";
+import { rbacWarningsOf } from "./warnings.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
 const withoutLookup = { ...traits, keepsHeaders: true } as const;
 /** The traits of `rbac` with a GeoIP lookup, which pauses the request and puts its results into headers. */
 const withLookup = { keepsPath: true, isGuard: true } as const;
 
-const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(resultsReadBy(value));
+const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(geoIpHeadersReadBy(value));
 
 export const rbac = envoyFilter({
   name: "envoy.filters.http.rbac",
@@ -40,7 +40,7 @@ export const rbac = envoyFilter({
   prepare: ({ rbac: config }) => {
     if (config !== undefined) coverRbacPaths(config);
     const typedConfig = packAny(RBACSchema, config ?? {});
-    const headers = resultsReadBy(typedConfig.value);
+    const headers = geoIpHeadersReadBy(typedConfig.value);
     const own = { typedConfig, ...(config?.matcher && { leaders: refusingUnverified(typedConfig.value) }) };
     if (databasesIn(headers).length === 0) return own;
     // The lookup is required only for enforced rules. Audited ones refuse nothing, even if the database is missing.
@@ -61,7 +61,7 @@ export const rbac = envoyFilter({
     verifiedPrincipal,
   ],
   form,
-  opaqueWarningsOf,
+  opaqueWarningsOf: rbacWarningsOf,
   remarkOn: warnOfDistrust,
   replay: replayRbac,
 });

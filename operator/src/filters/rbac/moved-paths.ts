@@ -10,7 +10,14 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { type StringMatcher, StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import { all, type Condition, conditionOfPath, not, plainSpace, tryFindRequest } from "../../core/conditions/index.ts";
+import {
+  all,
+  conditionOfPath,
+  hostRequestSpace,
+  not,
+  type RequestCondition,
+  tryFindRequest,
+} from "../../core/conditions/index.ts";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
 import { byRegex, fitsEnvoy, inAnyCase, pathPattern } from "../kit/index.ts";
@@ -21,8 +28,8 @@ export type Mount = { readonly sent: string; readonly direct: string };
 /** Undefined if a test of a path cannot be moved, or the policy may read the path in another way. */
 export function movePolicy(config: ExtensionConfig, mount: Mount | undefined): ExtensionConfig | undefined {
   if (!config.typeUrl.endsWith(RBACPerRouteSchema.typeName)) return undefined;
-  function move(term: Permission | Principal, denies: boolean): boolean {
-    const own = "rule" in term ? term.rule : term.identifier;
+  function move(node: Permission | Principal, denies: boolean): boolean {
+    const own = "rule" in node ? node.rule : node.identifier;
     if (own.case === "notRule" || own.case === "notId") return move(own.value, !denies);
     if (own.case === "andRules" || own.case === "orRules") return own.value.rules.every((one) => move(one, denies));
     if (own.case === "andIds" || own.case === "orIds") return own.value.ids.every((one) => move(one, denies));
@@ -32,9 +39,9 @@ export function movePolicy(config: ExtensionConfig, mount: Mount | undefined): E
     if (value === undefined) return false;
     const any = { case: "any", value: true } as const;
     if (typeof value === "object") own.value.rule = { case: "path", value };
-    else if ("rule" in term)
-      term.rule = value ? any : { case: "notRule", value: create(PermissionSchema, { rule: any }) };
-    else term.identifier = value ? any : { case: "notId", value: create(PrincipalSchema, { identifier: any }) };
+    else if ("rule" in node)
+      node.rule = value ? any : { case: "notRule", value: create(PermissionSchema, { rule: any }) };
+    else node.identifier = value ? any : { case: "notId", value: create(PrincipalSchema, { identifier: any }) };
     return true;
   }
   const message = fromBinary(RBACPerRouteSchema, config.value);
@@ -44,7 +51,7 @@ export function movePolicy(config: ExtensionConfig, mount: Mount | undefined): E
     Object.values(each?.policies ?? {}).every(
       ({ permissions, principals, condition, checkedCondition }) =>
         (condition ?? checkedCondition) === undefined &&
-        [...permissions, ...principals].every((term) => move(term, each?.action === RBAC_Action.DENY)),
+        [...permissions, ...principals].every((node) => move(node, each?.action === RBAC_Action.DENY)),
     ),
   );
   return isMoved && !matcher ? { ...config, value: toBinary(RBACPerRouteSchema, message) } : undefined;
@@ -81,8 +88,9 @@ function regexBelow({ sent, direct }: Mount, value: string): string | boolean | 
     .join("");
   const after = (prefix: string) => `${pathPattern(prefix)}(?:${bare})${regex.matches(direct || "/") ? "?" : ""}`;
   const matching = (pattern: string) => conditionOfPath({ kind: "regex", value: pattern });
-  const isEmpty = (...parts: readonly Condition[]) =>
-    tryFindRequest(all([conditionOfPath({ kind: "prefix", value: direct }), ...parts]), plainSpace(100_000)) === "none";
+  const isEmpty = (...parts: readonly RequestCondition[]) =>
+    tryFindRequest(all([conditionOfPath({ kind: "prefix", value: direct }), ...parts]), hostRequestSpace(100_000)) ===
+    "none";
   const fitting = (pattern: string) => (fitsEnvoy(pattern) ? pattern : undefined);
   if (direct === "") return fitting(after(sent));
   const [flag = ""] = /^\(\?i\)/.exec(bare) ?? [];

@@ -9,9 +9,9 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
+import { mappedRange, unmappedRange } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
-import { anyParameters, byRegex, disguisingSlashes, ignoringParameters, inAnyCase } from "../kit/index.ts";
-import { coverMappedAddresses } from "./addresses.ts";
+import { anyParameters, byRegex, ignoringParameters, inAnyCase, keptSlashesPattern } from "../kit/index.ts";
 import { requireVerification } from "./certificates.ts";
 
 /**
@@ -34,7 +34,7 @@ function coverPermission(permission: Permission, denies: boolean): void {
   if (rule.case === "notRule") coverPermission(rule.value, !denies);
   if (rule.case === "andRules" || rule.case === "orRules")
     for (const each of rule.value.rules) coverPermission(each, denies);
-  const other = rule.case === "urlPath" && otherReading(rule.value, denies);
+  const other = rule.case === "urlPath" && otherInterpretation(rule.value, denies);
   if (!other) return;
   const unless = other.unless && { rule: { case: "notRule", value: { rule: other.unless } } as const };
   const value = create(Permission_SetSchema, { rules: [{ rule }, { rule: other.path }, unless ?? []].flat() });
@@ -48,7 +48,7 @@ function coverPrincipal(principal: Principal, denies: boolean): void {
     for (const each of identifier.value.ids) coverPrincipal(each, denies);
   coverMappedAddresses(principal);
   if (!denies) requireVerification(principal);
-  const other = identifier.case === "urlPath" && otherReading(identifier.value, denies);
+  const other = identifier.case === "urlPath" && otherInterpretation(identifier.value, denies);
   if (!other) return;
   const unless = other.unless && { identifier: { case: "notId", value: { identifier: other.unless } } as const };
   const value = create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other.path }, unless ?? []].flat() });
@@ -57,7 +57,7 @@ function coverPrincipal(principal: Principal, denies: boolean): void {
 
 const wildcards = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] };
 
-function otherReading({ rule }: PathMatcher, denies: boolean) {
+function otherInterpretation({ rule }: PathMatcher, denies: boolean) {
   const { matchPattern: match, ignoreCase } = rule.value ?? {};
   if (match?.case === undefined || match.case === "custom") return undefined;
   // Path parameters cannot make a path match an exact or prefix rule that allows, so it needs no change.
@@ -67,9 +67,30 @@ function otherReading({ rule }: PathMatcher, denies: boolean) {
       ? match.value.regex
       : (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
   const regex = ignoringParameters(denies ? inAnyCase(pattern) : pattern) ?? (denies ? anyParameters : "[^;]*");
-  const slashes = !denies && match.case === "safeRegex" ? disguisingSlashes(pattern) : undefined;
+  const slashes = !denies && match.case === "safeRegex" ? keptSlashesPattern(pattern) : undefined;
   return { path: urlPath(regex), unless: slashes === undefined ? undefined : urlPath(slashes) };
 }
 
 const urlPath = (regex: string) =>
   ({ case: "urlPath", value: { rule: { case: "path", value: byRegex(regex) } } }) as const;
+
+/**
+ * Changes a principal with an IPv4 range, in either notation, so that it matches both `192.0.2.1` and
+ * `::ffff:192.0.2.1`, which a proxy may report for that address.
+ */
+export function coverMappedAddresses(principal: Principal): void {
+  const { identifier } = principal;
+  if (identifier.case !== "remoteIp" && identifier.case !== "sourceIp" && identifier.case !== "directRemoteIp") return;
+  const { value } = identifier;
+  const range = unmappedRange({ address: value.addressPrefix, prefixLength: value.prefixLen ?? 0 });
+  if (range.address !== value.addressPrefix)
+    [value.addressPrefix, value.prefixLen] = [range.address, range.prefixLength];
+  // The address of the connection itself never comes from a proxy, so it needs no mapped form.
+  const mapped = identifier.case === "directRemoteIp" ? undefined : mappedRange(range);
+  if (mapped === undefined) return;
+  const other = { case: identifier.case, value: { addressPrefix: mapped.address, prefixLen: mapped.prefixLength } };
+  principal.identifier = {
+    case: "orIds",
+    value: create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other }] }),
+  };
+}

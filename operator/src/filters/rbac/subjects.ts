@@ -5,12 +5,12 @@ import { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/e
 import { HeaderMatcherSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
-import { remembering } from "../../core/lib/index.ts";
-import { normalName, type Traits } from "../kit/index.ts";
-import { resultsReadBy } from "./places.ts";
+import { memoize } from "../../core/lib/index.ts";
+import { type FilterTraits, normalName } from "../kit/index.ts";
+import { geoIpHeadersReadBy } from "./geo-ip.ts";
 
 /** A part of a request that a policy looks at. `presence` and `value` are those of a header. */
-type Subject =
+type PolicyInput =
   { readonly kind: "address" | "other" } | { readonly kind: "presence" | "value"; readonly header: string };
 
 const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
@@ -22,7 +22,7 @@ const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
 const neutral =
   /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
 
-function subjectsOf(message: unknown): readonly Subject[] {
+function subjectsOf(message: unknown): readonly PolicyInput[] {
   if (typeof message !== "object" || message === null) return [];
   if (isMessage(message, HeaderMatcherSchema)) {
     const asksForPresence = (message.headerMatchSpecifier.case ?? "presentMatch") === "presentMatch";
@@ -43,13 +43,13 @@ function subjectsOf(message: unknown): readonly Subject[] {
   return Object.values(message).flatMap(subjectsOf);
 }
 
-export const subjectTraitsOf = remembering((bytes: Uint8Array): Traits => {
+export const subjectTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
   const { rules, matcher, shadowRules, shadowMatcher } = fromBinary(RBACPerRouteSchema, bytes).rbac ?? {};
-  const places = Object.values(resultsReadBy(bytes));
+  const databases = Object.values(geoIpHeadersReadBy(bytes));
   const ofClient = (parts: unknown) =>
-    subjectsOf(parts).flatMap((each): Subject | [] => {
+    subjectsOf(parts).flatMap((each): PolicyInput | [] => {
       if (!("header" in each)) return each;
-      return places.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
+      return databases.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
     });
   const all = ofClient([rules, matcher, shadowRules, shadowMatcher]);
   const hasCondition = Object.values(rules?.policies ?? {}).some((each) => each.condition ?? each.checkedCondition);

@@ -13,11 +13,11 @@ const star = "* is not a wildcard here, so the policy matches only values with a
 /** The headers and claims in whose values `*` is common. */
 const mayHaveStar = /^(accept(-.*)?|if(-none)?-match|scope|scp|permissions)$/i;
 
-export const starsIn = (policies: readonly RBACPolicy[]): readonly FormWarning[] =>
+export const wildcardWarnings = (policies: readonly RBACPolicy[]): readonly FormWarning[] =>
   policies.flatMap(({ principals = [], permissions = [] }, policy) => {
-    const warn = (field: string, text: string | undefined, wayOut: string): readonly FormWarning[] =>
+    const warn = (field: string, text: string | undefined, remedy: string): readonly FormWarning[] =>
       text?.includes("*")
-        ? [{ field: `policies[${policy}].${field}`, rule: "literal-star", message: `${star}; ${wayOut}` }]
+        ? [{ field: `policies[${policy}].${field}`, rule: "literal-star", message: `${star}; ${remedy}` }]
         : [];
     const ofNamed = (field: string, { name, value } = { name: "", value: "" }) =>
       mayHaveStar.test(name)
@@ -51,7 +51,7 @@ function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[
   return [{ part, denies }];
 }
 
-export function opaqueWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarning[] {
+export function rbacWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarning[] {
   const { rules } = fromBinary(RBACPerRouteSchema, value).rbac ?? {};
   if (rules === undefined || rules.action === RBAC_Action.LOG) return [];
   return Object.entries(rules.policies).flatMap(([name, { permissions, principals }]) => {

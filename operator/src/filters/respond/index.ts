@@ -2,7 +2,7 @@ import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/fi
 import { FractionalPercent_DenominatorType } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import type { Filter, NamedFilter } from "../kit/index.ts";
+import type { FilterDefinition, NamedFilter } from "../kit/index.ts";
 
 /** Responds to every request that has all of `headers`. */
 export const buildRespond = (
@@ -20,7 +20,7 @@ export const buildRespond = (
 });
 
 /** Returns one status for every request. It replaces filters that cannot be used. */
-export const respond: Filter<{ readonly status: number }> = {
+export const respond: FilterDefinition<{ readonly status: number }> = {
   name: "respond",
   refusals: /^fault_filter_abort$/,
   traits: { isInstant: true, isGuard: true },

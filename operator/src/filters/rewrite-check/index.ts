@@ -1,8 +1,15 @@
 // Refuses a request whose `pathRewrite` would create a dot segment, as `/thumbs/$1` does with `../admin`. The router
 // does not normalize the result of a rewrite.
 import { textOf } from "../../core/lib/index.ts";
-import { answers, type FilterReplay, replaceRegex, splitPath } from "../../core/replay/index.ts";
-import { buildScript, contextOf, type Filter, luaFiles, storingRewrites, type Substitution } from "../kit/index.ts";
+import { type FilterReplay, replaceRegex, responds, splitPath } from "../../core/replay/index.ts";
+import {
+  buildScript,
+  contextOf,
+  type FilterDefinition,
+  luaFiles,
+  storingRewrites,
+  type Substitution,
+} from "../kit/index.ts";
 
 export { mayCreateDotSegment } from "./segments.ts";
 
@@ -12,11 +19,11 @@ const replay: FilterReplay = (config, request) => {
   const { pattern, substitution } = contextOf(config);
   const path = replaceRegex(textOf(pattern), textOf(substitution), splitPath(request.path).path);
   return /(?:[/\\]|%2f|%5c)(?:\.|%2e){1,2}(?:[/\\;]|%2f|%5c|$)/i.test(path)
-    ? answers(400, "lua_response", `pathRewrite gives ${path}, which has a dot segment`)
+    ? responds(400, "lua_response", `pathRewrite gives ${path}, which has a dot segment`)
     : {};
 };
 
-export const rewriteCheck: Filter<Substitution> = {
+export const rewriteCheck: FilterDefinition<Substitution> = {
   name: "rewriteCheck",
   traits: { isInstant: true },
   build: ({ config: { pattern, substitution } }) => ({

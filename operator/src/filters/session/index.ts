@@ -5,7 +5,7 @@ import { HeaderBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy
 import type { SessionPersistence } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { passes } from "../../core/replay/index.ts";
-import { buildScript, type Filter, luaFiles, type NamedFilter } from "../kit/index.ts";
+import { buildScript, type FilterDefinition, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 /**
  * Envoy's filter for session persistence. If the endpoint is gone, the session moves to another one.
@@ -45,7 +45,7 @@ const endpointSource = luaFiles("session/endpoint.lua");
 export const noteSessionEndpoint = ({ carrier, name }: SessionPersistence): NamedFilter =>
   buildScript("session_endpoint", endpointSource, { carrier, name, ...sessionEndpoint });
 
-export const sessionPersistence: Filter<SessionPersistence> = {
+export const sessionPersistence: FilterDefinition<SessionPersistence> = {
   name: "sessionPersistence",
   traits: { isInstant: true },
   build: ({ config }) => ({ filters: [buildSession(config)] }),

@@ -60,12 +60,12 @@ type Transformations = Readonly<Record<"request" | "response", Transformation | 
  * The script on one side of the filter. Responses pass filters in reverse order, so each script prepares the message
  * that has not reached the filter yet, and cleans the one that has.
  */
-function cleaning(place: "before" | "after", transformations: Transformations) {
-  const [ahead, behind] = place === "before" ? (["request", "response"] as const) : (["response", "request"] as const);
+function cleaning(side: "before" | "after", transformations: Transformations) {
+  const [ahead, behind] = side === "before" ? (["request", "response"] as const) : (["response", "request"] as const);
   const mutations = transformations[behind]?.headersMutations ?? [];
   const names = headersChangedBy(mutations.filter(({ action }) => action.case === "append"));
   const context = { ...(transformations[ahead] && { ahead }), ...(names.length > 0 && { [behind]: [...names] }) };
-  return Object.keys(context).length === 0 ? {} : { [place]: [buildScript(`clean_${behind}`, cleanSource, context)] };
+  return Object.keys(context).length === 0 ? {} : { [side]: [buildScript(`clean_${behind}`, cleanSource, context)] };
 }
 
 const replay: FilterReplay = (config, request) => {
@@ -126,8 +126,8 @@ export const transform = envoyFilter({
           );
     }),
     checkEach(BodyTransformationSchema, ({ bodyFormat }, report) =>
-      checkHeaderValues({ content_type: bodyFormat?.contentType ?? "" }, (way, ...rest) =>
-        report(["body_format", ...way], ...rest),
+      checkHeaderValues({ content_type: bodyFormat?.contentType ?? "" }, (path, ...rest) =>
+        report(["body_format", ...path], ...rest),
       ),
     ),
   ],

@@ -10,7 +10,7 @@ import type { ServedHosts } from "./served-hosts.ts";
  * The parts of a Gateway or ListenerSet that routes need, keyed by `parentKey`. The rest is left out, so that a new
  * certificate or condition recomputes no route.
  */
-export type AttachPoints = {
+export type ParentAttachPoints = {
   /** `Gateway infra/gw` or `ListenerSet apps/set`, for messages. */
   readonly title: string;
   /** Key of the Gateway. */
@@ -18,14 +18,14 @@ export type AttachPoints = {
   readonly proxy: ConfigurationKey;
   /** The namespace of the Gateway or ListenerSet. */
   readonly namespace: string;
-  readonly listeners: readonly AttachPoint[];
+  readonly listeners: readonly ListenerAttachPoint[];
   /** Set if routes cannot attach here, and says why. */
   readonly closed?: string;
   /** Set if the Gateway or its class has `hostOwners`. Routes then look up their hosts. */
   readonly hasOwners?: true;
 };
 
-export type AttachPoint = Pick<
+export type ListenerAttachPoint = Pick<
   ListenerView,
   "name" | "port" | "hostname" | "programmable" | "supportedKinds" | "allowedNamespaces" | "routeTable" | "isCopy"
 > & {
@@ -38,10 +38,10 @@ export const createAttachPoints = (
   groups: Table<ListenerGroup>,
   served: ServedHosts,
   shares?: HostShares,
-): Table<AttachPoints> =>
+): Table<ParentAttachPoints> =>
   graph.map("attachPoints", {
     from: groups,
-    compute: (group, parent): AttachPoints => {
+    compute: (group, parent): ParentAttachPoints => {
       const { kind, key } = parseParentKey(parent);
       const { gateway, proxy, namespace, listeners, closed } = group;
       return {
@@ -56,7 +56,7 @@ export const createAttachPoints = (
     },
   });
 
-function pointOf(listener: ListenerView, gateway: string, served: ServedHosts): AttachPoint {
+function pointOf(listener: ListenerView, gateway: string, served: ServedHosts): ListenerAttachPoint {
   const { name, port, hostname, programmable, supportedKinds, allowedNamespaces, routeTable } = listener;
   return {
     name,

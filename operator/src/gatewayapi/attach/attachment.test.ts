@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { attachRoute } from "./attachment.ts";
-import type { AttachPoint, AttachPoints } from "./attach-points.ts";
-import { covers } from "./hostnames.ts";
+import type { ListenerAttachPoint, ParentAttachPoints } from "./attach-points.ts";
+import { coversHostname } from "./hostnames.ts";
 import { httpRouteKind } from "./kinds.ts";
 
 const httpRoutes = [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute" }];
 
-const point = (name: string, options: Partial<AttachPoint> = {}): AttachPoint => ({
+const point = (name: string, options: Partial<ListenerAttachPoint> = {}): ListenerAttachPoint => ({
   name,
   port: 80,
   programmable: true,
@@ -18,7 +18,7 @@ const point = (name: string, options: Partial<AttachPoint> = {}): AttachPoint =>
   ...options,
 });
 
-const gateway = (...listeners: readonly AttachPoint[]): AttachPoints => ({
+const gateway = (...listeners: readonly ListenerAttachPoint[]): ParentAttachPoints => ({
   title: "Gateway infra/gw",
   gateway: "infra/gw",
   proxy: "infra/gw",
@@ -30,13 +30,13 @@ const gateway = (...listeners: readonly AttachPoint[]): AttachPoints => ({
         .flatMap(({ programmable, port, hostname = "*" }) =>
           programmable && port === listener.port && hostname !== (listener.hostname ?? "*") ? [hostname] : [],
         )
-        .filter((hostname) => covers(listener.hostname ?? "*", hostname)),
+        .filter((hostname) => coversHostname(listener.hostname ?? "*", hostname)),
     ),
   })),
 });
 
 function attach(
-  on: AttachPoints,
+  on: ParentAttachPoints,
   parentRefs: readonly ParentReference[],
   hostnames: readonly string[] = [],
   parent = "Gateway infra/gw",
@@ -56,7 +56,7 @@ const toGateway: ParentReference = { name: "gw", namespace: "infra" };
 describe("attachRoute()", () => {
   const refusals: readonly {
     readonly title: string;
-    readonly on: AttachPoints;
+    readonly on: ParentAttachPoints;
     readonly ref?: Partial<ParentReference>;
     readonly hostnames?: readonly string[];
     readonly reason: string;
@@ -123,7 +123,7 @@ describe("attachRoute()", () => {
 
   const hosts: readonly {
     readonly title: string;
-    readonly on: AttachPoints;
+    readonly on: ParentAttachPoints;
     readonly hostnames?: readonly string[];
     /** By listener: hosts and the hostnames from which they come. */
     readonly attached: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -217,7 +217,7 @@ describe("attachRoute()", () => {
   });
 
   it("treats a ListenerSet as a separate parent with its own namespace", () => {
-    const set: AttachPoints = {
+    const set: ParentAttachPoints = {
       ...gateway(point("a", { allowedNamespaces: { kind: "same" } })),
       title: "ListenerSet apps/set",
       namespace: "apps",
@@ -244,7 +244,7 @@ describe("attachRoute()", () => {
   });
 
   it("does not attach to a ListenerSet that its Gateway rejects", () => {
-    const closed: AttachPoints = { ...gateway(), closed: "it is not attached" };
+    const closed: ParentAttachPoints = { ...gateway(), closed: "it is not attached" };
     const [parent] = attach(closed, [{ kind: "ListenerSet", name: "set" }], [], "ListenerSet apps/set");
     assert.equal(parent?.accepted.reason, "NoMatchingParent");
     assert.equal(parent.accepted.message, "it is not attached");

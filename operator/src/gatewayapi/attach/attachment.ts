@@ -10,12 +10,12 @@ import {
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { namespaceOf, trimmed } from "../../core/lib/index.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
-import type { AttachPoint, AttachPoints } from "./attach-points.ts";
+import type { ListenerAttachPoint, ParentAttachPoints } from "./attach-points.ts";
 import type { HostShares } from "./share-tables.ts";
 import { anyHost, compareSpecificity, intersectHostnames, normalizeHostname, widerHostnames } from "./hostnames.ts";
 import type { RouteKind } from "./kinds.ts";
@@ -36,7 +36,7 @@ export type AttachableRoute = {
 export type AttachContext = {
   readonly kind: RouteKind;
   /** Looks up a parent by its `parentKey`. Undefined if the Gateway is not ours. */
-  readonly parent: (key: string) => AttachPoints | undefined;
+  readonly parent: (key: string) => ParentAttachPoints | undefined;
   readonly labels: (namespace: string) => Labels;
   readonly shares?: HostShares | undefined;
   /** Resolves parents that are Services. If it is undefined, such parents get no status. */
@@ -69,31 +69,32 @@ export function attachRoute(route: AttachableRoute, context: AttachContext): rea
 
 function attachTo(
   parent: string,
-  points: AttachPoints,
+  points: ParentAttachPoints,
   parentRef: ParentReference,
   route: AttachableRoute,
   { kind, labels, shares }: AttachContext,
 ): ParentView {
-  const answer = (accepted: DesiredCondition, attached: readonly AttachedListener[] = []): ParentView => ({
+  const result = (accepted: DesiredCondition, attached: readonly AttachedListener[] = []): ParentView => ({
     parentRef,
     gateway: points.gateway,
     parent,
     listeners: trimmed(attached),
     accepted,
   });
-  const refuse = (reason: string, message: string) => answer(isFalse(RouteConditionAccepted, { reason, message }));
+  const refuse = (reason: string, message: string) =>
+    result(falseCondition(RouteConditionAccepted, { reason, message }));
 
   if (points.closed !== undefined) return refuse(RouteReasonNoMatchingParent, points.closed);
   const chosen = points.listeners.filter((listener) => isChosen(listener, parentRef));
   if (chosen.length === 0) return refuse(RouteReasonNoMatchingParent, noMatch(points, parentRef));
 
-  const willing = chosen.filter(
+  const admitting = chosen.filter(
     ({ supportedKinds, allowedNamespaces, routeTable }) =>
       routeTable !== undefined &&
       supportedKinds.some((supported) => supported.group === kind.group && supported.kind === kind.kind) &&
       allowsNamespace(allowedNamespaces, points.namespace, route.namespace, labels),
   );
-  if (willing.length === 0)
+  if (admitting.length === 0)
     return refuse(
       RouteReasonNotAllowedByListeners,
       `allowedRoutes of ${listeners(chosen)} accept no ${kind.kind} from namespace ${route.namespace}`,
@@ -106,23 +107,27 @@ function attachTo(
     shares && points.hasOwners && !isExempt
       ? routeHostsAt(shares, points.gateway, route.namespace, () => route.paths?.())
       : undefined;
-  const attached = willing.flatMap((listener) => attachListener(listener, points.proxy, stated, own));
-  const lost = own ? lostHosts(willing, stated, own) : [];
+  const attached = admitting.flatMap((listener) => attachListener(listener, points.proxy, stated, own));
+  const lost = own ? lostHosts(admitting, stated, own) : [];
   if (attached.length === 0)
     return lost.length > 0
-      ? refuse(RouteReasonNotAllowedByListeners, listed([...new Set(lost.map(({ message }) => message))], "; "))
+      ? refuse(RouteReasonNotAllowedByListeners, formatList([...new Set(lost.map(({ message }) => message))], "; "))
       : refuse(
           RouteReasonNoMatchingListenerHostname,
-          `no hostname of the route (${listed(stated)}) matches ${listeners(willing, ({ hostname }) => hostname ?? anyHost)}`,
+          `no hostname of the route (${formatList(stated)}) matches ${listeners(admitting, ({ hostname }) => hostname ?? anyHost)}`,
         );
   // A route without hostnames asks for no particular host.
   const warnings = route.hostnames.length === 0 ? [] : lost;
-  const view = answer(isTrue(RouteConditionAccepted, RouteReasonAccepted, warnings), attached);
+  const view = result(trueCondition(RouteConditionAccepted, RouteReasonAccepted, warnings), attached);
   return own && attached.some(({ hosts }) => hosts.some(own.isBounded)) ? { ...view, isBounded: true } : view;
 }
 
 /** A warning for each hostname of a route that a listener matches, but that `hostOwners` refuses. */
-const lostHosts = (points: readonly AttachPoint[], stated: readonly string[], own: RouteHosts): readonly Problem[] =>
+const lostHosts = (
+  points: readonly ListenerAttachPoint[],
+  stated: readonly string[],
+  own: RouteHosts,
+): readonly Problem[] =>
   stated.flatMap((candidate, index) => {
     const hosts = points.flatMap(({ hostname = anyHost, isCopy }) =>
       isCopy ? [] : (intersectHostnames(candidate, hostname) ?? []),
@@ -131,18 +136,18 @@ const lostHosts = (points: readonly AttachPoint[], stated: readonly string[], ow
     return message === undefined ? [] : warningOf("foreign-host", message, `spec.hostnames[${index}]`);
   });
 
-const isChosen = ({ name, port }: AttachPoint, ref: ParentReference): boolean =>
+const isChosen = ({ name, port }: ListenerAttachPoint, ref: ParentReference): boolean =>
   (ref.sectionName === undefined || ref.sectionName === "" || ref.sectionName === name) &&
   (ref.port === undefined || ref.port === port);
 
-function noMatch({ title, listeners: all }: AttachPoints, { sectionName, port }: ParentReference): string {
+function noMatch({ title, listeners: all }: ParentAttachPoints, { sectionName, port }: ParentReference): string {
   const wanted = [sectionName && `named ${sectionName}`, port && `on port ${port}`].filter(Boolean).join(" ");
   return `${title} has no listener ${wanted}; it has ${listeners(all, (listener) => String(listener.port))}`;
 }
 
-function listeners(all: readonly AttachPoint[], detail?: (point: AttachPoint) => string): string {
+function listeners(all: readonly ListenerAttachPoint[], detail?: (point: ListenerAttachPoint) => string): string {
   const points = all.filter(({ isCopy }) => !isCopy);
-  return `listener${points.length === 1 ? "" : "s"} ${listed(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
+  return `listener${points.length === 1 ? "" : "s"} ${formatList(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
 }
 
 /**
@@ -150,7 +155,7 @@ function listeners(all: readonly AttachPoint[], detail?: (point: AttachPoint) =>
  * listener's.
  */
 function attachListener(
-  { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: AttachPoint,
+  { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: ListenerAttachPoint,
   proxy: ConfigurationKey,
   stated: readonly string[],
   own: RouteHosts | undefined,

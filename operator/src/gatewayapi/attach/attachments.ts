@@ -3,7 +3,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ServiceParents } from "./service-parents.ts";
 import type { AttachmentView } from "../views.ts";
 import { attachRoute } from "./attachment.ts";
-import type { AttachPoints } from "./attach-points.ts";
+import type { ParentAttachPoints } from "./attach-points.ts";
 import type { RouteObjects } from "../route-objects.ts";
 import type { HostShares } from "./share-tables.ts";
 import { pathsOfRoute } from "./route-hosts.ts";
@@ -16,7 +16,7 @@ import type { Labels } from "./namespaces.ts";
 export const createAttachments = (
   graph: Graph,
   routes: RouteObjects,
-  attachPoints: Table<AttachPoints>,
+  attachPoints: Table<ParentAttachPoints>,
   labels: (namespace: string) => Labels,
   service?: ServiceParents,
   defaultGateways?: Table<ReadonlySet<string>>,

@@ -5,7 +5,7 @@ import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView } from "../views.ts";
 import type { HostShares } from "./share-tables.ts";
-import { covers, isWildcard, widerHostnames } from "./hostnames.ts";
+import { coversHostname, isWildcard, widerHostnames } from "./hostnames.ts";
 import type { HostShare } from "./host-share.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
@@ -41,7 +41,9 @@ export function createHostBorders(
       const { proxy, port } = parseRouteTableKey(routeTable);
       const gateway = gatewayOf(proxy);
       const hasCloserListener = (host: string) =>
-        [host, ...widerHostnames(host)].some((each) => !covers(each, wildcard) && served.at(gateway, port, each).size);
+        [host, ...widerHostnames(host)].some(
+          (each) => !coversHostname(each, wildcard) && served.at(gateway, port, each).size,
+        );
       return shares
         .bordersWithin(gateway, namespace, wildcard)
         .filter((host) => !hasCloserListener(host))

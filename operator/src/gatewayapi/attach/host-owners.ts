@@ -3,7 +3,7 @@ import { ListenerConditionConflicted } from "@gatewright/crd-types/gateway/v1";
 import type { Table } from "../../core/lib/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { AttachmentView, ListenerGroup, ListenerView, ParentView } from "../views.ts";
-import { anyHost, compareSpecificity, covers, intersectHostnames, normalizeHostname } from "./hostnames.ts";
+import { anyHost, compareSpecificity, coversHostname, intersectHostnames, normalizeHostname } from "./hostnames.ts";
 
 /** A listener with the `parentKey` of its Gateway or ListenerSet. */
 export type GatewayListener = ListenerView & { readonly parent: string };
@@ -19,7 +19,8 @@ export const listenersOfGateway = (groups: Table<ListenerGroup>, gateway: string
 export const ownerOfHost = (listeners: readonly GatewayListener[], host: string): GatewayListener | undefined =>
   listeners
     .filter(
-      ({ programmable, closesHost, hostname = anyHost }) => (programmable || closesHost) && covers(hostname, host),
+      ({ programmable, closesHost, hostname = anyHost }) =>
+        (programmable || closesHost) && coversHostname(hostname, host),
     )
     .toSorted(
       (left, right) =>

@@ -1,5 +1,6 @@
 // What the lists `hostOwners` leave to a namespace: docs/reference/host-owners.md
-import { type ListedHost, names } from "../owner-list.ts";
+import { includesNamespace, type ListedHost } from "../owner-list.ts";
+import type { RankedRoute } from "../views.ts";
 import { widerHostnames } from "./hostnames.ts";
 
 /** What a namespace may use of a host: all of it, or the paths below these prefixes. With no prefix, that is nothing. */
@@ -17,15 +18,26 @@ export type OwnerList = (hostname: string) => ListedHost | undefined;
 export function shareIn(list: OwnerList, namespace: string, host: string): HostShare {
   const covering = [host, ...widerHostnames(host)].flatMap((hostname) => list(hostname) ?? []);
   const { owners, isContradictory } = covering.find((each) => each.owners) ?? {};
-  if (owners === undefined || names(owners, namespace)) return "all";
+  if (owners === undefined || includesNamespace(owners, namespace)) return "all";
   if (isContradictory) return [];
   return covering
     .flatMap(({ guests }) => guests)
-    .flatMap(({ namespaces, prefixes }) => (names(namespaces, namespace) ? prefixes : []));
+    .flatMap(({ namespaces, prefixes }) => (includesNamespace(namespaces, namespace) ? prefixes : []));
 }
 
 /** What two lists both allow. */
 export function commonShare(left: HostShare, right: HostShare): HostShare {
   if (left === "all" || right === "all") return left === "all" ? right : left;
   return [...new Set([...left, ...right])].filter((path) => includesPath(left, path) && includesPath(right, path));
+}
+
+/**
+ * The routes of one object that may be on a host. A guest's HTTPRoute is there only if all its matches are below its
+ * prefixes. A broader match that replaces an invalid one is left out, since it would refuse the owner's requests.
+ */
+export function withinShare<Ranked extends RankedRoute>(share: HostShare, all: readonly Ranked[]): readonly Ranked[] {
+  if (share === "all") return all;
+  const isWithin = ({ route: { origin, match } }: Ranked) =>
+    origin.kind === "HTTPRoute" && match.path.kind !== "regex" && includesPath(share, match.path.value);
+  return all.every((each) => isWithin(each) || each.route.match.isWidened) ? all.filter(isWithin) : [];
 }

@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { compareSpecificity, covers, intersectHostnames, normalizeHostname, widerHostnames } from "./hostnames.ts";
+import {
+  compareSpecificity,
+  coversHostname,
+  intersectHostnames,
+  normalizeHostname,
+  widerHostnames,
+} from "./hostnames.ts";
 
 describe("normalizeHostname()", () => {
   it("writes them in lower case", () => assert.equal(normalizeHostname("*.Example.COM"), "*.example.com"));
@@ -35,9 +41,9 @@ describe("intersectHostnames()", () => {
 
 describe("covers()", () => {
   it("holds for the wider, not for the narrower", () => {
-    assert.ok(covers("*.example.com", "*.b.example.com"));
-    assert.ok(!covers("*.b.example.com", "*.example.com"));
-    assert.ok(!covers("a.example.com", "*.example.com"));
+    assert.ok(coversHostname("*.example.com", "*.b.example.com"));
+    assert.ok(!coversHostname("*.b.example.com", "*.example.com"));
+    assert.ok(!coversHostname("a.example.com", "*.example.com"));
   });
 });
 
@@ -63,6 +69,6 @@ describe("widerHostnames()", () => {
   for (const [hostname, ...wider] of cases)
     it(`are those that cover ${hostname}`, () => {
       assert.deepEqual(widerHostnames(hostname), wider);
-      for (const one of wider) assert.ok(covers(one, hostname));
+      for (const one of wider) assert.ok(coversHostname(one, hostname));
     });
 });

@@ -11,12 +11,12 @@ export const normalizeHostname = (hostname: string | undefined): string =>
 export const isWildcard = (hostname: string): boolean => hostname.startsWith("*");
 
 /** Whether `outer` matches every host that `inner` matches. */
-export const covers = coversHost;
+export const coversHostname = coversHost;
 
 /** The intersection of two hostnames, or undefined. Either one contains the other, or they are disjoint. */
 export function intersectHostnames(left: string, right: string): string | undefined {
-  if (covers(left, right)) return right;
-  return covers(right, left) ? left : undefined;
+  if (coversHostname(left, right)) return right;
+  return coversHostname(right, left) ? left : undefined;
 }
 
 /** The wildcards that cover a hostname, itself not included, from the closest to `*`. */

@@ -2,7 +2,7 @@ export { createAttachments } from "./attachments.ts";
 export {
   anyHost,
   compareSpecificity,
-  covers,
+  coversHostname,
   intersectHostnames,
   isWildcard,
   normalizeHostname,
@@ -17,6 +17,7 @@ export {
   allowsNamespace,
   createNamespaceLabels,
   type Labels,
+  matchesSelector,
 } from "./namespaces.ts";
 export {
   type GatewayListener,
@@ -28,9 +29,7 @@ export {
 } from "./host-owners.ts";
 export { createHostBorders, type HostBorders } from "./host-borders.ts";
 export { createHostShares, type HostShares } from "./share-tables.ts";
-export { type HostShare, includesPath, isNothing } from "./host-share.ts";
-export { withinShare } from "./guest-routes.ts";
+export { type HostShare, includesPath, isNothing, withinShare } from "./host-share.ts";
 export { foreignHost } from "./route-hosts.ts";
 export { isServiceParent, type RouteName, type ServiceParents } from "./service-parents.ts";
 export type { AllowedNamespaces } from "../views.ts";
-export { matchesSelector } from "./namespaces.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
-import { allowsNamespace, labelsOf, matchesSelector } from "./namespaces.ts";
+import { allowsNamespace, matchesSelector, namespaceLabelsOf } from "./namespaces.ts";
 
 const labels = { team: "a", stage: "prod" };
 
@@ -37,8 +37,11 @@ describe("matchesSelector()", () => {
 
 describe("labelsOf()", () => {
   it("has the name that the API server gives, whatever the object says", () => {
-    assert.deepEqual(labelsOf("apps", undefined), { "kubernetes.io/metadata.name": "apps" });
-    assert.equal(labelsOf("apps", { "kubernetes.io/metadata.name": "x" })["kubernetes.io/metadata.name"], "apps");
+    assert.deepEqual(namespaceLabelsOf("apps", undefined), { "kubernetes.io/metadata.name": "apps" });
+    assert.equal(
+      namespaceLabelsOf("apps", { "kubernetes.io/metadata.name": "x" })["kubernetes.io/metadata.name"],
+      "apps",
+    );
   });
 });
 

@@ -12,7 +12,7 @@ export type Labels = Readonly<Record<string, string>>;
 const nameLabel = "kubernetes.io/metadata.name";
 
 /** A namespace's labels, including the automatic name label. */
-export const labelsOf = (namespace: string, stated: Labels | undefined): Labels => ({
+export const namespaceLabelsOf = (namespace: string, stated: Labels | undefined): Labels => ({
   ...stated,
   [nameLabel]: namespace,
 });
@@ -23,7 +23,7 @@ export function createNamespaceLabels(graph: Graph, namespaces: Table<Namespace>
     from: namespaces,
     compute: (namespace): Labels | undefined => namespace.metadata.labels,
   });
-  return (namespace) => labelsOf(namespace, stated.get(namespace));
+  return (namespace) => namespaceLabelsOf(namespace, stated.get(namespace));
 }
 
 /** The namespaces from which a listener allows routes, or from which a Gateway allows ListenerSets. */

@@ -1,5 +1,5 @@
 // Decides which of a route's hosts `hostOwners` leaves to it.
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { HostShares } from "./share-tables.ts";
 import { isWildcard } from "./hostnames.ts";
@@ -40,7 +40,7 @@ export function routeHostsAt(
     const share = shares.shareOf(gateway, namespace, host);
     if (share === "all") return undefined;
     if (isNothing(share)) return foreignHost(gateway, namespace, host);
-    const limit = `hostOwners of Gateway ${gateway} gives namespace ${namespace} only ${listed(share)} of ${host}`;
+    const limit = `hostOwners of Gateway ${gateway} gives namespace ${namespace} only ${formatList(share)} of ${host}`;
     const all = paths();
     if (all === undefined) return `${limit}, and only for HTTPRoutes`;
     const outside = all.find(({ path }) => path === undefined || !includesPath(share, path));

@@ -3,7 +3,7 @@
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { type ListedHost, listedHosts } from "../owner-list.ts";
-import { covers, widerHostnames } from "./hostnames.ts";
+import { coversHostname, widerHostnames } from "./hostnames.ts";
 import { commonShare, type HostShare, isNothing, shareIn } from "./host-share.ts";
 
 /** Says which namespaces may use which hosts. `gateway` is the key of a Gateway. */
@@ -82,7 +82,7 @@ export function createHostShares(graph: Graph, { uses, lists }: OwnerSources): H
     listedWithin: (gateway, wildcard) => hostnamesIn(within, gateway, wildcard),
     givenWithin: (gateway, namespace, wildcard) =>
       hostnamesIn(given, gateway, namespace, "*").filter(
-        (host) => host !== wildcard && covers(wildcard, host) && !isNothing(shareOf(gateway, namespace, host)),
+        (host) => host !== wildcard && coversHostname(wildcard, host) && !isNothing(shareOf(gateway, namespace, host)),
       ),
     bordersWithin: (gateway, namespace, wildcard) =>
       hostnamesIn(within, gateway, wildcard).filter((host) => {

@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { formatBackendKey, parseBackendKey } from "./backend-id.ts";
-import { backendOfCluster, calloutCluster, clusterName, presenting, weightedClusterName } from "./cluster-name.ts";
+import {
+  backendClusterName,
+  backendOfCluster,
+  calloutCluster,
+  weightedClusterName,
+  withClientCertificate,
+} from "./cluster-name.ts";
 
 const backend = { kind: "Service", key: "shop/cart", port: 80 } as const;
 
@@ -12,8 +18,8 @@ describe("the identity of a backend", () => {
 
   it("is read from the name of each of its clusters", () => {
     const names = [
-      clusterName(backend, undefined, false),
-      presenting(clusterName(backend, "h2", true), "infra/client"),
+      backendClusterName(backend, undefined, false),
+      withClientCertificate(backendClusterName(backend, "h2", true), "infra/client"),
       calloutCluster({ namespace: "shop", name: "cart", port: 80 }),
     ];
     assert.deepEqual(names.map(backendOfCluster), [backend, backend, backend]);

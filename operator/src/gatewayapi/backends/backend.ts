@@ -5,7 +5,7 @@ import type { Cluster, RequestFilter, SessionPersistence } from "../../core/ir/i
 import { compareText } from "../../core/lib/index.ts";
 import { type BackendProtocol, h2c, needsTls, parseAppProtocol } from "./app-protocol.ts";
 import type { BackendId, BackendTransport } from "./backend-id.ts";
-import { clusterName, unverified } from "./cluster-name.ts";
+import { backendClusterName, unverifiedCluster } from "./cluster-name.ts";
 import {
   type BackendTls,
   type BackendTlsView,
@@ -13,12 +13,11 @@ import {
   clusterSettings,
   type ServicePolicies,
 } from "../policies/index.ts";
-import type { Problem, Subject } from "../problem.ts";
-import { findPort, type PortSource, portSource } from "./endpoint-port.ts";
+import type { CauseSubject, Problem } from "../problem.ts";
+import { findPort, isEndpointReady, portSource, type PortSource } from "./endpoint-port.ts";
 import { type ClusterNames, externalProblem } from "./hostname.ts";
-import { isReady } from "./readiness.ts";
 import { absentBackend, describeBackend, formatBackendName } from "../backend-objects.ts";
-import type { Selector } from "./selectors.ts";
+import type { PodSelector } from "./selectors.ts";
 
 /** A resolved port of a backend, in a table keyed by `formatBackendKey`. */
 export type BackendView =
@@ -35,7 +34,7 @@ export type BackendView =
       /** The keys of the TrafficExtensions of this port that opt in to running at Gateways. Never empty. */
       readonly extensions?: readonly string[];
       /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
-      readonly forwarded?: Forwarded;
+      readonly forwarded?: ForwardingClusters;
       /**
        * Set if this transport forwards connections, and some standbys are left out because they accept only HTTP
        * requests.
@@ -64,7 +63,7 @@ export type EnrolledBackend = {
   readonly plain: Cluster;
 };
 
-export type Forwarded = {
+export type ForwardingClusters = {
   /** The backend's cluster with its credentials added. */
   readonly cluster: Cluster;
   /**
@@ -96,7 +95,7 @@ export type EndpointsSource = PortSource & {
   /** The IP family whose endpoints are used, since a dual-stack Service lists each pod in two slices. */
   readonly preferredFamily: "IPv4" | "IPv6" | undefined;
   /** Set for a backend that selects pods itself. */
-  readonly selector?: Selector;
+  readonly selector?: PodSelector;
   /** The ports of each pod. Default: `targetPort`. */
   readonly podPorts?: readonly number[];
   /**
@@ -108,7 +107,7 @@ export type EndpointsSource = PortSource & {
 
 export const connectTimeoutMs = 5_000;
 
-export const invalid = (reason: InvalidReason, message: string, subject?: Subject): BackendView => ({
+export const invalidBackend = (reason: InvalidReason, message: string, subject?: CauseSubject): BackendView => ({
   kind: "invalid",
   reason,
   ...(subject && { subject }),
@@ -155,11 +154,11 @@ export function translateBackend(
   );
   if (port === undefined && !external) return unknownPort(title, service, number, wanted);
   const bypass = bypassOf(port, bypassAt);
-  if (bypass !== undefined) return invalid("RefNotPermitted", `${title} cannot be used: ${bypass}`);
+  if (bypass !== undefined) return invalidBackend("RefNotPermitted", `${title} cannot be used: ${bypass}`);
   const { policy, spec, settings, appProtocol } = policiesOf(name, port, transport, policies);
   const speaks = protocolOf(appProtocol, transport, policy !== undefined);
   if (speaks === undefined)
-    return invalid(
+    return invalidBackend(
       "UnsupportedProtocol",
       `port ${number} of ${title} has the appProtocol ${port?.appProtocol}, which is not supported`,
     );
@@ -167,18 +166,18 @@ export function translateBackend(
   const dns = external
     ? { hostname: service.spec.externalName ?? "", port: number }
     : fqdnEndpoint(fqdnSlices, endpoints);
-  if (dns?.hostname === "") return invalid("BackendNotFound", `${title} has no externalName`);
+  if (dns?.hostname === "") return invalidBackend("BackendNotFound", `${title} has no externalName`);
   const problem = dns && externalProblem(dns, clusterNames);
   if (problem !== undefined)
-    return invalid(
+    return invalidBackend(
       problem.reason,
       `${external ? "externalName" : "the endpoint"} ${JSON.stringify(dns?.hostname)} of ${title} ${problem.message}`,
     );
   const cluster = {
-    ...clusterOf(backend, clusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
+    ...clusterOf(backend, backendClusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
     ...settings,
   };
-  const view = secured(cluster, endpoints, policy);
+  const view = withTlsPolicy(cluster, endpoints, policy);
   return atClusterIp(view, spec, service, number) ?? withAffinity(service, transport, view);
 }
 
@@ -229,7 +228,7 @@ function policiesOf(
   const { name = "", appProtocol } = port ?? {};
   const spec = transport === "udp" ? undefined : settingsFor(service, name);
   if (spec === "unread") return { policy: { tls: undefined }, spec: undefined, settings: undefined, appProtocol };
-  const policy = isRaw(transport) ? undefined : (policyFor(service, name) ?? unverifiedTls(spec));
+  const policy = isRawTransport(transport) ? undefined : (policyFor(service, name) ?? unverifiedTls(spec));
   // A port that asks for TLS never gets plain text, whatever version of HTTP is set. And without TLS, there is no ALPN.
   const lacksTls = policy === undefined && (needsTls(appProtocol) || spec?.protocol === "Auto");
   return {
@@ -245,7 +244,7 @@ const unverifiedTls = (spec: ServicePolicySpec | undefined): TlsPolicy | undefin
     tls: { serverName: spec.unverifiedTLS.hostname ?? "", authorities: { kind: "unverified" }, subjectAltNames: [] },
   };
 
-export const originOf = ({ kind, key }: BackendId): Cluster["origin"] => {
+export const backendOriginOf = ({ kind, key }: BackendId): Cluster["origin"] => {
   const [namespace = "", name = ""] = key.split("/");
   return { kind, namespace, name };
 };
@@ -257,7 +256,7 @@ const clusterOf = (
   dns: ReturnType<typeof fqdnEndpoint>,
 ): Cluster => ({
   name,
-  origin: originOf(backend),
+  origin: backendOriginOf(backend),
   endpoints: dns === undefined ? { kind: "eds" } : { kind: "dns", ...dns },
   protocol,
   connectTimeoutMs,
@@ -266,17 +265,17 @@ const clusterOf = (
 /**
  * A backend with the TLS of its policy. Without a usable CA there is no connection to the backend: requests get 503.
  */
-function secured(cluster: Cluster, endpoints: EndpointsSource, policy: TlsPolicy | undefined): BackendView {
+function withTlsPolicy(cluster: Cluster, endpoints: EndpointsSource, policy: TlsPolicy | undefined): BackendView {
   const view = { kind: "service", cluster, endpoints } as const;
   if (policy === undefined) return view;
   const { tls } = policy;
   if (tls === undefined) return { ...view, cluster: { ...cluster, endpoints: { kind: "none" } } };
-  const name = tls.authorities.kind === "unverified" ? unverified(cluster.name) : cluster.name;
+  const name = tls.authorities.kind === "unverified" ? unverifiedCluster(cluster.name) : cluster.name;
   return { ...view, cluster: { ...cluster, tls, name } };
 }
 
 /** Whether the transport forwards bytes unchanged. */
-export const isRaw = (transport: BackendTransport): transport is "tcp" | "udp" =>
+export const isRawTransport = (transport: BackendTransport): transport is "tcp" | "udp" =>
   transport === "tcp" || transport === "udp";
 
 export function protocolOf(
@@ -285,7 +284,7 @@ export function protocolOf(
   isTls: boolean,
 ): BackendProtocol | undefined {
   // The protocol on a passed-through connection is unknown.
-  if (isRaw(transport)) return { protocol: transport, mark: transport };
+  if (isRawTransport(transport)) return { protocol: transport, mark: transport };
   if (transport === "reencrypt") return { protocol: "tcp", mark: "tcp" };
   const stated = parseAppProtocol(appProtocol, isTls);
   // gRPC needs HTTP/2, whether the Service says so or not.
@@ -297,8 +296,11 @@ const protocolOfPort = ({ protocol = "TCP" }: ServicePort): string => protocol;
 function unknownPort(title: string, service: Service, number: number, wanted: string): BackendView {
   const other = service.spec?.ports?.find(({ port }) => port === number);
   if (other !== undefined)
-    return invalid("UnsupportedProtocol", `port ${number} of ${title} is ${protocolOfPort(other)}, not ${wanted}`);
-  return invalid("BackendNotFound", `${title} has no port ${number}`);
+    return invalidBackend(
+      "UnsupportedProtocol",
+      `port ${number} of ${title} is ${protocolOfPort(other)}, not ${wanted}`,
+    );
+  return invalidBackend("BackendNotFound", `${title} has no port ${number}`);
 }
 
 const endpointsSource = (
@@ -325,7 +327,7 @@ function fqdnEndpoint(
     const port = findPort(ports, source);
     if (port === undefined) return [];
     return endpoints
-      .filter(isReady)
+      .filter(isEndpointReady)
       .flatMap(({ addresses: [hostname] }) => (hostname === undefined ? [] : [{ hostname, port }]));
   });
   return found.toSorted((left, right) => compareText(left.hostname, right.hostname)).at(0);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore } from "../../core/store/index.ts";
-import { type BackendGuard, createBypasses } from "./bypass.ts";
+import { type BackendGuard, createBackendBypasses } from "./bypass.ts";
 
 const selector = { namespace: "shop", labels: { app: "cart" } };
 const metadata = { ...selector, name: "cart" };
@@ -15,7 +15,7 @@ describe("a backend that selects the pods of a guarded Service", () => {
       const graph = createGraph();
       const store = createStore(graph);
       const guards = graph.source<readonly BackendGuard[]>("guards");
-      const { ofPods } = createBypasses(graph, store, guards, () => [pod]);
+      const { ofPods } = createBackendBypasses(graph, store, guards, () => [pod]);
       const spec = { selector: selector.labels, ports: [{ port: 80, targetPort }] };
       store.objects.Service.set("shop/cart", { apiVersion: "v1", kind: "Service", metadata, spec });
       guards.set("shop/cart", [{ filter: "shop/login" }]);

@@ -9,7 +9,7 @@ import type { Pod, Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { BackendKind, Store } from "../../core/store/index.ts";
 import { type BackendObject, formatBackendName } from "../backend-objects.ts";
-import { createMatcher, type PodsOf, type Selector, selectorKey } from "./selectors.ts";
+import { createSelectorMatcher, type PodSelector, type PodsOf, selectorKey } from "./selectors.ts";
 
 /** An HTTPFilter or TrafficExtension that guards a backend, or only its port of this name. */
 export type BackendGuard = {
@@ -24,8 +24,8 @@ export type BackendGuard = {
 /**
  * Finds the guards that a backend would bypass. Each function returns a description of such a guard, if there is one.
  */
-export type Bypasses = {
-  readonly ofPods: (key: string, selector: Selector, port: number, kind?: BackendKind) => string | undefined;
+export type BackendBypasses = {
+  readonly ofPods: (key: string, selector: PodSelector, port: number, kind?: BackendKind) => string | undefined;
   /**
    * Says which guard a port of a ServiceImport would bypass. An import includes the endpoints of the Service with its
    * name.
@@ -34,17 +34,17 @@ export type Bypasses = {
 };
 
 /** Finds the guards that backends would bypass. `guards` is keyed by the backend's name. */
-export function createBypasses(
+export function createBackendBypasses(
   graph: Graph,
   { objects: { Service } }: Store,
   guards: Table<readonly BackendGuard[]>,
   podsOf: PodsOf,
-): Bypasses {
-  const selectors = graph.join<Selector>("guardedSelectors", {
+): BackendBypasses {
+  const selectors = graph.join<PodSelector>("guardedSelectors", {
     keysOf: [guards],
     compute: (key) => selectorOfService(Service.get(key)),
   });
-  const match = createMatcher(graph, selectors, (selector) => selector);
+  const match = createSelectorMatcher(graph, selectors, (selector) => selector);
   const servicesOf = graph.index("guardedBySelector", selectors, (selector) => [selectorKey(selector)]);
 
   function bypass(service: string, portName: string, backend: BackendObject, ownPortName?: string): readonly string[] {
@@ -80,7 +80,7 @@ export function createBypasses(
   };
 }
 
-function selectorOfService(service: Service | undefined): Selector | undefined {
+function selectorOfService(service: Service | undefined): PodSelector | undefined {
   const labels = service?.spec?.selector ?? {};
   return Object.keys(labels).length === 0 ? undefined : { namespace: service?.metadata.namespace ?? "", labels };
 }

@@ -29,7 +29,7 @@ export function tlsUseOf(cluster: string): TlsUse {
 const ruleRetriesMark = "rule-retries";
 
 /** Names the cluster of a backend. `mark` stands for the protocol, and is undefined for HTTP/1.1. */
-export function clusterName(backend: BackendId, mark: string | undefined, tls: TlsUse): string {
+export function backendClusterName(backend: BackendId, mark: string | undefined, tls: TlsUse): string {
   const port = formatBackendKey(backend);
   const marks = joinMarks(mark, markOfTls(tls));
   return marks === "" ? port : `${port}|${marks}`;
@@ -38,7 +38,7 @@ export function clusterName(backend: BackendId, mark: string | undefined, tls: T
 const unverifiedMark = "unverified";
 
 /** Names the variant of a TLS cluster that accepts any certificate. A GatewayClass may forbid such clusters. */
-export const unverified = (cluster: string): string => `${cluster}+${unverifiedMark}`;
+export const unverifiedCluster = (cluster: string): string => `${cluster}+${unverifiedMark}`;
 
 export const isUnverified = (cluster: string): boolean =>
   cluster.includes(unverifiedMark) && parseClusterName(cluster).marks.includes(unverifiedMark);
@@ -61,12 +61,12 @@ export function backendKeysOfCluster(cluster: string): readonly string[] {
 }
 
 /** Names the variant of a cluster that presents a Gateway's client certificate. Only TLS clusters have one. */
-export const presenting = (cluster: string, certificate: string | undefined): string =>
+export const withClientCertificate = (cluster: string, certificate: string | undefined): string =>
   certificate !== undefined && parseClusterName(cluster).marks.includes(tlsMark)
     ? `${cluster}|${certificate}`
     : cluster;
 
-/** The cluster for rules that set `retry`. Apply it before `presenting`. */
+/** The cluster for rules that set `retry`. Apply it before `withClientCertificate`. */
 export const withRuleRetries = (cluster: string): string => withMark(cluster, ruleRetriesMark);
 
 function withMark(cluster: string, mark: string): string {
@@ -90,20 +90,20 @@ export const withCredentials = (cluster: string, headers: readonly string[]): st
  * Names the variant of a cluster that uses mTLS. Since the name differs, one update of a route changes both its cluster
  * and its filters.
  */
-export const overMtls = (cluster: string): string => withMark(cluster, "mtls");
+export const mtlsCluster = (cluster: string): string => withMark(cluster, "mtls");
 
 const podMark = "pod-";
 
 /** Names the cluster by which a receiver of mTLS reaches one port of its pods. */
-export const toPod = (cluster: string, port: number): string => withMark(cluster, `${podMark}${port}`);
+export const podCluster = (cluster: string, port: number): string => withMark(cluster, `${podMark}${port}`);
 
-export const isToPod = (cluster: string): boolean =>
+export const isPodCluster = (cluster: string): boolean =>
   cluster.includes(podMark) && parseClusterName(cluster).marks.some((mark) => mark.startsWith(podMark));
 
 const namespaceMark = "for-";
 
 /** Names the copy of a cluster that one other namespace uses. Apply it before the marks of other variants. */
-export const forNamespace = (cluster: string, namespace: string): string =>
+export const namespaceCluster = (cluster: string, namespace: string): string =>
   withMark(cluster, namespaceMark + namespace);
 
 const bufferMark = "buffer-";
@@ -129,12 +129,12 @@ function parseBufferMark(mark: string): BufferUse {
 const tokensMark = "tokens";
 
 /** Names the variant of a cluster through which Envoy fetches the tokens for credentials. */
-export const forTokens = (cluster: string): string => withMark(cluster, tokensMark);
+export const tokenCluster = (cluster: string): string => withMark(cluster, tokensMark);
 
 const memberMarks = ["member", "last-member"] as const;
 
 /** Names the variant of a backend's cluster that serves as a member of a failover cluster. */
-export const asMember = (cluster: string, isLast: boolean): string =>
+export const memberName = (cluster: string, isLast: boolean): string =>
   withMark(cluster, isLast ? "last-member" : "member");
 
 /**
@@ -157,7 +157,7 @@ const upgradeMarks = ["upgrades", "http1", "session-upgrades", "session-http1", 
 
 /**
  * Names the clusters for upgrade requests, such as WebSockets, to a backend with HTTP/2: the one that the route names,
- * and the two that this one tries. Apply it before `presenting`.
+ * and the two that this one tries. Apply it before `withClientCertificate`.
  */
 export function upgradeClustersOf(
   cluster: string,
@@ -179,7 +179,7 @@ export type PickerVariant = {
   readonly watched?: boolean;
 };
 
-/** Names the cluster by which Envoy calls a backend's endpoint picker. Apply it before `presenting`. */
+/** Names the cluster by which Envoy calls a backend's endpoint picker. Apply it before `withClientCertificate`. */
 export function pickerCluster(cluster: string, { anyTls, watched }: PickerVariant): string {
   const secured = anyTls ? withMark(cluster, pickerMarks.anyTls) : cluster;
   return watched ? withMark(secured, pickerMarks.watched) : secured;
@@ -201,8 +201,8 @@ export type ClusterVariant = {
 };
 
 /**
- * The inverse of `forNamespace`, `withBuffer`, `withRuleRetries`, `upgradeClustersOf`, `asMember`, `forTokens`,
- * `pickerCluster` and `presenting`.
+ * The inverse of `namespaceCluster`, `withBuffer`, `withRuleRetries`, `upgradeClustersOf`, `memberName`,
+ * `tokenCluster`, `pickerCluster` and `withClientCertificate`.
  */
 export function parseVariant(cluster: string): ClusterVariant {
   const { port, marks, certificate } = parseClusterName(cluster);
@@ -270,5 +270,5 @@ export const namespaceOfCluster = (cluster: string): string | undefined => backe
 export const isSameDestination = (left: string, right: string): boolean =>
   parseClusterName(left).port === parseClusterName(right).port;
 
-/** The cluster's name without the client certificate that `presenting` adds. */
+/** The cluster's name without the client certificate that `withClientCertificate` adds. */
 export const withoutCertificate = (cluster: string): string => cluster.split("|", 3).join("|");

@@ -6,18 +6,18 @@ import {
   type ClusterVariant,
   parseVariant,
   type PickerVariant,
-  presenting,
   upgradeClustersOf,
+  withClientCertificate,
 } from "./cluster-name.ts";
 import { memberCluster, membersFor } from "./failover-cluster.ts";
-import { copyFor, copyForBuffer } from "./namespace-copies.ts";
+import { copyForBuffer, copyForNamespace } from "./namespace-copies.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
 export function clusterVariant(own: Cluster, name: string): Cluster | undefined {
   if (own.name === name) return own;
   const variant = parseVariant(name);
   if (own.name !== variant.base) return undefined;
-  const used = variant.namespace === undefined ? own : copyFor(own, variant.namespace);
+  const used = variant.namespace === undefined ? own : copyForNamespace(own, variant.namespace);
   return derive(variant.buffer === undefined ? used : copyForBuffer(used, variant.buffer), name, variant);
 }
 
@@ -25,7 +25,7 @@ function derive(own: Cluster, name: string, variant: ClusterVariant): Cluster {
   const { certificate, ruleRetries, upgrade, member, servesTokens } = variant;
   if (servesTokens) return { ...own, name, servesTokens };
   const { tls, endpoints } = own;
-  const retries = ruleRetries && { ruleRetries: { statsName: presenting(own.name, certificate) } };
+  const retries = ruleRetries && { ruleRetries: { statsName: withClientCertificate(own.name, certificate) } };
   if (endpoints.kind === "failover")
     return { ...own, name, ...retries, endpoints: { ...endpoints, members: membersFor(endpoints.members, name) } };
   const ofSessions = upgrade?.startsWith("session-") === true;
@@ -36,7 +36,7 @@ function derive(own: Cluster, name: string, variant: ClusterVariant): Cluster {
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...retries,
-    ...(own.priorities && { priorities: own.priorities.map((each) => presenting(each, certificate)) }),
+    ...(own.priorities && { priorities: own.priorities.map((each) => withClientCertificate(each, certificate)) }),
     ...(upgrade?.endsWith("http1") && overHttp1(base)),
     ...(ofSessions && { followsSession: true }),
     ...asPicker(own, variant),
@@ -68,7 +68,7 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
 function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
   const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;
   const [, http1, http2] = upgradeClustersOf(own.name, hasSessions);
-  const clusters = [http1, http2, http1].map((cluster) => presenting(cluster, certificate));
+  const clusters = [http1, http2, http1].map((cluster) => withClientCertificate(cluster, certificate));
   const endpoints = { kind: "attempts", clusters } as const;
   return {
     name,

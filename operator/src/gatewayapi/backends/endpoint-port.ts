@@ -1,7 +1,7 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import type { EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
+import type { Endpoint, EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 
-type Target = {
+type PortTarget = {
   /** The name of the Service's port, which slices also use for theirs. Empty for a port without a name. */
   readonly portName: string;
   /** Set if the Service's `targetPort` is a number. */
@@ -11,13 +11,13 @@ type Target = {
 };
 
 /** How a Service's port is found in EndpointSlices. */
-export type PortSource = Target & {
+export type PortSource = PortTarget & {
   readonly protocol: "TCP" | "UDP";
   /** The Service's other ports of this protocol. Never empty. */
-  readonly otherPorts?: readonly Target[];
+  readonly otherPorts?: readonly PortTarget[];
 };
 
-function targetOf(port: ServicePort | undefined): Target {
+function targetOf(port: ServicePort | undefined): PortTarget {
   const [portName, target] = [port?.name ?? "", port?.targetPort ?? port?.port];
   return typeof target === "string"
     ? { portName, targetPort: undefined, targetName: target }
@@ -54,7 +54,7 @@ export function findPort(ports: readonly EndpointPort[], source: PortSource): nu
   return (named === undefined || hasMoved ? (numbered ?? named) : named)?.port;
 }
 
-const isFor = ({ name, port }: EndpointPort, { portName, targetPort = port }: Target): boolean =>
+const isFor = ({ name, port }: EndpointPort, { portName, targetPort = port }: PortTarget): boolean =>
   (name ?? "") === portName && port === targetPort;
 
 /**
@@ -76,15 +76,28 @@ function renamedAmong(
           (other.targetName !== targetName && other.targetName === (name ?? "")),
       ),
   );
-  const hasRival = otherPorts.some(
+  const isAmbiguous = otherPorts.some(
     (other) =>
       other.targetName !== undefined &&
       !all.some(({ name }) => [other.portName, other.targetName].includes(name ?? "")),
   );
   // Many Services name a port after its `targetPort`.
-  return left.find(({ name }) => name === targetName) ?? (left.length === 1 && !hasRival ? left[0] : undefined);
+  return left.find(({ name }) => name === targetName) ?? (left.length === 1 && !isAmbiguous ? left[0] : undefined);
 }
 
 /** Whether the slice has an entry for the Service's port. `all` are the ports of the Service. */
 export const hasPortOf = ({ ports = [] }: EndpointSlice, port: ServicePort, all?: readonly ServicePort[]): boolean =>
   findPort(ports, portSource(port, port.protocol === "UDP" ? "UDP" : "TCP", all)) !== undefined;
+
+/**
+ * Whether an endpoint is ready. An unknown state counts as ready. A terminating endpoint is also ready if the Service
+ * sets `publishNotReadyAddresses`. https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/#ready
+ */
+export const isEndpointReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
+
+/**
+ * Whether an endpoint is terminating but still serves. Such endpoints are used if none is ready:
+ * https://kep.k8s.io/1669
+ */
+export const isEndpointDraining = ({ conditions }: Endpoint): boolean =>
+  conditions?.terminating === true && (conditions.serving ?? conditions.ready ?? true);

@@ -3,8 +3,7 @@ import type { Endpoint, EndpointSlice } from "@gatewright/crd-types/discovery/v1
 import type { EndpointAddress } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import type { EndpointsSource } from "./backend.ts";
-import { findPort } from "./endpoint-port.ts";
-import { isDraining, isReady } from "./readiness.ts";
+import { findPort, isEndpointDraining, isEndpointReady } from "./endpoint-port.ts";
 
 /**
  * The sorted, distinct addresses of a Service port. If none is ready, uses terminating endpoints that still serve, so
@@ -16,9 +15,9 @@ export function translateEndpoints(
   source: EndpointsSource,
   hasSessions = false,
 ): readonly EndpointAddress[] {
-  const ready = select(slices, source, isReady);
+  const ready = select(slices, source, isEndpointReady);
   if (ready.length > 0 && !hasSessions) return ready;
-  const terminating = select(slices, source, isDraining);
+  const terminating = select(slices, source, isEndpointDraining);
   if (ready.length === 0) return terminating;
   const known = new Set(ready.map(({ address, port }) => `${address} ${port}`));
   const draining = terminating
@@ -60,7 +59,7 @@ function collect(
 
 /** The topology hints of an endpoint. As in kube-proxy, they count only if it is ready. */
 function hintsOf(endpoint: Endpoint): Pick<EndpointAddress, "forZones" | "forNodes"> {
-  const { forZones = [], forNodes = [] } = (isReady(endpoint) && endpoint.hints) || {};
+  const { forZones = [], forNodes = [] } = (isEndpointReady(endpoint) && endpoint.hints) || {};
   return {
     ...(forZones.length > 0 && { forZones: forZones.map(({ name }) => name) }),
     ...(forNodes.length > 0 && { forNodes: forNodes.map(({ name }) => name) }),

@@ -1,30 +1,30 @@
 // A failover cluster has no endpoints of its own. It tries its members, which are variants of the backends' own clusters.
 import { type Cluster, type FailoverMember, type HealthCheck, maySpeakHttp2 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { headersOf } from "../../filters/index.ts";
+import { headerUseOf } from "../../filters/index.ts";
 import {
-  asMember,
   failoverName,
+  memberName,
   parseVariant,
-  presenting,
   upgradeClustersOf,
+  withClientCertificate,
   withoutMarks,
   withPriorities,
 } from "./cluster-name.ts";
 import { countsRequests } from "./namespace-copies.ts";
 
 export const credentialHeadersOf = ({ credentials = [] }: Cluster): readonly string[] =>
-  credentials.flatMap((each) => headersOf(each)?.writes ?? []);
+  credentials.flatMap((each) => headerUseOf(each)?.writes ?? []);
 
 /** A backend's own cluster, with its credentials. */
-type Backend = Cluster & Pick<FailoverMember, "host">;
+type FailoverBackend = Cluster & Pick<FailoverMember, "host">;
 
 /** Builds the cluster that tries `backends` in order: the primary, then its standbys. */
-export function failoverCluster(backends: readonly [Backend, ...Backend[]]): Cluster {
+export function failoverCluster(backends: readonly [FailoverBackend, ...FailoverBackend[]]): Cluster {
   const [{ name, origin, protocol, connectTimeoutMs, mtls, traffic: { retryBudget } = {} }] = backends;
   const members = backends.map(
     (each, index): FailoverMember => ({
-      cluster: asMember(each.name, index === backends.length - 1),
+      cluster: memberName(each.name, index === backends.length - 1),
       label: withoutMarks(each.name),
       ...(maySpeakHttp2(each) && { isHttp2: true }),
       ...(countsRequests(each) && { countsRequests: true }),
@@ -56,7 +56,10 @@ export function membersFor(members: readonly FailoverMember[], variant: string):
   const { certificate, upgrade } = parseVariant(variant);
   return members.map((member) => ({
     ...member,
-    cluster: presenting(upgrade && member.isHttp2 ? upgradeClustersOf(member.cluster)[1] : member.cluster, certificate),
+    cluster: withClientCertificate(
+      upgrade && member.isHttp2 ? upgradeClustersOf(member.cluster)[1] : member.cluster,
+      certificate,
+    ),
   }));
 }
 
@@ -82,14 +85,18 @@ export function memberCluster(own: Cluster, isLast: boolean): Cluster {
   return { ...own, label: withoutMarks(own.name), traffic: isLast ? traffic : { ...checks, ...traffic } };
 }
 
-const settingsOf = ({ name: _name, origin: _origin, ...settings }: Backend) => settings;
+const settingsOf = ({ name: _name, origin: _origin, ...settings }: FailoverBackend) => settings;
 
 /**
  * Builds the cluster for sessions with standbys. Envoy keeps sessions only within the cluster that a route names, so
  * this one has the endpoints of the primary, and of the standbys that have the same settings. Returns undefined if
  * there are no such standbys. `name` is that of the primary's cluster with its credentials.
  */
-export function sessionCluster(name: string, primary: Cluster, standbys: readonly Backend[]): Cluster | undefined {
+export function sessionCluster(
+  name: string,
+  primary: Cluster,
+  standbys: readonly FailoverBackend[],
+): Cluster | undefined {
   const alike = standbys.filter((each) => deepEqual(settingsOf(each), settingsOf(primary)));
   if (primary.endpoints.kind !== "eds" || alike.length === 0) return undefined;
   const priorities = [primary, ...alike].map((each) => each.name);

@@ -3,41 +3,49 @@ export {
   type BackendReader,
   type BackendView,
   connectTimeoutMs,
-  type Forwarded,
+  type ForwardingClusters,
   type Picker,
   urlBackend,
 } from "./backend.ts";
-export { type BackendId, type BackendTransport, formatBackendKey, onlyPort, parseBackendKey } from "./backend-id.ts";
+export {
+  type BackendId,
+  type BackendTransport,
+  filterOfUrlBackend,
+  formatBackendKey,
+  onlyPort,
+  parseBackendKey,
+  urlBackendKey,
+} from "./backend-id.ts";
 export {
   backendOfCallout,
   backendOfCluster,
   calloutCluster,
-  forTokens,
   isSameDestination,
-  namespaceOfCluster,
   isUnverified,
-  overMtls,
+  mtlsCluster,
+  namespaceOfCluster,
   parseVariant,
-  presenting,
+  podCluster,
   tlsUseOf,
-  toPod,
-  unverified,
+  tokenCluster,
+  unverifiedCluster,
+  upgradeClustersOf,
   weightedClusterName,
   withBuffer,
+  withClientCertificate,
   withCredentials,
   withoutCertificate,
-  upgradeClustersOf,
   withRuleRetries,
 } from "./cluster-name.ts";
 export { clusterVariant } from "./cluster-variant.ts";
-export { isLargeBuffer, ownBufferBytes, usedBy } from "./namespace-copies.ts";
+export { clusterForNamespace, isLargeBuffer, ownBufferBytes } from "./namespace-copies.ts";
 export { hasPortOf } from "./endpoint-port.ts";
 export {
   backendKeyOf,
   describeKind,
-  serverKeysOfBackend,
-  type Resolve,
+  type ResolveBackend,
   resolverFor,
+  serverKeysOfBackend,
   type Unresolved,
 } from "./resolve.ts";
 export { createBackends, createClusters, type NamedClusters } from "./tables.ts";
@@ -50,12 +58,11 @@ export {
 export { asService, definitionOf, sliceOwners, policyTargetsIn, reportedBackendKinds } from "./kinds/list.ts";
 export { backendsOfSlice } from "./slices.ts";
 export { indexTlsRefs } from "./tls-refs.ts";
-export { filterOfUrlBackend, urlBackendKey } from "./backend-id.ts";
 export { hostnameProblem } from "./hostname.ts";
-export { type BackendGuard, type Bypasses, createBypasses } from "./bypass.ts";
+export { type BackendBypasses, type BackendGuard, createBackendBypasses } from "./bypass.ts";
 export { createPodSelection } from "./pods.ts";
-export { createMatcher, type PodsOf, type Selector, selectorKey } from "./selectors.ts";
+export { createSelectorMatcher, type PodSelector, type PodsOf, selectorKey } from "./selectors.ts";
 export { withGuards } from "./guards.ts";
-export type { Purpose } from "./purposes.ts";
+export type { BackendPurpose } from "./purposes.ts";
 export type { BackendReport } from "./kinds/definition.ts";
 export { credentialHeadersOf, failoverCluster, sessionCluster } from "./failover-cluster.ts";

@@ -3,7 +3,7 @@ import { type Cluster, membersOf, type TrafficPolicy } from "../../core/ir/index
 import { upgradeClustersOf, withBuffer, withRuleRetries } from "./cluster-name.ts";
 import { clusterVariant } from "./cluster-variant.ts";
 import { failoverCluster } from "./failover-cluster.ts";
-import { usedBy } from "./namespace-copies.ts";
+import { clusterForNamespace } from "./namespace-copies.ts";
 
 const clusterOf = (namespace: string, traffic?: TrafficPolicy): Cluster => ({
   name: `${namespace}/app|80`,
@@ -26,18 +26,18 @@ describe("usedBy()", () => {
   ])
     it(`gives each other namespace a copy of a cluster with ${Object.keys(traffic).join()}`, () => {
       const own = clusterOf("a", traffic);
-      assert.equal(usedBy(own, "a"), own);
-      assert.deepEqual(usedBy(own, "b"), { ...own, name: "a/app|80|for-b" });
-      assert.deepEqual(clusterVariant(own, "a/app|80|for-b"), usedBy(own, "b"));
+      assert.equal(clusterForNamespace(own, "a"), own);
+      assert.deepEqual(clusterForNamespace(own, "b"), { ...own, name: "a/app|80|for-b" });
+      assert.deepEqual(clusterVariant(own, "a/app|80|for-b"), clusterForNamespace(own, "b"));
     });
 
   it("shares a cluster that counts nothing", () =>
-    assert.equal(usedBy(clusterOf("a", { algorithm: "random" }), "b").name, "a/app|80"));
+    assert.equal(clusterForNamespace(clusterOf("a", { algorithm: "random" }), "b").name, "a/app|80"));
 
   it("copies the members of a failover cluster that count, unless the namespace owns them", () => {
     const own = failoverCluster([clusterOf("a", { limits }), clusterOf("a-b", { limits }), clusterOf("c")]);
     assert.deepEqual(
-      ["a", "a-b"].map((namespace) => membersOf(usedBy(own, namespace))),
+      ["a", "a-b"].map((namespace) => membersOf(clusterForNamespace(own, namespace))),
       [
         ["a/app|80|member", "a-b/app|80|member+for-a", "c/app|80|last-member"],
         ["a/app|80|member+for-a-b", "a-b/app|80|member", "c/app|80|last-member"],
@@ -47,7 +47,7 @@ describe("usedBy()", () => {
 
   it("keeps the variants of a copy apart from the owner's", () => {
     const own = { ...clusterOf("a", { limits }), protocol: "http2" } as const;
-    const { name } = usedBy(own, "b");
+    const { name } = clusterForNamespace(own, "b");
     assert.deepEqual(clusterVariant(own, withRuleRetries(name))?.ruleRetries, { statsName: name });
     const [upgrades, http1] = upgradeClustersOf(name);
     assert.deepEqual(clusterVariant(own, upgrades)?.endpoints, { kind: "attempts", clusters: [http1, name, http1] });

@@ -5,7 +5,7 @@
 // timeouts separately from failed connections, and rewrites, headers and mirrors cause failures too. With a copy for
 // each route, clusters and health checks would multiply, and a limit would lose its meaning.
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
-import { backendOfCluster, type BufferUse, forNamespace, withBuffer } from "./cluster-name.ts";
+import { backendOfCluster, type BufferUse, namespaceCluster, withBuffer } from "./cluster-name.ts";
 
 /**
  * Whether a buffer counts against a budget. A buffer up to the default HTTP/2 stream window does not, since any request
@@ -45,10 +45,10 @@ function copyOf(
 }
 
 /** The copy of a backend's cluster for a namespace. */
-export const copyFor = (cluster: Cluster, namespace: string): Cluster =>
+export const copyForNamespace = (cluster: Cluster, namespace: string): Cluster =>
   copyOf(
     cluster,
-    (name) => forNamespace(name, namespace),
+    (name) => namespaceCluster(name, namespace),
     (member) => needsCopy(member, namespace),
   );
 
@@ -64,11 +64,11 @@ export const copyForBuffer = (cluster: Cluster, use: BufferUse): Cluster =>
   );
 
 /** The cluster by which the objects of a namespace reach a backend: the backend's own, or a copy. */
-export function usedBy(cluster: Cluster, namespace: string): Cluster {
+export function clusterForNamespace(cluster: Cluster, namespace: string): Cluster {
   const { endpoints, origin } = cluster;
   const isApart =
     endpoints.kind === "failover"
       ? endpoints.members.some((member) => needsCopy(member, namespace))
       : origin.namespace !== namespace && countsRequests(cluster);
-  return isApart ? copyFor(cluster, namespace) : cluster;
+  return isApart ? copyForNamespace(cluster, namespace) : cluster;
 }

@@ -10,13 +10,13 @@ import {
   type StoredKinds,
 } from "../../core/store/index.ts";
 import { definitionOf } from "./kinds/list.ts";
-import { createMatcher, type PodsOf, podSelectorOf, selectorKey } from "./selectors.ts";
+import { createSelectorMatcher, podSelectorOf, type PodsOf, selectorKey } from "./selectors.ts";
 
 export function createPodSelection(graph: Graph, { objects }: Store): PodsOf {
   const { Pod } = objects;
   const matchers = backendKinds
     .filter((kind) => definitionOf(kind).sliceLabel === undefined)
-    .map((kind) => createMatcher<StoredKinds[BackendKind]>(graph, objects[kind], podSelectorOf));
+    .map((kind) => createSelectorMatcher<StoredKinds[BackendKind]>(graph, objects[kind], podSelectorOf));
   const selectors = graph.map("selectorsOfPod", {
     from: Pod,
     compute: (pod): readonly string[] | undefined => {

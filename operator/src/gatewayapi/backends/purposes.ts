@@ -6,7 +6,7 @@ import type { GrantFrom } from "../refs/index.ts";
 import type { EnrolledBackend } from "./backend.ts";
 
 /** Why an object refers to a backend. */
-export type Purpose =
+export type BackendPurpose =
   | "requests"
   | "standby"
   | "connections"
@@ -21,7 +21,7 @@ export type Purpose =
   | "picker"
   | "collector";
 
-type Rule =
+type PurposeRule =
   /** Requests with this purpose pass the backend's guards. */
   | { readonly access: "guarded" }
   | {
@@ -39,7 +39,7 @@ type Rule =
       readonly remedy?: string;
     };
 
-const rules: Readonly<Record<Purpose, Rule>> = {
+const rules: Readonly<Record<BackendPurpose, PurposeRule>> = {
   requests: { access: "guarded" },
   // This counts as guarded, because `routes/forwarding/failover.ts` requires that the primary has all guards of its standby.
   standby: { access: "guarded" },
@@ -62,7 +62,7 @@ const rules: Readonly<Record<Purpose, Rule>> = {
 };
 
 export type GuardedUse = {
-  readonly purpose: Purpose;
+  readonly purpose: BackendPurpose;
   readonly from: GrantFrom;
   readonly backend: BackendObject;
   /** The key of an HTTPFilter that guards the backend. */
@@ -74,7 +74,14 @@ export type GuardedUse = {
 };
 
 /** Why a guarded backend cannot be used in this way; undefined: it can. */
-export function refusalOf({ purpose, from, backend, guard, guardKind, isGranted }: GuardedUse): string | undefined {
+export function guardedUseRefusal({
+  purpose,
+  from,
+  backend,
+  guard,
+  guardKind,
+  isGranted,
+}: GuardedUse): string | undefined {
   const rule = rules[purpose];
   if (rule.access === "guarded") return undefined;
   if (rule.access === "granted" && isGranted()) return undefined;
@@ -86,7 +93,7 @@ export function refusalOf({ purpose, from, backend, guard, guardKind, isGranted 
 
 const isOwner = (from: GrantFrom, { key }: BackendObject): boolean => key.startsWith(`${from.namespace}/`);
 
-const withoutMtls: Partial<Record<Purpose, string>> = {
+const withoutMtls: Partial<Record<BackendPurpose, string>> = {
   mirror: "a mirrored request would not have the identity of its caller",
   provider: "the operator, which fetches the keys, has no identity in the mesh",
 };

@@ -11,7 +11,7 @@ import { definitionOf, reportedBackendKinds } from "./kinds/list.ts";
 import type { BackendGuard } from "./bypass.ts";
 import { withGuards } from "./guards.ts";
 import { resolverFor } from "./resolve.ts";
-import { backendsOfSlice, members } from "./slices.ts";
+import { backendsOfSlice, valuesAt } from "./slices.ts";
 
 export type BackendReports = ReadonlyMap<ReportedBackendKind, BackendReport>;
 
@@ -66,7 +66,7 @@ export function translateBackendKinds(
         settingsFor,
         clusterNames,
         service,
-        fqdnSlices: members(fqdnSlices.get(formatBackendName(backend)), EndpointSlice),
+        fqdnSlices: valuesAt(fqdnSlices.get(formatBackendName(backend)), EndpointSlice),
         ...(bypassAt && { bypassAt }),
       }),
   };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Grants } from "../refs/index.ts";
 import { urlBackend } from "./backend.ts";
-import type { Purpose } from "./purposes.ts";
+import type { BackendPurpose } from "./purposes.ts";
 import { resolverFor } from "./resolve.ts";
 
 const open = urlBackend({
@@ -17,14 +17,14 @@ const granted: Grants = { permits: () => true };
 /** As for a consumer route of the mesh, which needs no grant for its parent. */
 const implied: Grants = { ...granted, byOwner: { permits: () => false } };
 
-function resolves(purpose: Purpose, namespace: string, grants: Grants, guard?: string): boolean {
+function resolves(purpose: BackendPurpose, namespace: string, grants: Grants, guard?: string): boolean {
   const view = guard === undefined ? open : { ...open, guard };
   const resolve = resolverFor({ group: "", kind: "Referrer", namespace }, grants, () => view);
   return resolve({ name: "app", namespace: "a", port: 80 }, purpose).kind === "cluster";
 }
 
 describe("resolverFor", () => {
-  const expected: Readonly<Record<Purpose, readonly [own: boolean, granted: boolean, implied: boolean]>> = {
+  const expected: Readonly<Record<BackendPurpose, readonly [own: boolean, granted: boolean, implied: boolean]>> = {
     requests: [true, true, true],
     standby: [true, true, true],
     connections: [true, true, false],
@@ -40,7 +40,7 @@ describe("resolverFor", () => {
     collector: [true, true, false],
   };
 
-  for (const purpose of Object.keys(expected) as readonly Purpose[])
+  for (const purpose of Object.keys(expected) as readonly BackendPurpose[])
     it(`lets the owner of a guarded backend decide about ${purpose}`, () => {
       const all = (guard?: string) => [
         resolves(purpose, "a", granted, guard),

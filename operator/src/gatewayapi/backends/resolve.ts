@@ -7,8 +7,8 @@ import { type BackendView, type Picker, missingBackend } from "./backend.ts";
 import { backendKindOf } from "../backend-objects.ts";
 import { type BackendId, type BackendTransport, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 import { definitionOf } from "./kinds/list.ts";
-import { usedBy } from "./namespace-copies.ts";
-import { mtlsRefusalOf, type Purpose, refusalOf } from "./purposes.ts";
+import { clusterForNamespace } from "./namespace-copies.ts";
+import { type BackendPurpose, guardedUseRefusal, mtlsRefusalOf } from "./purposes.ts";
 
 export type Unresolved = Problem & {
   readonly kind: "unresolved";
@@ -27,9 +27,9 @@ export type ResolvedBackend = {
 };
 
 /** Turns a reference of one object into a cluster, with the TLS and settings of the backend's policies. */
-export type Resolve = (
+export type ResolveBackend = (
   ref: BackendObjectReference,
-  purpose: Purpose,
+  purpose: BackendPurpose,
   transport?: BackendTransport,
 ) => ResolvedBackend | Unresolved;
 
@@ -38,7 +38,7 @@ export type Resolve = (
  * extensions.
  */
 export const resolverFor =
-  (from: GrantFrom, grants: Grants, read: (key: string) => BackendView | undefined): Resolve =>
+  (from: GrantFrom, grants: Grants, read: (key: string) => BackendView | undefined): ResolveBackend =>
   (ref, purpose, transport) => {
     const target = targetOf(ref, from.namespace);
     if (target === undefined)
@@ -61,12 +61,12 @@ export const resolverFor =
     if (view.kind === "invalid") return { ...view, kind: "unresolved" };
     const { session, picker, guard, guardKind, extensions, enrolled } = view;
     // The routes that use a standby decide which copy of its cluster they get.
-    const cluster = purpose.startsWith("standby") ? view.cluster : usedBy(view.cluster, from.namespace);
+    const cluster = purpose.startsWith("standby") ? view.cluster : clusterForNamespace(view.cluster, from.namespace);
     const withoutMtls = enrolled && mtlsRefusalOf({ purpose, from, backend }, enrolled);
     if (withoutMtls !== undefined) return { kind: "unresolved", reason: "RefNotPermitted", message: withoutMtls };
     const isGranted = () => (grants.byOwner ?? grants).permits(from, target);
     const message =
-      guard === undefined ? undefined : refusalOf({ purpose, from, backend, guard, guardKind, isGranted });
+      guard === undefined ? undefined : guardedUseRefusal({ purpose, from, backend, guard, guardKind, isGranted });
     return message === undefined
       ? {
           kind: "cluster",

@@ -3,36 +3,36 @@ import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendKind, podLabelsOf, type StoredKinds } from "../../core/store/index.ts";
 
-type Labels = Readonly<Record<string, string>>;
+type SelectorLabels = Readonly<Record<string, string>>;
 
-export type Selector = { readonly namespace: string; readonly labels: Labels };
+export type PodSelector = { readonly namespace: string; readonly labels: SelectorLabels };
 
 /** The pods of a backend's selector, in no order. */
-export type PodsOf = (selector: Selector) => readonly Pod[];
+export type PodsOf = (selector: PodSelector) => readonly Pod[];
 
-export function podSelectorOf(object: StoredKinds[BackendKind]): Selector | undefined {
+export function podSelectorOf(object: StoredKinds[BackendKind]): PodSelector | undefined {
   const labels = podLabelsOf(object);
   return labels && { namespace: object.metadata.namespace ?? "", labels };
 }
 
 /** A key that identifies a selector by its content. */
-export const selectorKey = ({ namespace, labels }: Selector): string => keyFor(namespace, namesIn(labels), labels);
+export const selectorKey = ({ namespace, labels }: PodSelector): string => keyFor(namespace, namesIn(labels), labels);
 
-const keyFor = (namespace: string, names: readonly string[], labels: Labels): string =>
+const keyFor = (namespace: string, names: readonly string[], labels: SelectorLabels): string =>
   JSON.stringify([namespace, names.map((name) => [name, labels[name]])]);
 
-const namesIn = (labels: Labels): readonly string[] => Object.keys(labels).toSorted();
+const namesIn = (labels: SelectorLabels): readonly string[] => Object.keys(labels).toSorted();
 
 /**
  * Returns a function that gives the `selectorKey`s that may select an object with these labels. The function reads only
  * which combinations of label names occur in selectors, not their values, so a new selector recomputes few of its
  * callers.
  */
-export function createMatcher<V>(
+export function createSelectorMatcher<V>(
   graph: Graph,
   table: Table<V>,
-  selectorOf: (value: V) => Selector | undefined,
-): (labelled: Selector) => readonly string[] {
+  selectorOf: (value: V) => PodSelector | undefined,
+): (labelled: PodSelector) => readonly string[] {
   /** Builds a table whose keys are the paths that selectors have. A path is a namespace, then sorted label names. */
   const existing = (name: string, pathsOf: (path: readonly string[]) => readonly (readonly string[])[]) => {
     const paths = graph.index(`${table.name}${name}Index`, table, (value) => {

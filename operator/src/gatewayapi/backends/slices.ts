@@ -13,7 +13,7 @@ export const backendsOfSlice = ({ metadata: { namespace = "", labels = {} } }: E
     return name === undefined ? [] : [formatBackendName({ kind, key: objectKey(namespace, name) })];
   });
 
-export const members = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
+export const valuesAt = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
   [...(keys ?? [])].toSorted().flatMap((key) => table.get(key) ?? []);
 
 /**

@@ -1,18 +1,17 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { type Cluster, type Endpoints, meshPort } from "../../core/ir/index.ts";
+import { type Cluster, type EndpointAddress, type Endpoints, meshPort } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import type { BackendReader, BackendView } from "./backend.ts";
-import { parseBackendKey } from "./backend-id.ts";
-import { backendKeysOfCluster, backendOfCallout, isToPod, isWeighted } from "./cluster-name.ts";
-import { clusterVariant } from "./cluster-variant.ts";
-import type { WeightedCluster } from "../views.ts";
-import { rankAddresses, weighAddresses } from "./weighted.ts";
-import { translateEndpoints } from "./endpoints.ts";
 import { formatBackendName } from "../backend-objects.ts";
+import type { WeightedCluster } from "../views.ts";
+import { parseBackendKey } from "./backend-id.ts";
+import type { BackendReader, BackendView } from "./backend.ts";
+import { backendKeysOfCluster, backendOfCallout, isPodCluster, isWeighted } from "./cluster-name.ts";
+import { clusterVariant } from "./cluster-variant.ts";
+import { translateEndpoints } from "./endpoints.ts";
 import { activePortsOf, sliceOfPod } from "./pods.ts";
 import type { PodsOf } from "./selectors.ts";
-import { backendsOfSlice, members, slicesOrImported } from "./slices.ts";
+import { backendsOfSlice, slicesOrImported, valuesAt } from "./slices.ts";
 
 /** Resolves each backend whose `formatBackendKey` is a key in one of the tables `inUse`. */
 export const createBackends = (
@@ -76,7 +75,7 @@ export function createClusters(
     const portsOf = (pod: Pod) => (podPorts ? activePortsOf(pod, podPorts) : [targetPort]);
     const slices =
       selector === undefined
-        ? members(slicesOf.get(formatBackendName(parseBackendKey(backend.key))), EndpointSlice)
+        ? valuesAt(slicesOf.get(formatBackendName(parseBackendKey(backend.key))), EndpointSlice)
         : podsOf(selector).flatMap((pod) => portsOf(pod).map((port) => sliceOfPod(pod, port)));
     const addresses = translateEndpoints(slicesOrImported(slices, backend.endpoints), backend.endpoints, hasSessions);
     return backend.cluster.mtls ? addresses.map((each) => ({ ...each, port: meshPort })) : addresses;
@@ -98,7 +97,7 @@ export function createClusters(
   const clusters = graph.join<Cluster>("clusters", {
     keysOf: [names, ...others, ...(toPods ? [toPods] : [])],
     compute: (name) => {
-      if (isToPod(name)) return toPods?.get(name);
+      if (isPodCluster(name)) return toPods?.get(name);
       const own = backendOf(name)?.cluster;
       if (own === undefined) return weightedOf(name)?.cluster;
       return own.endpoints.kind === "eds" && withSessions.get(name) ? { ...own, hasSessions: true } : own;
@@ -119,4 +118,52 @@ export function createClusters(
   });
 
   return { clusters, endpoints };
+}
+
+/**
+ * Weights are multiplied by this, to limit rounding errors when many endpoints share a backend's weight. 16 maximal
+ * weights still fit in 32 bits.
+ */
+const scale = 100;
+
+/** The discard port of the proxy itself, on which nothing listens: requests to it fail. */
+const discard = { address: "127.0.0.1", port: 9 };
+
+/**
+ * The endpoints of all backends, with weights that give each backend its share whatever the number of its endpoints. Duplicates are merged,
+ * because several Services may select the same pod.
+ */
+function weighAddresses(
+  { shares, failingWeight }: WeightedCluster,
+  addressesOf: (cluster: string) => readonly EndpointAddress[] | undefined,
+): readonly EndpointAddress[] {
+  const weights = new Map<string, EndpointAddress & { readonly weight: number }>();
+  for (const { cluster, weight } of shares) {
+    const addresses = addressesOf(cluster) ?? [];
+    const ready = addresses.filter(({ isDraining }) => !isDraining).length;
+    for (const { address, port, isDraining } of addresses) {
+      const key = `${address} ${port}`;
+      const share = weight === 0 || isDraining ? 0 : Math.max(1, Math.round((weight * scale) / ready));
+      weights.set(key, { address, port, weight: share + (weights.get(key)?.weight ?? 0) });
+    }
+  }
+  // Envoy does not allow a weight of 0.
+  const weighed = [...weights.values()].map(
+    (each): EndpointAddress => (each.weight > 0 ? each : { ...each, weight: 1, isDraining: true }),
+  );
+  return failingWeight === 0 ? weighed : [...weighed, { ...discard, weight: failingWeight * scale }];
+}
+
+/**
+ * Lists the endpoints of a primary and its standbys, each once, with its backend's position as the priority. Topology
+ * hints are left out, since they would also need Envoy's priorities.
+ */
+function rankAddresses(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
+  const ranked = new Map<string, EndpointAddress>();
+  for (const [priority, addresses] of backends.entries())
+    for (const { forZones: _zones, forNodes: _nodes, ...endpoint } of addresses) {
+      const key = `${endpoint.address} ${endpoint.port}`;
+      if (!ranked.has(key)) ranked.set(key, { ...endpoint, priority });
+    }
+  return [...ranked.values()];
 }

@@ -1,17 +1,28 @@
 // The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
-import { formatMebibytes, type Graph, namespaceOf, remembering, sumOf, type Table } from "../../core/lib/index.ts";
+import { formatMebibytes, type Graph, memoize, namespaceOf, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetOf, initialBudget } from "../namespace-budget.ts";
 import { withProblems } from "../conditions.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import { closedStatus, closeRoute, mergedStandIns, standInsOf } from "../routes/index.ts";
 import type { GatewaySide, RankedRoute, RulesView } from "../views.ts";
-import { type Claim, type ClaimSources, createClaims, hostsAt } from "./claims.ts";
-import { type Budget, type Entry, type Excess, type Ledger, maxRouteBytes, settleLedger } from "./ledger.ts";
+import { type BudgetClaim, type ClaimSources, createBudgetClaims, hostsAt } from "./claims.ts";
+import {
+  allocateBudget,
+  type BudgetExcess,
+  type ConfigBudget,
+  type Ledger,
+  type LedgerEntry,
+  maxRouteBytes,
+} from "./ledger.ts";
 import { costIn } from "./weight.ts";
 
 /** What the routes of a namespace cost each Envoy of a Gateway. */
-export type NamespaceCost = Ledger & { readonly gateway: string; readonly namespace: string; readonly budget: Budget };
+export type NamespaceCost = Ledger & {
+  readonly gateway: string;
+  readonly namespace: string;
+  readonly budget: ConfigBudget;
+};
 
 /** Why a route does not fit into the budget. `isPartial` is set if it is still served for its own hostnames. */
 export type BudgetProblem = Problem & { readonly isPartial?: boolean };
@@ -23,16 +34,16 @@ export type Budgets = {
   readonly problemAt: (routeKey: string, gateway: string) => BudgetProblem | undefined;
 };
 
-type Sources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
+type BudgetSources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 
-const unenforced: Budget = { bytes: initialBudget("configuration"), isEnforced: false };
+const unenforced: ConfigBudget = { bytes: initialBudget("configuration"), isEnforced: false };
 
 const standIns = {
-  each: remembering((view: RulesView) => standInsOf(view, [])),
-  merged: remembering((view: RulesView) => mergedStandIns(standInsOf(view, []))),
+  each: memoize((view: RulesView) => standInsOf(view, [])),
+  merged: memoize((view: RulesView) => mergedStandIns(standInsOf(view, []))),
 };
 
-export function createBudgets(graph: Graph, sources: Sources): Budgets {
+export function createBudgets(graph: Graph, sources: BudgetSources): Budgets {
   const costs = createCosts(graph, sources);
   // Hosts and statuses read this table, so that a change of one route's cost does not recompute those of the others.
   const excesses = graph.map("budgetExcesses", {
@@ -71,18 +82,18 @@ function groupOf(route: string): number {
 }
 
 /** Keyed by `gateway|namespace`. */
-function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
+function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost> {
   const budgets = graph.map("budgets", {
     from: sources.classFilters,
-    compute: ({ className }): Budget => {
+    compute: ({ className }): ConfigBudget => {
       const { mesh, defaults } = sources.classes.get(className) ?? {};
       const bytes = budgetOf(mesh?.spec, "configuration");
       const enforcesAddedCosts = defaults !== undefined;
       return { bytes: bytes ?? unenforced.bytes, isEnforced: bytes !== undefined, enforcesAddedCosts };
     },
   });
-  const claims = createClaims(graph, sources);
-  const claimsAt = (route: string, gateway: string | undefined): readonly Claim[] =>
+  const claims = createBudgetClaims(graph, sources);
+  const claimsAt = (route: string, gateway: string | undefined): readonly BudgetClaim[] =>
     claims.get(route)?.filter((claim) => claim.gateway === gateway) ?? [];
   const groups = graph.index("budgetGroups", claims, (all, route) =>
     all.map(({ gateway }) => `${gateway}|${namespaceOf(parseRouteKey(route).key)}|${groupOf(route)}`),
@@ -102,7 +113,7 @@ function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
     },
   });
 
-  function entriesOf(key: string, gateway: string): readonly Entry[] {
+  function entriesOf(key: string, gateway: string): readonly LedgerEntry[] {
     const view = sources.rules.get(key);
     const hostKeys = hostsAt(gateway, sources.attachments.get(key));
     return view ? claimsAt(key, gateway).map((claim) => ({ ...claim, key, view, hostKeys })) : [];
@@ -120,12 +131,12 @@ function createCosts(graph: Graph, sources: Sources): Table<NamespaceCost> {
       const entries = [...own].flatMap((group) =>
         [...(groups.get(group) ?? [])].flatMap((key) => entriesOf(key, gateway)),
       );
-      return { ...about, ...settleLedger(entries, about.budget) };
+      return { ...about, ...allocateBudget(entries, about.budget) };
     },
   });
 }
 
-function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }: Excess): BudgetProblem {
+function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }: BudgetExcess): BudgetProblem {
   const { kind, key } = parseRouteKey(route);
   const isPartial = part === "copies";
   const where = `${hosts} ${isPartial ? "narrower " : ""}host${hosts === 1 ? "" : "s"}`;
@@ -146,9 +157,9 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
   const smaller = isHttp
     ? "use fewer matches and hostnames, or smaller filters and expressions"
     : "use fewer hostnames, or shorter address lists on the route and its listener";
-  const cure = isPartial ? "give the route exact hostnames" : smaller;
+  const remedy = isPartial ? "give the route exact hostnames" : smaller;
   const setting = `${budget.isEnforced ? "raise" : "set"} spec.namespaceBudget.configuration in the class's MeshConfig`;
-  const message = `${cost}, which exceeds ${limit}, ${effect}; ${cure}, or ${setting}`;
+  const message = `${cost}, which exceeds ${limit}, ${effect}; ${remedy}, or ${setting}`;
   const field = "spec.rules";
   return form ? { reason: "OverBudget", field, message, isPartial } : warningOf("over-budget", message, field);
 }

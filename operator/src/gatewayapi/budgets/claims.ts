@@ -1,16 +1,16 @@
 // Each route's usage of its namespace's budget, at each of its Gateways.
-import { takesAll } from "../../access/index.ts";
+import { matchesAllRequests } from "../../access/index.ts";
 import { configurationTraits, parseVirtualHostKey, type RouteDefaults, virtualHostKey } from "../../core/ir/index.ts";
 import { type Graph, sumOf, type Table } from "../../core/lib/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { hostKeysOf } from "../routes/index.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
 import { costOfAddressLists, costOfConnections, costOfRetries } from "./added-costs.ts";
-import { type Weight, weigh } from "./weight.ts";
+import { type RouteWeight, weighRoutes } from "./weight.ts";
 
-export type Claim = {
+export type BudgetClaim = {
   readonly gateway: string;
-  readonly weight: Weight;
+  readonly weight: RouteWeight;
   /** What `added-costs.ts` adds to the weight, in each host. */
   readonly addedBytes: number;
   /** The number of virtual hosts that the route is attached to. */
@@ -32,8 +32,8 @@ export const hostsAt = (gateway: string, { parents }: AttachmentView = { parents
 ];
 
 /** Keyed by `routeKey`. */
-export function createClaims(graph: Graph, sources: ClaimSources): Table<readonly Claim[]> {
-  const borrowers = indexBorrowers(graph, sources);
+export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<readonly BudgetClaim[]> {
+  const borrowers = indexFallbackHosts(graph, sources);
   const costOfListener = createListenerCosts(graph, sources);
 
   /** The mesh chooses its filter chains by Service, so a route adds none there. */
@@ -41,7 +41,7 @@ export function createClaims(graph: Graph, sources: ClaimSources): Table<readonl
     view: RulesView,
     gateway: string,
     { parents }: AttachmentView = { parents: [] },
-  ): readonly Claim[] {
+  ): readonly BudgetClaim[] {
     const listeners = parents.flatMap((parent) => (parent.gateway === gateway ? parent.listeners : []));
     if (listeners.some(({ proxy }) => configurationTraits(proxy).parentKind === "Service")) return [];
     const hosts = hostsAt(gateway, { parents });
@@ -56,7 +56,7 @@ export function createClaims(graph: Graph, sources: ClaimSources): Table<readonl
     from: sources.rules,
     compute: (view, key) => {
       const attachment = sources.attachments.get(key);
-      const weight = weigh(view.rules.flatMap(({ routes }) => routes));
+      const weight = weighRoutes(view.rules.flatMap(({ routes }) => routes));
       return [...new Set(attachment?.parents.map(({ gateway }) => gateway))].flatMap((gateway) => {
         if (view.tcp ?? view.udp) return ofConnections(view, gateway, attachment);
         const hosts = hostsAt(gateway, attachment);
@@ -83,9 +83,9 @@ function createListenerCosts(graph: Graph, { listenerGroups }: ClaimSources): Ta
 }
 
 /** The hosts that may fall back to the rules of each wildcard host: see `routes/hosts/virtual-hosts.ts`. */
-function indexBorrowers(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
+function indexFallbackHosts(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
   const isComplete = (route: string) =>
-    rules.get(route)?.rules.some(({ routes }) => routes.some((each) => takesAll(each.route.match)));
+    rules.get(route)?.rules.some(({ routes }) => routes.some((each) => matchesAllRequests(each.route.match)));
   const lenders = graph.map("widerHosts", {
     sharesParts: true,
     from: routesOfHost,

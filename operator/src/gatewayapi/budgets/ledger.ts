@@ -1,12 +1,12 @@
 // Decides which routes of a namespace fit into its budget. The result depends only on the objects, and not on the order
 // in which they arrived, so all replicas reject the same routes.
-import { compareText, remembering, sumOf } from "../../core/lib/index.ts";
+import { compareText, memoize, sumOf } from "../../core/lib/index.ts";
 import { standInsOf } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
-import type { Claim } from "./claims.ts";
-import { costIn, weigh } from "./weight.ts";
+import type { BudgetClaim } from "./claims.ts";
+import { costIn, weighRoutes } from "./weight.ts";
 
-export type Budget = {
+export type ConfigBudget = {
   readonly bytes: number;
   readonly isEnforced: boolean;
   /** Whether the costs of `added-costs.ts` can refuse a route. Otherwise they only cause a warning. */
@@ -22,15 +22,19 @@ export const maxRouteBytes = 512 * 2 ** 20;
  */
 const partForStandIns = 1 / 4;
 
-export type Entry = Claim & { readonly key: string; readonly view: RulesView; readonly hostKeys: readonly string[] };
+export type LedgerEntry = BudgetClaim & {
+  readonly key: string;
+  readonly view: RulesView;
+  readonly hostKeys: readonly string[];
+};
 
 /** A route that does not fit. */
-export type Excess = {
+export type BudgetExcess = {
   /** Whether the excess concerns the whole route, or only its copies in narrower hosts. */
   readonly part: "route" | "copies";
   readonly bytes: number;
   readonly hosts: number;
-  readonly budget: Budget;
+  readonly budget: ConfigBudget;
   /** The routes that receive its requests instead. Undefined if it is still served. */
   readonly standIns?: "each" | "merged";
 };
@@ -39,16 +43,16 @@ export type Ledger = {
   /** The cost of everything that is served. */
   readonly bytes: number;
   /** Keyed by `routeKey`. */
-  readonly excesses: ReadonlyMap<string, Excess>;
+  readonly excesses: ReadonlyMap<string, BudgetExcess>;
 };
 
-const weighStandIns = remembering((view: RulesView) => weigh(standInsOf(view, [])));
+const weighStandIns = memoize((view: RulesView) => weighRoutes(standInsOf(view, [])));
 
-const byAge = (left: Entry, right: Entry): number =>
+const byAge = (left: LedgerEntry, right: LedgerEntry): number =>
   compareText(left.view.createdAt, right.view.createdAt) || compareText(left.key, right.key);
 
-export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger {
-  const excesses = new Map<string, Excess>();
+export function allocateBudget(entries: readonly LedgerEntry[], budget: ConfigBudget): Ledger {
+  const excesses = new Map<string, BudgetExcess>();
   const spent = { ofAllCosts: 0, ofEnforcedCosts: 0, served: 0, onStandIns: 0 };
 
   function spend(account: "ofAllCosts" | "ofEnforcedCosts", bytes: number): boolean {
@@ -58,7 +62,7 @@ export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger 
   }
 
   /** Returns whether this part of the route is served. */
-  function admit({ key, view, ...claim }: Entry, part: Excess["part"], ofWeight: number): boolean {
+  function admit({ key, view, ...claim }: LedgerEntry, part: BudgetExcess["part"], ofWeight: number): boolean {
     const hosts = part === "route" ? claim.hosts : claim.copies;
     const bytes = ofWeight + hosts * claim.addedBytes;
     const enforced = budget.enforcesAddedCosts ? bytes : ofWeight;
@@ -76,7 +80,7 @@ export function settleLedger(entries: readonly Entry[], budget: Budget): Ledger 
   }
 
   const starts = new Map<string, string | undefined>();
-  const served: Entry[] = [];
+  const served: LedgerEntry[] = [];
   for (const entry of entries.toSorted(byAge)) {
     const { hostKeys, weight } = entry;
     const bytes = sumOf(hostKeys, (host) => costIn(weight, starts.get(host)));

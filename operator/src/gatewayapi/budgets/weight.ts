@@ -1,15 +1,15 @@
 // Estimates the memory that Envoy needs for routes in one host, without building them. The prices are rough:
 // docs/reference/budgets.md#what-a-route-costs
 import {
-  backendsOf,
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
   keyOfOrigin,
   type RequestFilter,
   type Route,
-  sequenceOf,
-  waysOf,
+  routeBackendsOf,
 } from "../../core/ir/index.ts";
-import { parseRegex, remembering, Sensitive, sumOf } from "../../core/lib/index.ts";
+import { memoize, parseRegex, Sensitive, sumOf } from "../../core/lib/index.ts";
 import { isEnvoyFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
 import type { RankedRoute } from "../views.ts";
 
@@ -39,7 +39,7 @@ const prices = {
  */
 const partOfSharedUse = 1 / 32;
 
-export type Weight = {
+export type RouteWeight = {
   /** The cost if each of Envoy's routes has its own copy of all its filters. */
   readonly bytes: number;
   /** The filters with which most lists start. A host can store one such common prefix for all its routes. */
@@ -58,7 +58,7 @@ function costOfData(value: unknown): number {
 }
 
 /** All uses of an HTTPFilter share its configuration and its exceptions. */
-const ofPart = remembering((part: object) => ({ bytes: costOfData(part) }));
+const ofPart = memoize((part: object) => ({ bytes: costOfData(part) }));
 
 const costOfFilter = (filter: RequestFilter): number =>
   (traitsOf(filter).runsCode ? prices.script : prices.filter) +
@@ -69,32 +69,36 @@ function costWithoutFilters(route: Route): number {
   const { match, action, requestHeaders, responseHeaders, cors, overrides } = route;
   const ofAction =
     action.kind === "forward" ? [action.rewrite, action.mirrors, action.retry] : [{ ...action, causes: undefined }];
-  const ofBackends = backendsOf(route).flatMap((each) => [each.cluster, each.requestHeaders, each.responseHeaders]);
+  const ofBackends = routeBackendsOf(route).flatMap((each) => [
+    each.cluster,
+    each.requestHeaders,
+    each.responseHeaders,
+  ]);
   const parts = [match, requestHeaders, responseHeaders, cors, overrides, ...ofAction, ...ofBackends];
-  return prices.route + prices.backend * backendsOf(route).length + sumOf(parts, costOfData);
+  return prices.route + prices.backend * routeBackendsOf(route).length + sumOf(parts, costOfData);
 }
 
-type List = readonly RequestFilter[];
+type WeighedFilters = readonly RequestFilter[];
 
 /** A route has one list of filters, unless its backends have filters: then each has a list, with those of the rule. */
-function listsOf(route: Route): readonly List[] {
-  const isByBackend = backendsOf(route).some(({ filters }) => filters);
+function listsOf(route: Route): readonly WeighedFilters[] {
+  const isByBackend = routeBackendsOf(route).some(({ filters }) => filters);
   if (!isByBackend && route.filters === undefined && route.extensions.length === 0) return [];
-  return waysOf({}, route)
+  return filterPathsOf({}, route)
     .slice(0, isByBackend ? undefined : 1)
-    .map(sequenceOf);
+    .map(filtersInOrder);
 }
 
 /** Each backend of a cached rule has its own copy of the script, since sharing does not move it to the host. */
 function costOfCache(route: Route): number {
   const isCached = filtersOfRoute(route).some((filter) => traitsOf(filter).storesResponses);
-  return isCached ? prices.script * backendsOf(route).length : 0;
+  return isCached ? prices.script * routeBackendsOf(route).length : 0;
 }
 
-const idOf = (list: List): string => list.map(({ origin }) => keyOfOrigin(origin)).join();
+const idOf = (list: WeighedFilters): string => list.map(({ origin }) => keyOfOrigin(origin)).join();
 
 /** The first filters of a list, as far as `xds/filters/sharing.ts` can share them, in the units in which it does so. */
-function sharableOf(list: List): readonly List[] {
+function sharableOf(list: WeighedFilters): readonly WeighedFilters[] {
   const filters = list.filter((filter) => !traitsOf(filter).isCors);
   const end = filters.findIndex(({ origin, counter }) => origin === undefined || counter !== undefined);
   const isInSlots = filters.some((filter) => filter.except ?? treatsUpgradesApart(filter));
@@ -105,7 +109,7 @@ function sharableOf(list: List): readonly List[] {
 /**
  * Among the list prefixes that include the first `length` units, which all lists share, the one that saves the most.
  */
-function bestStart(lists: readonly (readonly List[])[], length: number): NonNullable<Weight["start"]> {
+function bestStart(lists: readonly (readonly WeighedFilters[])[], length: number): NonNullable<RouteWeight["start"]> {
   const filters = lists[0]?.slice(0, length).flat() ?? [];
   const bytes = sumOf(filters, costOfFilter);
   const own = { id: idOf(filters), bytes, savedBytes: Math.floor(lists.length * bytes * (1 - partOfSharedUse)) };
@@ -116,7 +120,7 @@ function bestStart(lists: readonly (readonly List[])[], length: number): NonNull
     .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), own);
 }
 
-export function weigh(ranked: readonly RankedRoute[]): Weight {
+export function weighRoutes(ranked: readonly RankedRoute[]): RouteWeight {
   // A CORS policy takes a further route for preflights.
   const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
   const lists = routes.flatMap(listsOf);
@@ -126,7 +130,7 @@ export function weigh(ranked: readonly RankedRoute[]): Weight {
 }
 
 /** The cost in a host that stores the list prefix with the ID `held`, or none so far. */
-export function costIn({ bytes, start }: Weight, held?: string): number {
+export function costIn({ bytes, start }: RouteWeight, held?: string): number {
   if (start === undefined || (held ?? start.id) !== start.id) return bytes;
   return Math.min(bytes, bytes - start.savedBytes + (held === undefined ? start.bytes : 0));
 }

@@ -1,13 +1,13 @@
 import {
-  backendsOf,
-  checksOf,
   filtersOfRule,
   mapBackends,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
   withLists,
 } from "../../core/ir/index.ts";
-import { isOf, keeping, type Kept, keptHeaders } from "../../filters/index.ts";
+import { isFilterOf, keptHeaders, type KeptHeadersConfig, saveAndRestore } from "../../filters/index.ts";
 import { markEarly } from "../order/index.ts";
 import { withRuleFilters, withUsersForExtensions } from "../routes/index.ts";
 
@@ -17,14 +17,16 @@ import { withRuleFilters, withUsersForExtensions } from "../routes/index.ts";
  * then see a changed request.
  */
 export function withEarlyAuthentication(route: Route, ofListener: readonly RequestFilter[] = []): Route {
-  const checks = backendsOf(route).flatMap(checksOf);
-  if (checks.some((filter) => !isOf(keptHeaders, filter)))
+  const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
+  if (checks.some((filter) => !isFilterOf(keptHeaders, filter)))
     return mapBackends(route, (backend) =>
-      withLists(backend, { serviceChecks: withUsersForExtensions(markEarly(checksOf(backend)), ofListener, route) }),
+      withLists(backend, {
+        serviceChecks: withUsersForExtensions(markEarly(serviceChecksOf(backend)), ofListener, route),
+      }),
     );
   const marked = markEarly(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
-  const all = enclosed(marked, checks.find((filter) => isOf(keptHeaders, filter))?.config);
+  const all = enclosed(marked, checks.find((filter) => isFilterOf(keptHeaders, filter))?.config);
   return withRuleFilters(route, all);
 }
 
@@ -33,11 +35,15 @@ export function withEarlyAuthentication(route: Route, ofListener: readonly Reque
  * filter that usually saves these headers runs too late for that, so this wraps the early filters in a second pair that
  * saves and restores them.
  */
-function enclosed(filters: readonly RequestFilter[], kept: Kept | undefined): readonly RequestFilter[] {
+function enclosed(filters: readonly RequestFilter[], kept: KeptHeadersConfig | undefined): readonly RequestFilter[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
   const origin = filters[end - 1]?.origin;
   if (kept === undefined || origin === undefined) return filters;
-  const [note, restore] = keeping({ place: "early", names: kept.names, ...(kept.yields && { yields: kept.yields }) });
+  const [note, restore] = saveAndRestore({
+    place: "early",
+    names: kept.names,
+    ...(kept.yields && { yields: kept.yields }),
+  });
   const own = { origin, isEarly: true } as const;
   return [{ ...note, ...own }, ...filters.toSpliced(end, 0, { ...restore, ...own })];
 }

@@ -1,45 +1,45 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ModuleFailure, ModuleState, ProxyCompatibility } from "../../modules/index.ts";
-import { keyOf } from "../../core/store/index.ts";
-import { isFalse, isTrue, repeats } from "../conditions.ts";
-import type { Inputs } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
+import { falseCondition, summaryCondition, trueCondition } from "../conditions.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatList } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { stopConditions } from "../script-stops.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
-import { closureOf } from "./phase.ts";
+import { scriptClosureOf } from "./phase.ts";
 import type { ExtensionPlan } from "./plans.ts";
-import { fallbackOf, isOmitted, rejectionOf, servingModule } from "./running.ts";
+import { extensionRejectionOf, failStrategyOf, isOmitted, servingModule } from "./running.ts";
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
-import { absentEnvoys, captureFailed, programmedOnNodes } from "../envoys.ts";
+import { captureFailed, programmedOnNodes, whyNoEnvoyRuns } from "../envoy-conditions.ts";
 
 const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests get 500" };
 
-type MatchedSite = {
+type MatchedWorkload = {
   readonly name: string;
   readonly gateway: string;
   readonly hasListener: boolean;
-  /** What the site's listeners run under the extension's name. A listener without it counts as `allow`. */
+  /** What the workload's listeners run under the extension's name. A listener without it counts as `allow`. */
   readonly codes: () => readonly ExtensionCode["kind"][];
 };
 
-type Circumstances = {
-  readonly sites: readonly MatchedSite[];
+type ConditionInputs = {
+  readonly sites: readonly MatchedWorkload[];
   readonly missed: readonly Problem[];
   readonly needs: readonly Problem[];
   readonly warnings?: readonly Problem[];
 };
 
 /**
- * The conditions of a TrafficExtension. `sites` are the sites at which the extension matches a port; `missed` has the
- * problems of its other targets, and `needs` all that it lacks in the classes of its sites.
+ * The conditions of a TrafficExtension. `sites` are the workloads at which the extension matches a port; `missed` has
+ * the problems of its other targets, and `needs` all that it lacks in the classes of those workloads.
  */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites, missed, needs, warnings = [] }: Circumstances,
-  inputs: Inputs,
+  { sites, missed, needs, warnings = [] }: ConditionInputs,
+  inputs: TranslationInputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
   const problems = plans.flatMap((plan) => (plan.kind === "valid" ? [] : [plan.problem]));
@@ -47,29 +47,37 @@ export function extensionConditions(
   const problem = joinProblems([...new Map(all.map((each) => [each.message, each])).values()]);
   if (problem !== undefined) {
     const fails = plans.some((plan) => plan.kind !== "valid" && !isOmitted(plan, spec));
-    const effect = effects[fails ? fallbackOf(spec) : "allow"];
-    return [isFalse("Accepted", problem), repeats("Programmed", "Invalid", `where it is not accepted, ${effect}`)];
+    const effect = effects[fails ? failStrategyOf(spec) : "allow"];
+    return [
+      falseCondition("Accepted", problem),
+      summaryCondition("Programmed", "Invalid", `where it is not accepted, ${effect}`),
+    ];
   }
-  const accepted = isTrue("Accepted", "Accepted", [...missed, ...warnings, ...specWarnings(object)]);
-  const states = [...(inputs.modules?.get(keyOf(object))?.values() ?? [])];
+  const accepted = trueCondition("Accepted", "Accepted", [...missed, ...warnings, ...specWarnings(object)]);
+  const states = [...(inputs.modules?.get(storeKeyOf(object))?.values() ?? [])];
   const obstacle = obstacleOf(object, states, sites, inputs);
   // Commands that only read files fetch no code, so they cannot tell whether the extension would be `Programmed`.
   if (obstacle === undefined && spec.lua === undefined && states.length === 0) return [accepted];
   return [
     accepted,
-    obstacle ? isFalse("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
+    obstacle ? falseCondition("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
     ...crashConditions(object, inputs),
-    ...stopConditions("TrafficExtension", object, effects[closureOf(spec) ? "error" : fallbackOf(spec)], inputs),
+    ...stopConditions(
+      "TrafficExtension",
+      object,
+      effects[scriptClosureOf(spec) ? "error" : failStrategyOf(spec)],
+      inputs,
+    ),
   ];
 }
 
-function crashConditions(object: TrafficExtension, { crashedPlugins }: Inputs): readonly DesiredCondition[] {
-  const proxies = object.spec.wasm && crashedPlugins?.get(keyOf(object));
+function crashConditions(object: TrafficExtension, { crashedPlugins }: TranslationInputs): readonly DesiredCondition[] {
+  const proxies = object.spec.wasm && crashedPlugins?.get(storeKeyOf(object));
   if (proxies === undefined) return [];
   const effect = "Envoy restarts it, and refuses its traffic until then; Envoy's log has the error";
-  const message = `the plugin has crashed in an Envoy of ${listed(proxies)} within the last ten minutes; ${effect}`;
-  return [isFalse("Stable", { reason: "PluginCrashed", field: "spec.wasm", message })];
+  const message = `the plugin has crashed in an Envoy of ${formatList(proxies)} within the last ten minutes; ${effect}`;
+  return [falseCondition("Stable", { reason: "PluginCrashed", field: "spec.wasm", message })];
 }
 
 function trialNotes(state: ModuleState): readonly string[] {
@@ -86,36 +94,44 @@ function trialNotes(state: ModuleState): readonly string[] {
   ];
 }
 
-function programmedAt(sites: readonly MatchedSite[], notes: readonly string[], inputs: Inputs): DesiredCondition {
+function programmedAt(
+  sites: readonly MatchedWorkload[],
+  notes: readonly string[],
+  inputs: TranslationInputs,
+): DesiredCondition {
   // A Gateway has no listeners until it has an address.
   const absenceAt = (gateway: string) =>
-    absentEnvoys(inputs, gateway) ??
+    whyNoEnvoyRuns(inputs, gateway) ??
     (!configurationTraits(gateway).needsAddress || inputs.placements.get(gateway)
       ? undefined
       : `Gateway ${gateway} has no address`);
-  const gapAt = ({ name, gateway, hasListener }: MatchedSite) =>
+  const gapAt = ({ name, gateway, hasListener }: MatchedWorkload) =>
     absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves no traffic that the extension can act on`);
-  const running = sites.filter((site) => gapAt(site) === undefined).map(({ name }) => name);
-  const gaps = sites.flatMap((site) => gapAt(site) ?? []);
+  const running = sites.filter((workload) => gapAt(workload) === undefined).map(({ name }) => name);
+  const gaps = sites.flatMap((workload) => gapAt(workload) ?? []);
   const isInMesh = sites.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
   const nodes = isInMesh ? programmedOnNodes(inputs) : undefined;
-  if (nodes?.reason === captureFailed) return isFalse("Programmed", { reason: nodes.reason, message: nodes.message });
+  if (nodes?.reason === captureFailed)
+    return falseCondition("Programmed", { reason: nodes.reason, message: nodes.message });
   if (running.length > 0)
-    return isTrue(
+    return trueCondition(
       "Programmed",
       "Programmed",
-      listed([...new Set([`runs at ${listed(running)}`, ...notes, ...gaps, nodes?.message ?? []].flat())], "; "),
+      formatList(
+        [...new Set([`runs at ${formatList(running)}`, ...notes, ...gaps, nodes?.message ?? []].flat())],
+        "; ",
+      ),
     );
   const isWaiting = sites.some(({ gateway }) => absenceAt(gateway) !== undefined);
   const reason = nodes?.status === "False" ? nodes.reason : isWaiting ? "Pending" : "NoMatchingListener";
-  return isFalse("Programmed", { reason, message: listed([...new Set(gaps)], "; ") });
+  return falseCondition("Programmed", { reason, message: formatList([...new Set(gaps)], "; ") });
 }
 
 function obstacleOf(
   object: TrafficExtension,
   states: readonly ModuleState[],
-  sites: readonly MatchedSite[],
-  inputs: Inputs,
+  sites: readonly MatchedWorkload[],
+  inputs: TranslationInputs,
 ): Problem | undefined {
   if (sites.length === 0)
     return {
@@ -123,11 +139,11 @@ function obstacleOf(
       field: "spec.match",
       message: "selects no port of its targets; Gateways have the mode CLIENT",
     };
-  const rejections = sites.map(({ gateway }) => rejectionOf(object, configurationOf(gateway), inputs));
+  const rejections = sites.map(({ gateway }) => extensionRejectionOf(object, configurationOf(gateway), inputs));
   const rejection = rejections.find((each) => each !== undefined);
-  const fallback = effects[fallbackOf(object.spec, rejection)];
+  const fallback = effects[failStrategyOf(object.spec, rejection)];
   const rejecting = sites.flatMap(({ name }, at) => (rejections[at] === undefined ? [] : [name]));
-  const where = rejecting.length < sites.length ? ` at ${listed(rejecting)}, so there` : ", so";
+  const where = rejecting.length < sites.length ? ` at ${formatList(rejecting)}, so there` : ", so";
   if (rejection !== undefined)
     return { reason: "Rejected", message: `Envoy rejected it${where} ${fallback}: ${rejection}` };
   const failure = joinProblems(states.flatMap(failuresOf));
@@ -146,7 +162,7 @@ function obstacleOf(
     };
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {
-    const isSlow = inputs.slowModules?.get(keyOf(object));
+    const isSlow = inputs.slowModules?.get(storeKeyOf(object));
     const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : effectsAt(sites)}` : "";
     return { reason: "Pending", message: progressOf(pending) + meanwhile };
   }
@@ -154,21 +170,21 @@ function obstacleOf(
   if (first !== undefined)
     return {
       reason: "OnFirstEnvoy",
-      message: `it runs on ${listed(first.envoys)} first; the other Envoys get it after ${first.durationMs / 1000} s without a failure`,
+      message: `it runs on ${formatList(first.envoys)} first; the other Envoys get it after ${first.durationMs / 1000} s without a failure`,
     };
-  return inputs.unappliedExtensions?.get(keyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
+  return inputs.unappliedExtensions?.get(storeKeyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
 }
 
 /**
  * What happens during a first download. Only a guard, or a new listener, applies the fail strategy during that time.
  */
-function effectsAt(sites: readonly MatchedSite[]): string {
-  const said = sites
+function effectsAt(sites: readonly MatchedWorkload[]): string {
+  const sentences = sites
     .flatMap(({ codes }) => codes())
     .map((kind) =>
       kind === "allow" || kind === "deny" || kind === "error" ? effects[kind] : "the previous code keeps running",
     );
-  return [...new Set(said)].toSorted().join(", and at other listeners ");
+  return [...new Set(sentences)].toSorted().join(", and at other listeners ");
 }
 
 function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pending" }): string {
@@ -195,7 +211,7 @@ const isIncompatibility = ({ reason }: ModuleFailure): boolean =>
 function compatibility(states: readonly ModuleState[]): DesiredCondition {
   const type = "ModuleCompatible";
   const problem = joinProblems(states.flatMap(failuresOf).filter(isIncompatibility));
-  if (problem !== undefined) return repeats(type, problem.reason, problem.message);
+  if (problem !== undefined) return summaryCondition(type, problem.reason, problem.message);
   const ready = states.filter((state) => state.kind === "ready");
   const failed = states.find((state) => state.kind === "failed");
   if (failed !== undefined)
@@ -208,7 +224,7 @@ function compatibility(states: readonly ModuleState[]): DesiredCondition {
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) return { type, status: "Unknown", reason: "Pending", message: progressOf(pending) };
   const [warning] = ready.flatMap((state) => state.warning ?? []);
-  if (warning !== undefined) return isTrue(type, "NotEnforced", warning);
+  if (warning !== undefined) return trueCondition(type, "NotEnforced", warning);
   const versions = new Set(ready.flatMap(({ proxies = [] }) => proxies.map(formatEnvoy)));
-  return isTrue(type, "Compatible", listed([...versions].toSorted()));
+  return trueCondition(type, "Compatible", formatList([...versions].toSorted()));
 }

@@ -4,21 +4,23 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { guardLabel } from "../../access/index.ts";
 import { guardingGate } from "../../filters/index.ts";
 import type { ExtensionGuard } from "../routes/index.ts";
-import { isGuard } from "./phase.ts";
-import { fallbackOf, type Running } from "./running.ts";
+import { hasGuardPhase } from "./phase.ts";
+import { failStrategyOf, type RunningExtension } from "./running.ts";
 
 /** The label counts only on an extension that refuses requests while its code cannot run. */
 export const isDeclaredGuard = (object: Stated | undefined): boolean =>
-  object?.metadata.labels?.[guardLabel] === "true" && isGuard(object.spec) && fallbackOf(object.spec) !== "allow";
+  object?.metadata.labels?.[guardLabel] === "true" &&
+  hasGuardPhase(object.spec) &&
+  failStrategyOf(object.spec) !== "allow";
 
 /**
- * The guards that run at each site, and which of them have the guard label. A listener may still serve without a module
- * that is being fetched.
+ * The guards that run at each workload, and which of them have the guard label. A listener may still serve without a
+ * module that is being fetched.
  */
 export const createDeclaredGuards = (
   graph: Graph,
   objects: Table<Stated>,
-  running: Table<readonly Running[]>,
+  running: Table<readonly RunningExtension[]>,
 ): Table<readonly ExtensionGuard[]> =>
   graph.map("declaredGuards", {
     from: running,

@@ -1,21 +1,21 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { WantedModule } from "../../modules/index.ts";
-import { keyOf } from "../../core/store/index.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
 import { wantedModule } from "./wanted-module.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { modulePolicyOf } from "../module-policy.ts";
 import type { Problem } from "../problem.ts";
 
 export type DeclaredModule = {
   /** The object that names the module, as `Kind namespace/name`. For a MeshConfig, the module's name follows. */
   readonly owner: string;
-  /** The ways in which the module may be fetched and used: one for each MeshConfig, or for each type of filter. */
+  /** How the module may be fetched and used: one for each MeshConfig, or for each type of filter. */
   readonly variants: readonly (WantedModule | Problem)[];
 };
 
 /** All dynamic modules that the objects name, whether or not a Gateway uses them. */
-export function declaredModules(inputs: Pick<Inputs, "store" | "settings">): readonly DeclaredModule[] {
+export function declaredModules(inputs: Pick<TranslationInputs, "store" | "settings">): readonly DeclaredModule[] {
   const { MeshConfig: configs, TrafficExtension: extensions } = inputs.store.objects;
   const meshes = [...configs.keys()]
     .toSorted()
@@ -43,7 +43,7 @@ export function declaredModules(inputs: Pick<Inputs, "store" | "settings">): rea
   });
   const registered = meshes.flatMap((mesh) =>
     (mesh.spec?.modules?.registered ?? []).map(({ name }) => ({
-      owner: `MeshConfig ${keyOf(mesh)}, module ${name}`,
+      owner: `MeshConfig ${storeKeyOf(mesh)}, module ${name}`,
       variants: (["HTTP", "NETWORK"] as const).map((type) =>
         want(
           {

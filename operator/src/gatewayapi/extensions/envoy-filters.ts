@@ -2,12 +2,12 @@ import type { EnvoyFilter, PatchMatch } from "@gatewright/crd-types/networking/v
 import { type ModuleOverride, parseExtensionName } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
-import type { Inputs } from "../inputs.ts";
-import { below, type Problem } from "../problem.ts";
-import { type Grants, overrideFailure, overrideProblem, rejectionOf } from "../refs/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { prefixFields, type Problem } from "../problem.ts";
+import { type Grants, objectRejectionOf, overrideFailure, overrideProblem } from "../refs/index.ts";
 import { entriesField, parsePatch } from "./patch.ts";
-import { isGuard } from "./phase.ts";
-import { fallbackOf } from "./running.ts";
+import { hasGuardPhase } from "./phase.ts";
+import { failStrategyOf } from "./running.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 
@@ -31,7 +31,7 @@ export type EnvoyFilterView = {
 /** Translates the EnvoyFilters whose keys are in the table `selecting`. */
 export const createEnvoyFilters = (
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   grants: Grants,
   selecting: Table<unknown>,
 ): Table<EnvoyFilterView> =>
@@ -49,16 +49,16 @@ const closing = (problem: Problem): Problem => ({
   closesRules: true,
 });
 
-function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grants): EnvoyFilterView {
+function translateEnvoyFilter(object: EnvoyFilter, inputs: TranslationInputs, grants: Grants): EnvoyFilterView {
   const { namespace = "", name = "" } = object.metadata;
   const { configPatches = [], priority = 0 } = object.spec;
   const origin = { kind: "EnvoyFilter", namespace, name } as const;
-  const rejection = rejectionOf(inputs.quarantine, origin.kind, object);
+  const rejection = objectRejectionOf(inputs.quarantine, origin.kind, object);
   const problems: Problem[] =
     rejection === undefined ? [] : [{ reason: "Rejected", message: `Envoy rejected the configuration: ${rejection}` }];
   problems.push(...asProblems(unreadFieldsOf(object)));
   const patches = configPatches.flatMap((patch, index) => {
-    const report = (problem: Problem) => problems.push(below(`spec.configPatches[${index}]`, problem));
+    const report = (problem: Problem) => problems.push(prefixFields(`spec.configPatches[${index}]`, problem));
     const entries = parsePatch(patch);
     if ("reason" in entries) {
       report(entries);
@@ -74,7 +74,9 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: Inputs, grants: Grant
       // With the fail strategy `deny`, a rejected override fails closed even if it is not a guard: it may have been in
       // effect until a new build made Envoy reject it.
       const failsClosed =
-        spec !== undefined && (isGuard(spec) || (rejection ?? failure) !== undefined) && fallbackOf(spec) === "deny";
+        spec !== undefined &&
+        (hasGuardPhase(spec) || (rejection ?? failure) !== undefined) &&
+        failStrategyOf(spec) === "deny";
       if (problem !== undefined) report({ field: entriesField, ...(failsClosed ? closing(problem) : problem) });
       if (isBad && !failsClosed) return [];
       return [{ match: patch.match ?? {}, override: { ...entry, origin, builds: [] }, isBlocking: isBad }];

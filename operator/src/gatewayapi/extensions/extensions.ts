@@ -7,23 +7,23 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { backendOfCallout } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { createEnvoyFilters, type EnvoyFilterView } from "./envoy-filters.ts";
 import { createHostExtender } from "./hosts.ts";
 import { createPlans, type ExtensionPlan, type ExtensionPlans, type PlanSources } from "./plans.ts";
-import { createRunning, type Running } from "./running.ts";
-import { createSelection, type Selection } from "./selection.ts";
+import { createRunningExtensions, type RunningExtension } from "./running.ts";
+import { createWorkloadSelection, type WorkloadSelection } from "./selection.ts";
 import type { ServiceUse } from "./service-uses.ts";
-import { createSites, type Site, siteOf, type SiteSources } from "./sites.ts";
+import { createWorkloads, type ExtensionWorkload, workloadOf, type WorkloadSources } from "./workloads.ts";
 
-export type Extensions = Selection & {
-  readonly sites: Table<Site>;
+export type TranslatedExtensions = WorkloadSelection & {
+  readonly sites: Table<ExtensionWorkload>;
   readonly plans: ExtensionPlans;
-  /** The extensions of each site. */
-  readonly running: Table<readonly Running[]>;
+  /** The extensions of each workload. */
+  readonly running: Table<readonly RunningExtension[]>;
   /** The Gateways that forward to each Service with extensions. */
   readonly uses: Table<readonly ServiceUse[]> | undefined;
-  /** Keys of the sites that a TrafficExtension or an EnvoyFilter selects; none for other kinds. */
+  /** Keys of the workloads that a TrafficExtension or an EnvoyFilter selects; none for other kinds. */
   readonly selectedBy: (kind: string, key: string) => Iterable<string>;
   readonly envoyFilters: Table<EnvoyFilterView>;
   /** Tables whose keys are the clusters that extensions call, and the backends of those clusters. */
@@ -33,14 +33,18 @@ export type Extensions = Selection & {
 };
 
 /** Translates TrafficExtensions, and the EnvoyFilters that override them for some routes. */
-export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSources & PlanSources): Extensions {
+export function createExtensions(
+  graph: Graph,
+  inputs: TranslationInputs,
+  sources: WorkloadSources & PlanSources,
+): TranslatedExtensions {
   const { objects } = inputs.store;
   const { grants, readBackend } = sources;
-  const sites = createSites(graph, inputs, sources);
-  const selection = createSelection(graph, sites, objects.TrafficExtension);
+  const sites = createWorkloads(graph, inputs, sources);
+  const selection = createWorkloadSelection(graph, sites, objects.TrafficExtension);
   const plans = createPlans(graph, inputs, { grants, readBackend, sitesOf: selection.sitesOf, sites });
-  const running = createRunning(graph, inputs, { bySite: selection.bySite, sites, plans });
-  const patching = createSelection(graph, sites, objects.EnvoyFilter);
+  const running = createRunningExtensions(graph, inputs, { bySite: selection.bySite, sites, plans });
+  const patching = createWorkloadSelection(graph, sites, objects.EnvoyFilter);
   const envoyFilters = createEnvoyFilters(graph, inputs, grants, patching.sitesOf);
   return {
     ...selection,
@@ -58,11 +62,13 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
     },
     extendListener: (key, listener) => {
       if (listener === undefined || listener.udp !== undefined) return listener;
-      const { site, port } = siteOf(key);
-      const own = (running.get(site) ?? []).filter(({ ports, closesRules }) => ports.includes(port) && !closesRules);
+      const { site: workload, port } = workloadOf(key);
+      const own = (running.get(workload) ?? []).filter(
+        ({ ports, closesRules }) => ports.includes(port) && !closesRules,
+      );
       if (own.length === 0) return listener;
       const extensions = own.flatMap((each) =>
-        each.download === "first" ? standInFor(each, key, listener, inputs) : [each.extension],
+        each.download === "first" ? codeWhileDownloading(each, key, listener, inputs) : [each.extension],
       );
       // While we wait for a download, the code that an edit has removed keeps running, and its signature is not checked
       // again. So where signatures are required, we do not wait for a slow download.
@@ -80,7 +86,7 @@ export function createExtensions(graph: Graph, inputs: Inputs, sources: SiteSour
   };
 }
 
-const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): boolean =>
+const isSlow = ({ extension: { origin } }: RunningExtension, { slowModules }: TranslationInputs): boolean =>
   slowModules?.get(keyOfOrigin(origin)) === true;
 
 /**
@@ -88,7 +94,12 @@ const isSlow = ({ extension: { origin } }: Running, { slowModules }: Inputs): bo
  * extension's name, which mostly is nothing. For a new guard, and for any extension of a Gateway's new listener, we
  * wait briefly for the code, and then apply the fail strategy.
  */
-function standInFor(pending: Running, key: string, { proxy }: Listener, inputs: Inputs): readonly TrafficExtension[] {
+function codeWhileDownloading(
+  pending: RunningExtension,
+  key: string,
+  { proxy }: Listener,
+  inputs: TranslationInputs,
+): readonly TrafficExtension[] {
   const { extension: fallback, isGuard, needsSignature } = pending;
   const before = inputs.runningExtensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
   const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);

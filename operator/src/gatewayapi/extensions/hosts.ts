@@ -1,17 +1,17 @@
 import {
-  backendsOf,
   type Cause,
   extensionName,
   filtersOfRoute,
   type HttpStage,
   keyOfOrigin,
   listsOfBackend,
+  mapBackends,
   type ModuleOverride,
   parseExtensionName,
-  mapBackends,
   pathChangeOf,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
   type TrafficExtension,
   type VirtualHost,
   type WeightedBackend,
@@ -22,24 +22,24 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionGate, extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { causeAt, closedAction, closeRoute, withFittedExceptions } from "../routes/index.ts";
+import { causeAt, closedAction, closeRoute, withHostExceptions } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
-import type { Running } from "./running.ts";
-import { selectedServices, selects, type Target } from "./selection.ts";
-import { type Site, siteOf } from "./sites.ts";
+import type { RunningExtension } from "./running.ts";
+import { selectedServices, type SelectedWorkload, selectsWorkload } from "./selection.ts";
+import { type ExtensionWorkload, workloadOf } from "./workloads.ts";
 
-type Sources = {
+type HostExtenderSources = {
   readonly store: Store;
-  readonly sites: Table<Site>;
-  readonly running: Table<readonly Running[]>;
+  readonly sites: Table<ExtensionWorkload>;
+  readonly running: Table<readonly RunningExtension[]>;
   readonly envoyFilters: Table<EnvoyFilterView>;
-  /** Keys of EnvoyFilters by site. */
+  /** Keys of EnvoyFilters by workload. */
   readonly patching: Table<readonly string[]>;
 };
 
-type HttpExtension = Pick<Running, "ports" | "except" | "bufferBytes" | "builds" | "withheld"> & {
+type HttpExtension = Pick<RunningExtension, "ports" | "except" | "bufferBytes" | "builds" | "withheld"> & {
   readonly origin: TrafficExtension["origin"];
   readonly name: string;
   readonly stage: HttpStage;
@@ -50,16 +50,16 @@ type HttpExtension = Pick<Running, "ports" | "except" | "bufferBytes" | "builds"
   readonly readsPath: boolean;
 };
 
-/** A patch at one site. With `services`, it is for the extensions that a Gateway runs for these Services. */
-type SitePatch = RoutePatch & { readonly services?: readonly string[] };
+/** A patch at one workload. With `services`, it is for the extensions that a Gateway runs for these Services. */
+type WorkloadPatch = RoutePatch & { readonly services?: readonly string[] };
 
-const keyOfService = ({ namespace, name }: Target): string => objectKey(namespace, name);
+const keyOfService = ({ namespace, name }: SelectedWorkload): string => objectKey(namespace, name);
 
 /** Makes the rules that forward to a Service with one of these extensions fail closed. */
 function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost {
   if (forbidden.length === 0) return host;
   const routes = host.routes.map((route) => {
-    const lacking = backendsOf(route).flatMap(({ serviceExtensions = [] }) =>
+    const lacking = routeBackendsOf(route).flatMap(({ serviceExtensions = [] }) =>
       serviceExtensions.filter((key) => forbidden.includes(key)),
     );
     const causes = lacking.map((key) => causeAt(route, forbiddenGuard(key)));
@@ -85,9 +85,9 @@ function unusableOverride({ origin, extension }: ModuleOverride, isInvalid: bool
 /** Returns a function that adds to a virtual host what the extensions of its listener need. */
 export function createHostExtender(
   graph: Graph,
-  { store, sites, running, envoyFilters, patching }: Sources,
+  { store, sites, running, envoyFilters, patching }: HostExtenderSources,
 ): (host: VirtualHost) => VirtualHost {
-  function patchesAt(site: Site, keys: readonly string[]): readonly SitePatch[] {
+  function patchesAt(site: ExtensionWorkload, keys: readonly string[]): readonly WorkloadPatch[] {
     const filters = keys.flatMap((key) => {
       const [object, view] = [store.objects.EnvoyFilter.get(key), envoyFilters.get(key)];
       return object && view ? { object, ...view } : [];
@@ -97,7 +97,7 @@ export function createHostExtender(
       .flatMap(({ object, patches }) => {
         const services = selectedServices(object, site).map(keyOfService);
         return patches.flatMap((patch) => [
-          ...(selects(object, site) && matchesContext(patch.match, site.kind) ? [patch] : []),
+          ...(selectsWorkload(object, site) && matchesContext(patch.match, site.kind) ? [patch] : []),
           ...(services.length > 0 && matchesContext(patch.match, "Service") ? [{ ...patch, services }] : []),
         ]);
       });
@@ -135,12 +135,12 @@ export function createHostExtender(
   });
 
   return (stated) => {
-    const { site, port } = siteOf(stated.routeTable);
+    const { site, port } = workloadOf(stated.routeTable);
     const all = needs.get(site);
     const open = closedFor(all?.forbidden ?? [], stated);
     const extensions = all?.extensions.filter(({ ports }) => ports.includes(port)) ?? [];
     if (all === undefined || extensions.length === 0) return open;
-    const host = withStandIns(open, extensions);
+    const host = withGatesAndMarks(open, extensions);
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => {
       const own = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
@@ -158,10 +158,10 @@ export function createHostExtender(
     const modules = extensions.flatMap(({ name, builds }) =>
       overridden.has(name) && builds.length > 0 ? [{ extension: name, builds }] : [],
     );
-    const reading = routes.some(pathChangeOf) ? extensions.filter(({ readsPath }) => readsPath) : [];
+    const pathReaders = routes.some(pathChangeOf) ? extensions.filter(({ readsPath }) => readsPath) : [];
     return {
       ...host,
-      ...(reading.length > 0 && { pathScripts: reading.map(({ origin }) => origin) }),
+      ...(pathReaders.length > 0 && { pathScripts: pathReaders.map(({ origin }) => origin) }),
       rerouting: extensions.some(({ stage }) => stage !== "last") ? "early" : "late",
       ...(extensions.some(({ stage }) => stage !== "last" && stage !== "authz") && { hasFirstExtension: true }),
       routes: extensions.some(({ stage }) => stage === "authz")
@@ -177,10 +177,10 @@ const runsFor = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBa
 
 /** The backends of a route for which a Gateway runs this extension of a Service. */
 const backendsFor = (extension: HttpExtension, route: Route): readonly WeightedBackend[] =>
-  backendsOf(route).filter((backend) => runsFor(extension, backend));
+  routeBackendsOf(route).filter((backend) => runsFor(extension, backend));
 
 /** Adds the filters that represent extensions, and that tell the stages for which requests to run them. */
-function withStandIns(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
+function withGatesAndMarks(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
   // A host keeps the gate even if no exception applies on it, so that a request cannot be rerouted there after it has
   // skipped the extension.
   const gates = extensions.flatMap(({ origin, stage, ofService, except }): readonly RequestFilter[] => {
@@ -193,7 +193,7 @@ function withStandIns(host: VirtualHost, extensions: readonly HttpExtension[]): 
     routes: host.routes.map((route) => withMarks(route, extensions)),
   };
   return extensions.some(({ except }) => except)
-    ? withFittedExceptions(marked, ({ origin }) => origin?.kind === "TrafficExtension")
+    ? withHostExceptions(marked, ({ origin }) => origin?.kind === "TrafficExtension")
     : marked;
 }
 
@@ -221,7 +221,7 @@ function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
  * Whether a patch applies to an extension on this route. A route has one override for all of its backends, so a patch
  * for Services must select each Service for which the route runs the extension.
  */
-function isPatched(route: Route, extension: HttpExtension, { match, services }: SitePatch): boolean {
+function isPatched(route: Route, extension: HttpExtension, { match, services }: WorkloadPatch): boolean {
   if (!matchesRoute(match, route)) return false;
   if (services === undefined) return true;
   const backends = backendsFor(extension, route).map(({ cluster }) => backendOfCluster(cluster));
@@ -240,7 +240,7 @@ function isPatched(route: Route, extension: HttpExtension, { match, services }: 
  * Gives a route its overrides of modules. An EnvoyFilter wins over the rule's HTTPFilter, since it belongs to the owner
  * of the proxy.
  */
-function withOverrides(route: Route, extensions: readonly HttpExtension[], patches: readonly SitePatch[]): Route {
+function withOverrides(route: Route, extensions: readonly HttpExtension[], patches: readonly WorkloadPatch[]): Route {
   const chosen = extensions.flatMap((extension) => {
     const { name, builds, withheld } = extension;
     const candidates = [

@@ -1,4 +1,4 @@
-export { createExtensions, type Extensions } from "./extensions.ts";
+export { createExtensions, type TranslatedExtensions } from "./extensions.ts";
 export {
   createServiceExtensions,
   type ServiceExtensions,
@@ -13,6 +13,6 @@ export { createExtensionStatuses } from "./statuses.ts";
 export { wantedModule } from "./wanted-module.ts";
 export { type DeclaredModule, declaredModules } from "./declared-modules.ts";
 export { unmetNeeds, unsupportedPatches } from "./unmet-needs.ts";
-export { siteOf } from "./sites.ts";
+export { workloadOf } from "./workloads.ts";
 export { createDeclaredGuards, isDeclaredGuard } from "./declared-guards.ts";
-export { isGuard } from "./phase.ts";
+export { hasGuardPhase } from "./phase.ts";

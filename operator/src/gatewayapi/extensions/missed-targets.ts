@@ -1,9 +1,9 @@
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { absent, type Problem } from "../problem.ts";
+import { missingObject, type Problem } from "../problem.ts";
 import { isSupportedTarget } from "../refs/index.ts";
-import type { Extensions } from "./extensions.ts";
+import type { TranslatedExtensions } from "./extensions.ts";
 import { matchesPort } from "./of-services.ts";
-import { labelsOf, names, type Selecting, type Target } from "./selection.ts";
+import { namesWorkload, type SelectedWorkload, selectorLabelsOf, type WorkloadSelector } from "./selection.ts";
 import type { ServiceUse } from "./service-uses.ts";
 
 const reason = "TargetNotFound";
@@ -17,34 +17,34 @@ const unserved = {
   GatewayClass: "has no Gateway of this controller, or is targeted from outside its root namespace",
 };
 
-/** The entries of `targetRefs` that name none of the `sites` which the object selects. */
+/** The entries of `targetRefs` that name none of the workloads which the object selects. */
 export const missedTargets = (
-  object: Selecting,
-  sites: readonly Target[],
+  object: WorkloadSelector,
+  sites: readonly SelectedWorkload[],
   store: Store,
-  uses: Extensions["uses"],
+  uses: TranslatedExtensions["uses"],
 ): readonly Problem[] =>
   (object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const { namespace = "" } = object.metadata;
-    if (!isSupportedTarget(ref) || sites.some((site) => names(ref, namespace, site))) return [];
+    if (!isSupportedTarget(ref) || sites.some((site) => namesWorkload(ref, namespace, site))) return [];
     const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
     const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
     const field = `spec.targetRefs[${index}]`;
-    if (store.objects[kind].get(key) === undefined) return { reason, field, ...absent(kind, key) };
+    if (store.objects[kind].get(key) === undefined) return { reason, field, ...missingObject(kind, key) };
     const unused =
       kind === "Service" && lacksGateway(object, uses?.get(key)) ? "gets requests from no Gateway, and " : "";
     return { reason: notServed, field, message: `${kind} ${key} ${unused}${unserved[kind]}` };
   });
 
 /** Whether the extension would run if a Gateway had a route to the Service, but none has. */
-const lacksGateway = ({ kind, spec }: Selecting, uses: readonly ServiceUse[] = []): boolean =>
+const lacksGateway = ({ kind, spec }: WorkloadSelector, uses: readonly ServiceUse[] = []): boolean =>
   kind === "TrafficExtension" &&
   spec.atGateways !== false &&
   !uses.some(({ port, hasRequests }) => hasRequests && matchesPort(spec, port));
 
 /** Why an object selects nothing, for the case that no entry of `targetRefs` has a problem that explains it. */
-export function noTarget(object: Selecting): Problem {
-  const labels = Object.entries(labelsOf(object)).map(([name, value]) => `${name}=${value}`);
+export function noTarget(object: WorkloadSelector): Problem {
+  const labels = Object.entries(selectorLabelsOf(object)).map(([name, value]) => `${name}=${value}`);
   if (labels.length === 0) return { reason, message: "it selects no Gateway and no Service of the mesh" };
   const field = object.kind === "EnvoyFilter" ? "spec.workloadSelector" : "spec.selector";
   return { reason, field, message: `no Gateway and no Service of the mesh has the labels ${labels.join(",")}` };

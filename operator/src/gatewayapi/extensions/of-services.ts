@@ -12,7 +12,7 @@ import type { Store } from "../../core/store/index.ts";
 import { type BackendGuard, type BackendReader, parseBackendKey } from "../backends/index.ts";
 import { targetedServices } from "../refs/index.ts";
 import type { ClassView } from "../views.ts";
-import { isGuard } from "./phase.ts";
+import { hasGuardPhase } from "./phase.ts";
 
 export type ServiceExtension = {
   /** The key of the TrafficExtension. */
@@ -62,7 +62,7 @@ export function createServiceExtensions(
         const ports = (objects.Service.get(service)?.spec?.ports ?? [])
           .filter(({ port, protocol = "TCP" }) => protocol === "TCP" && matchesPort(spec, port))
           .map(({ port, name = "" }) => ({ port, name }));
-        return { key, isGuard: isGuard(spec), isStated: spec.atGateways === true, ports };
+        return { key, isGuard: hasGuardPhase(spec), isStated: spec.atGateways === true, ports };
       });
       return own.length > 0 ? own : undefined;
     },

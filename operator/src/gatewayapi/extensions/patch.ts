@@ -1,5 +1,11 @@
 import type { ConfigPatch, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
-import { configText, type ModuleOverride, parseExtensionName, type Route, sizeProblem } from "../../core/ir/index.ts";
+import {
+  configSizeProblem,
+  configText,
+  type ModuleOverride,
+  parseExtensionName,
+  type Route,
+} from "../../core/ir/index.ts";
 import { isFields } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 
@@ -56,7 +62,7 @@ function parseEntry(extension: string, fields: Readonly<Record<string, unknown>>
   if (config === undefined)
     return failed(unsupported(field, "filter_config must be a google.protobuf.Struct or StringValue with a value"));
   const problem =
-    otherFields(field, fields, ["@type", "filter_name", "filter_config"])[0] ?? sizeProblem(config, field);
+    otherFields(field, fields, ["@type", "filter_name", "filter_config"])[0] ?? configSizeProblem(config, field);
   return problem ? failed(problem) : { extension, config, ...(filterName !== undefined && { filterName }) };
 }
 

@@ -4,7 +4,7 @@ import type {
   TrafficExtensionSpec,
 } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { Problem } from "../problem.ts";
-import type { ExtensionPolicy } from "./sites.ts";
+import type { ExtensionPolicy } from "./workloads.ts";
 
 const notAllowed = (field: string, message: string): Problem => ({ reason: "NotAllowed", field, message });
 

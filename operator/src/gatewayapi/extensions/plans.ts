@@ -1,23 +1,23 @@
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { FilterException } from "../../core/ir/index.ts";
+import { configSizeProblem, type FilterException, moduleConfigOf, parseExtensionName } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { WantedModule } from "../../modules/index.ts";
-import { keyOf, storedKinds } from "../../core/store/index.ts";
+import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
+import type { RouteSettings, WantedModule } from "../../modules/index.ts";
 import { type BackendReader, calloutCluster, resolverFor } from "../backends/index.ts";
 import { translateExceptions } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
-import type { Grants } from "../refs/index.ts";
-import { specProblem } from "./validate.ts";
-import { privilegedField, prohibitions } from "./permission.ts";
+import { type Grants, overrideGrantProblem } from "../refs/index.ts";
+import { unreadProblem } from "../unread.ts";
 import { isOfConnections } from "./of-services.ts";
-import { isGuard } from "./phase.ts";
-import type { Selection } from "./selection.ts";
-import type { ExtensionPolicy, Site } from "./sites.ts";
-import { createStatedOverrides } from "./stated-overrides.ts";
+import { parsePatch } from "./patch.ts";
+import { privilegedField, prohibitions } from "./permission.ts";
+import { hasGuardPhase } from "./phase.ts";
+import type { WorkloadSelection } from "./selection.ts";
+import type { ExtensionPolicy, ExtensionWorkload } from "./workloads.ts";
+import { specProblem } from "./validate.ts";
 import { readParameters } from "./values.ts";
 import { wantedModule } from "./wanted-module.ts";
-import { unreadProblem } from "../unread.ts";
 
 /** How a TrafficExtension is translated for one class, before any code is fetched. */
 export type ExtensionPlan =
@@ -42,8 +42,8 @@ export type PlanSources = { readonly grants: Grants; readonly readBackend: Backe
 
 export function createPlans(
   graph: Graph,
-  inputs: Inputs,
-  sources: PlanSources & Pick<Selection, "sitesOf"> & { readonly sites: Table<Site> },
+  inputs: TranslationInputs,
+  sources: PlanSources & Pick<WorkloadSelection, "sitesOf"> & { readonly sites: Table<ExtensionWorkload> },
 ): ExtensionPlans {
   const overridesOf = createStatedOverrides(graph, inputs, sources.grants);
 
@@ -67,7 +67,7 @@ export function createPlans(
     const valid = { kind: "valid", callouts, ...("length" in except && except.length > 0 && { except }) } as const;
     if (spec.lua !== undefined) return { ...valid, ...(parameters !== undefined && { config: parameters }) };
     const wanted = wantedModule(object, policy, inputs);
-    const overrides = spec.dynamicModule ? overridesOf(keyOf(object)) : [];
+    const overrides = spec.dynamicModule ? overridesOf(storeKeyOf(object)) : [];
     return "reason" in wanted
       ? { kind: "invalid", problem: wanted }
       : {
@@ -75,7 +75,7 @@ export function createPlans(
           wanted: {
             ...wanted,
             proxies,
-            isGuard: isGuard(spec),
+            isGuard: hasGuardPhase(spec),
             ...(spec.wasm && { callouts }),
             ...(overrides.length > 0 && { overrides }),
           },
@@ -87,7 +87,7 @@ export function createPlans(
     compute: (siteKeys, key): ReadonlyMap<string, ExtensionPlan> | undefined => {
       const object = inputs.store.objects.TrafficExtension.get(key);
       if (object === undefined) return undefined;
-      const sites = [...siteKeys].toSorted().flatMap((site) => sources.sites.get(site) ?? []);
+      const sites = [...siteKeys].toSorted().flatMap((workload) => sources.sites.get(workload) ?? []);
       const plans = new Map<string, ExtensionPlan>();
       for (const [className, own] of Map.groupBy(sites, ({ policy }) => policy.className))
         if (own[0]) plans.set(className, planOf(object, own[0].policy, [...new Set(own.map(({ proxy }) => proxy))]));
@@ -113,4 +113,55 @@ function calloutProblem(
     return { ...problem, field: `spec.backendRefs[${index}]` };
   }
   return undefined;
+}
+
+type StatedOverride = { readonly target: string; readonly settings: RouteSettings };
+
+/**
+ * Returns a function that gives the overrides of a TrafficExtension by its key, whether or not a route uses them or
+ * they have passed a trial.
+ */
+function createStatedOverrides(
+  graph: Graph,
+  { store: { objects } }: TranslationInputs,
+  grants: Grants,
+): (key: string) => readonly RouteSettings[] {
+  function reader(
+    kind: "HTTPFilter" | "EnvoyFilter",
+    statedIn: (key: string, namespace: string) => readonly StatedOverride[],
+  ) {
+    const stated = graph.join<readonly StatedOverride[]>(`overrides of ${kind}s`, {
+      keysOf: [objects[kind]],
+      compute: (key) => {
+        const [namespace = ""] = key.split("/");
+        const own = statedIn(key, namespace).filter(
+          ({ target }) => overrideGrantProblem(target, { kind, namespace }, grants) === undefined,
+        );
+        return own.length > 0 ? own : undefined;
+      },
+    });
+    const byTarget = graph.index(`${kind}s by overridden extension`, stated, (own) => own.map(({ target }) => target));
+    return (key: string) =>
+      [...(byTarget.get(key) ?? [])]
+        .toSorted()
+        .flatMap((each) => stated.get(each) ?? [])
+        .flatMap(({ target, settings }) => (target === key ? [settings] : []));
+  }
+
+  const ofRules = reader("HTTPFilter", (key, own) => {
+    const { moduleOverride } = objects.HTTPFilter.get(key)?.spec ?? {};
+    if (moduleOverride === undefined) return [];
+    const { namespace = own, name } = moduleOverride;
+    const config = moduleConfigOf(moduleOverride).text;
+    return configSizeProblem(config, "") ? [] : [{ target: objectKey(namespace, name), settings: { config } }];
+  });
+  const ofPatches = reader("EnvoyFilter", (key) =>
+    (objects.EnvoyFilter.get(key)?.spec.configPatches ?? [])
+      .map(parsePatch)
+      .flatMap((entries) => ("reason" in entries ? [] : entries))
+      .flatMap(({ extension, problem, ...settings }) =>
+        problem ? [] : [{ target: parseExtensionName(extension) ?? "", settings }],
+      ),
+  );
+  return (key) => [...ofRules(key), ...ofPatches(key)];
 }

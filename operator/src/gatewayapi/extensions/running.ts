@@ -9,19 +9,19 @@ import type {
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, isScriptOverLimit, type Table } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleValues, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
-import { keyOf, type Store } from "../../core/store/index.ts";
+import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
-import { contentOf, type Inputs, quarantineKeyIn } from "../inputs.ts";
-import { closureOf, isGuard } from "./phase.ts";
+import { objectVersionOf, quarantineKeyIn, type TranslationInputs } from "../inputs.ts";
+import { hasGuardPhase, scriptClosureOf } from "./phase.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
-import { matchedPorts, portsForServices, type Selection } from "./selection.ts";
-import type { Site } from "./sites.ts";
+import { matchedPorts, portsForServices, type WorkloadSelection } from "./selection.ts";
+import type { ExtensionWorkload } from "./workloads.ts";
 import { valuesVersionOf } from "./values.ts";
 import { codeOf } from "./wanted-module.ts";
 
-/** An extension as it runs at one site: a Gateway, or a Service in the mesh. */
-export type Running = {
+/** An extension as it runs at one workload: a Gateway, or a Service in the mesh. */
+export type RunningExtension = {
   readonly extension: TrafficExtension;
   /**
    * Set while the code is being downloaded. During the `first` download, `extension` applies the fail strategy; during
@@ -56,25 +56,25 @@ export const servingModule = (state: ModuleState | undefined): ReadyModule | und
   state?.kind === "ready" ? state : state?.previous;
 
 /**
- * Identifies the version of an extension to which a rejection refers (`Rejection.content`). It includes the module's
+ * Identifies the version of an extension to which a rejection refers (`RejectedConfig.content`). It includes the module's
  * code and values, so that new ones get another chance even if the extension was not edited.
  */
-export function extensionContent(object: Stated, modules: Inputs["modules"], store?: Store): string {
-  const served = [...(modules?.get(keyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
+export function extensionContent(object: Stated, modules: TranslationInputs["modules"], store?: Store): string {
+  const served = [...(modules?.get(storeKeyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
   const marks = served.map(({ sha256, settings }) => hash("sha256", `${sha256}${settings}`).slice(0, 8));
-  return [contentOf(object), ...marks.toSorted(), ...(store ? valuesVersionOf(object, store) : [])].join("+");
+  return [objectVersionOf(object), ...marks.toSorted(), ...(store ? valuesVersionOf(object, store) : [])].join("+");
 }
 
 /**
  * The error with which the Envoys of `proxy` reject the current version of the extension, if they do. A rejection that
  * a replica of an earlier release has recorded names no configuration, and counts for all.
  */
-export function rejectionOf(
+export function extensionRejectionOf(
   object: Stated,
   proxy: ConfigurationKey,
-  { quarantine, modules, store }: Inputs,
+  { quarantine, modules, store }: TranslationInputs,
 ): string | undefined {
-  const key = `TrafficExtension ${keyOf(object)}`;
+  const key = `TrafficExtension ${storeKeyOf(object)}`;
   const rejections = [quarantineKeyIn(key, proxy), key].flatMap((each) => quarantine.get(each) ?? []);
   return rejections.find(({ content }) => content === extensionContent(object, modules, store))?.message;
 }
@@ -83,20 +83,20 @@ export function rejectionOf(
  * The fallback for code that cannot run. Lua has no fail strategy, so its phase decides. After a `rejection` by Envoy,
  * a script fails as it would in a request.
  */
-export function fallbackOf(spec: TrafficExtensionSpec, rejection?: string): "allow" | "deny" | "error" {
+export function failStrategyOf(spec: TrafficExtensionSpec, rejection?: string): "allow" | "deny" | "error" {
   const module = spec.wasm ?? spec.dynamicModule;
   if (module !== undefined) return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
-  if (isGuard(spec)) return "error";
+  if (hasGuardPhase(spec)) return "error";
   // Deleting a Secret must not disable a script that refuses requests.
-  if (rejection === undefined) return spec.valuesFrom?.length && closureOf(spec) === "error" ? "error" : "allow";
-  return closureOf(spec) === "error" || (closureOf(spec) === "limit" && isScriptOverLimit(rejection))
+  if (rejection === undefined) return spec.valuesFrom?.length && scriptClosureOf(spec) === "error" ? "error" : "allow";
+  return scriptClosureOf(spec) === "error" || (scriptClosureOf(spec) === "limit" && isScriptOverLimit(rejection))
     ? "error"
     : "allow";
 }
 
 /** An extension that its class does not allow is left out, unless it is a guard that fails closed. */
 export const isOmitted = ({ kind }: ExtensionPlan, spec: TrafficExtensionSpec): boolean =>
-  kind === "forbidden" && (!isGuard(spec) || fallbackOf(spec) === "allow");
+  kind === "forbidden" && (!hasGuardPhase(spec) || failStrategyOf(spec) === "allow");
 
 function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficExtension["stage"] {
   if ((wasm ?? dynamicModule)?.type === "NETWORK") return "network";
@@ -118,25 +118,29 @@ const withoutCode: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts
 const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
   plan.kind === "valid" ? bytesOfSize(bufferSize) : 0;
 
-/** The extensions of each site, in the order in which they run. */
-export function createRunning(
+/** The extensions of each workload, in the order in which they run. */
+export function createRunningExtensions(
   graph: Graph,
-  inputs: Inputs,
-  { sites, bySite, plans }: Pick<Selection, "bySite"> & { readonly sites: Table<Site>; readonly plans: ExtensionPlans },
-): Table<readonly Running[]> {
+  inputs: TranslationInputs,
+  {
+    sites,
+    bySite,
+    plans,
+  }: Pick<WorkloadSelection, "bySite"> & { readonly sites: Table<ExtensionWorkload>; readonly plans: ExtensionPlans },
+): Table<readonly RunningExtension[]> {
   function codeFor(
-    site: Site,
+    workload: ExtensionWorkload,
     object: Stated,
     plan: ExtensionPlan,
     state: ModuleState | undefined,
   ): ExtensionCode | undefined {
     if (plan.kind !== "valid") return undefined;
     const { metadata, spec } = object;
-    const rejection = rejectionOf(object, site.proxy, inputs);
-    if (rejection !== undefined) return { kind: fallbackOf(spec, rejection) };
+    const rejection = extensionRejectionOf(object, workload.proxy, inputs);
+    if (rejection !== undefined) return { kind: failStrategyOf(spec, rejection) };
     if (spec.lua) {
-      const { settings } = scriptLimitsIn({ trafficExtensions: site.policy.trafficExtensions ?? {} });
-      const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), closureOf(spec)];
+      const { settings } = scriptLimitsIn({ trafficExtensions: workload.policy.trafficExtensions ?? {} });
+      const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), scriptClosureOf(spec)];
       return {
         kind: "lua",
         source: spec.lua.inlineCode,
@@ -149,41 +153,41 @@ export function createRunning(
     return module && codeOf(module, valuesOf(state, plan.wanted));
   }
 
-  function runningAt(site: Site, object: Stated): readonly Running[] {
-    const plan = plans.get(keyOf(object))?.get(site.policy.className);
+  function runningAt(workload: ExtensionWorkload, object: Stated): readonly RunningExtension[] {
+    const plan = plans.get(storeKeyOf(object))?.get(workload.policy.className);
     if (plan === undefined || isOmitted(plan, object.spec)) return [];
     const { namespace = "", name = "" } = object.metadata;
-    const state = inputs.modules?.get(keyOf(object))?.get(site.policy.className);
-    const code = codeFor(site, object, plan, state) ?? { kind: fallbackOf(object.spec) };
+    const state = inputs.modules?.get(storeKeyOf(object))?.get(workload.policy.className);
+    const code = codeFor(workload, object, plan, state) ?? { kind: failStrategyOf(object.spec) };
     const { callouts, except, wanted } = plan.kind === "valid" ? plan : withoutCode;
     const builds = code.kind === "native" ? overridableBuilds(servingModule(state), valuesOf(state, wanted)) : [];
     const origin = { kind: "TrafficExtension", namespace, name };
     const stage = stageOf(object.spec);
-    const network = { isGuard: isGuard(object.spec), failsOpen: fallbackOf(object.spec) === "allow" };
+    const network = { isGuard: hasGuardPhase(object.spec), failsOpen: failStrategyOf(object.spec) === "allow" };
     const own = { origin, code, callouts, ...restartOf(object.spec, code) };
     const extension = {
       ...own,
       stage,
       ...(stage === "network" && { network }),
-      ...(except && { skipKey: keyOf(object) }),
+      ...(except && { skipKey: storeKeyOf(object) }),
     };
     const download = state?.kind !== "pending" ? undefined : state.previous === undefined ? "first" : "later";
     const common = {
       download,
       except,
       isGuard: network.isGuard,
-      needsSignature: site.policy.delivery.signatures !== undefined,
+      needsSignature: workload.policy.delivery.signatures !== undefined,
       bufferBytes: bufferOf(object, plan),
       builds,
       withheld: state?.withheld ?? [],
     } as const;
-    const ofService = { key: keyOf(object), isGuard: network.isGuard };
-    const all: readonly Running[] = [
-      { ...common, extension, ports: matchedPorts(object, site) },
+    const ofService = { key: storeKeyOf(object), isGuard: network.isGuard };
+    const all: readonly RunningExtension[] = [
+      { ...common, extension, ports: matchedPorts(object, workload) },
       {
         ...common,
         extension: { ...own, stage: "last", ofService },
-        ports: portsForServices(object, site),
+        ports: portsForServices(object, workload),
         closesRules: plan.kind === "forbidden",
       },
     ];
@@ -192,10 +196,10 @@ export function createRunning(
 
   return graph.map("runningExtensions", {
     from: bySite,
-    compute: (keys, key): readonly Running[] | undefined => {
-      const site = sites.get(key);
+    compute: (keys, key): readonly RunningExtension[] | undefined => {
+      const workload = sites.get(key);
       const objects = keys.flatMap((each) => inputs.store.objects.TrafficExtension.get(each) ?? []);
-      return site && objects.toSorted(orderAt(site)).flatMap((object) => runningAt(site, object));
+      return workload && objects.toSorted(orderAt(workload)).flatMap((object) => runningAt(workload, object));
     },
   });
 }
@@ -204,10 +208,10 @@ const phaseOf = ({ spec }: Stated): number => phases.indexOf(spec.phase ?? "UNSP
 const priorityOf = ({ spec }: Stated): number => spec.priority ?? -(2 ** 32);
 
 const orderAt =
-  ({ namespace }: Site) =>
+  ({ namespace }: ExtensionWorkload) =>
   (left: Stated, right: Stated): number =>
     phaseOf(left) - phaseOf(right) ||
     priorityOf(right) - priorityOf(left) ||
     Number(right.metadata.namespace === namespace) - Number(left.metadata.namespace === namespace) ||
     compareText(createdAt(left), createdAt(right)) ||
-    compareText(keyOf(left), keyOf(right));
+    compareText(storeKeyOf(left), storeKeyOf(right));

@@ -1,38 +1,47 @@
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
 import { matchesPort } from "./of-services.ts";
-import type { ServiceAtGateway, Site } from "./sites.ts";
+import type { ExtensionWorkload, ServiceAtGateway } from "./workloads.ts";
 import { isSupportedTarget } from "../refs/index.ts";
 
-export type Selecting = TrafficExtension | EnvoyFilter;
+export type WorkloadSelector = TrafficExtension | EnvoyFilter;
 
-export type Selection = {
-  /** Keys of the objects that select a site; never empty. */
+export type WorkloadSelection = {
+  /** Keys of the objects that select a workload; never empty. */
   readonly bySite: Table<readonly string[]>;
-  /** Keys of the sites that an object selects. */
+  /** Keys of the workloads that an object selects. */
   readonly sitesOf: Table<ReadonlySet<string>>;
 };
 
 /**
- * Finds the sites that each object selects: among those of its namespace, or among all if it is in the root namespace.
- * An object also selects a Gateway that runs extensions for a Service which the object selects.
+ * Finds the workloads that each object selects: among those of its namespace, or among all if it is in the root
+ * namespace. An object also selects a Gateway that runs extensions for a Service which the object selects.
  */
-export function createSelection(graph: Graph, sites: Table<Site>, objects: Table<Selecting>): Selection {
+export function createWorkloadSelection(
+  graph: Graph,
+  sites: Table<ExtensionWorkload>,
+  objects: Table<WorkloadSelector>,
+): WorkloadSelection {
   const inNamespace = graph.index(`${objects.name} by namespace`, objects, ({ metadata }) => [
     metadata.namespace ?? "",
   ]);
   const bySite = graph.map(`${objects.name} by site`, {
     from: sites,
-    compute: (site): readonly string[] | undefined => {
+    compute: (workload): readonly string[] | undefined => {
       const keys = [
-        ...new Set([...[site, ...(site.services ?? [])].map(({ namespace }) => namespace), site.policy.rootNamespace]),
+        ...new Set([
+          ...[workload, ...(workload.services ?? [])].map(({ namespace }) => namespace),
+          workload.policy.rootNamespace,
+        ]),
       ]
         .flatMap((namespace) => [...(inNamespace.get(namespace) ?? [])])
         .filter((each) => {
           const object = objects.get(each);
-          return object !== undefined && (selects(object, site) || selectedServices(object, site).length > 0);
+          return (
+            object !== undefined && (selectsWorkload(object, workload) || selectedServices(object, workload).length > 0)
+          );
         });
       return keys.length === 0 ? undefined : keys.toSorted();
     },
@@ -41,47 +50,58 @@ export function createSelection(graph: Graph, sites: Table<Site>, objects: Table
 }
 
 /** The Services whose extensions a Gateway runs, if the object is one of these extensions or may override them. */
-export const selectedServices = (object: Selecting, { services = [] }: Site): readonly ServiceAtGateway[] =>
+export const selectedServices = (
+  object: WorkloadSelector,
+  { services = [] }: ExtensionWorkload,
+): readonly ServiceAtGateway[] =>
   services.filter((service) =>
     object.kind === "EnvoyFilter"
-      ? selects(object, service)
-      : service.extensions.some(({ key }) => key === keyOf(object)),
+      ? selectsWorkload(object, service)
+      : service.extensions.some(({ key }) => key === storeKeyOf(object)),
   );
 
 /** A Gateway or a Service. */
-export type Target = Omit<ServiceAtGateway, "extensions">;
+export type SelectedWorkload = Omit<ServiceAtGateway, "extensions">;
 
-export function selects(object: Selecting, site: Target): boolean {
-  if (![site.namespace, site.policy.rootNamespace].includes(object.metadata.namespace ?? "")) return false;
+export function selectsWorkload(object: WorkloadSelector, workload: SelectedWorkload): boolean {
+  if (![workload.namespace, workload.policy.rootNamespace].includes(object.metadata.namespace ?? "")) return false;
   const { targetRefs = [] } = object.spec;
-  if (targetRefs.length > 0) return targetRefs.some((ref) => names(ref, object.metadata.namespace, site));
-  return Object.entries(labelsOf(object)).every(([name, value]) => site.labels[name] === value);
+  if (targetRefs.length > 0) return targetRefs.some((ref) => namesWorkload(ref, object.metadata.namespace, workload));
+  return Object.entries(selectorLabelsOf(object)).every(([name, value]) => workload.labels[name] === value);
 }
 
-export const labelsOf = (object: Selecting): Readonly<Record<string, string>> =>
+export const selectorLabelsOf = (object: WorkloadSelector): Readonly<Record<string, string>> =>
   (object.kind === "EnvoyFilter" ? object.spec.workloadSelector?.labels : object.spec.selector?.matchLabels) ?? {};
 
-export function names(ref: PolicyTargetReference, namespace: string | undefined, site: Target): boolean {
+export function namesWorkload(
+  ref: PolicyTargetReference,
+  namespace: string | undefined,
+  workload: SelectedWorkload,
+): boolean {
   if (!isSupportedTarget(ref)) return false;
   if (ref.kind === "GatewayClass")
-    return site.kind === "Gateway" && namespace === site.policy.rootNamespace && ref.name === site.policy.className;
-  return ref.kind === site.kind && namespace === site.namespace && ref.name === site.name;
+    return (
+      workload.kind === "Gateway" &&
+      namespace === workload.policy.rootNamespace &&
+      ref.name === workload.policy.className
+    );
+  return ref.kind === workload.kind && namespace === workload.namespace && ref.name === workload.name;
 }
 
 /**
- * The ports of a site on which an extension runs for all traffic: those that `spec.match` selects. In the mesh, the
+ * The ports of a workload on which an extension runs for all traffic: those that `spec.match` selects. In the mesh, the
  * node's proxy counts as both the client and the server.
  */
-export function matchedPorts(object: TrafficExtension, site: Site): readonly number[] {
-  return (selects(object, site) ? site.ports : []).filter((port) =>
-    matchesPort(object.spec, port, site.kind === "Service"),
+export function matchedPorts(object: TrafficExtension, workload: ExtensionWorkload): readonly number[] {
+  return (selectsWorkload(object, workload) ? workload.ports : []).filter((port) =>
+    matchesPort(object.spec, port, workload.kind === "Service"),
   );
 }
 
 /** The other ports of a Gateway, on which the extension runs only for the requests to its Services. */
-export function portsForServices(object: TrafficExtension, site: Site): readonly number[] {
-  const needed = (site.services ?? [])
+export function portsForServices(object: TrafficExtension, workload: ExtensionWorkload): readonly number[] {
+  const needed = (workload.services ?? [])
     .flatMap(({ extensions }) => extensions)
-    .flatMap(({ key, ports }) => (key === keyOf(object) ? ports : []));
-  return [...new Set(needed).difference(new Set(matchedPorts(object, site)))];
+    .flatMap(({ key, ports }) => (key === storeKeyOf(object) ? ports : []));
+  return [...new Set(needed).difference(new Set(matchedPorts(object, workload)))];
 }

@@ -1,23 +1,27 @@
+import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { gatewayOf, keyOfOrigin, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { StoredKinds } from "../../core/store/index.ts";
-import { isFalse, observedAt, problemsIn, signed, verdict } from "../conditions.ts";
-import type { Inputs } from "../inputs.ts";
+import { type StoredKinds, storeKeyOf } from "../../core/store/index.ts";
+import { conditionFor, falseCondition, observedAt, problemsOfConditions, withSignature } from "../conditions.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatList } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
+import { targetedServices } from "../refs/index.ts";
 import type { ClassView, DesiredCondition, DesiredStatus } from "../views.ts";
 import { extensionConditions } from "./conditions.ts";
-import type { Extensions } from "./extensions.ts";
-import { missedTargets, noTarget } from "./missed-targets.ts";
-import { isGuard } from "./phase.ts";
-import { matchedPorts, portsForServices, selectedServices, type Selecting } from "./selection.ts";
-import { siteOf } from "./sites.ts";
-import { skippingGateways } from "./skipping-gateways.ts";
+import type { TranslatedExtensions } from "./extensions.ts";
+import { missedTargets, noTarget, notServed } from "./missed-targets.ts";
+import { isOfConnections, matchesPort } from "./of-services.ts";
+import { hasGuardPhase } from "./phase.ts";
+import { matchedPorts, portsForServices, selectedServices, type WorkloadSelector } from "./selection.ts";
+import type { ServiceUse } from "./service-uses.ts";
+import { workloadOf } from "./workloads.ts";
 import { unmetNeeds } from "./unmet-needs.ts";
 
-type Kind = "TrafficExtension" | "EnvoyFilter";
+type ExtensionKind = "TrafficExtension" | "EnvoyFilter";
 
-type Sources = {
-  readonly extensions: Extensions;
+type ExtensionStatusSources = {
+  readonly extensions: TranslatedExtensions;
   readonly classes: Table<ClassView>;
   readonly listeners: Table<Listener>;
   readonly virtualHosts: Table<VirtualHost>;
@@ -36,14 +40,14 @@ const noRoute: Problem = {
 
 export function createExtensionStatuses(
   graph: Graph,
-  inputs: Inputs,
-  { extensions: translated, classes, listeners, virtualHosts, warningsOf }: Sources,
-): Readonly<Record<Kind, Table<DesiredStatus>>> {
+  inputs: TranslationInputs,
+  { extensions: translated, classes, listeners, virtualHosts, warningsOf }: ExtensionStatusSources,
+): Readonly<Record<ExtensionKind, Table<DesiredStatus>>> {
   const { store, settings } = inputs;
   const { sites, sitesOf, selectedBy, plans, envoyFilters } = translated;
   const signature = `(${settings.controllerName})`;
   const sign = (condition: DesiredCondition) =>
-    condition.type === "Accepted" ? signed(condition, signature) : condition;
+    condition.type === "Accepted" ? withSignature(condition, signature) : condition;
 
   const ownNamespaces = graph.index("namespaces with extensions", classes, ({ mesh }) => {
     const { rootNamespace = [], trafficExtensions: { luaNamespaces = [], wasmNamespaces = [] } = {} } =
@@ -59,7 +63,7 @@ export function createExtensionStatuses(
   const acting = graph.index("listeners by extension and site", listeners, ({ extensions = [], filterChains }, key) =>
     extensions
       .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
-      .map(({ origin }) => `${keyOfOrigin(origin)} ${siteOf(key).site}`),
+      .map(({ origin }) => `${keyOfOrigin(origin)} ${workloadOf(key).site}`),
   );
 
   /**
@@ -67,7 +71,7 @@ export function createExtensionStatuses(
    * if we are the only controller, if it is in our root namespace, if we wrote its status, or if it has no status and a
    * MeshConfig names its namespace.
    */
-  function isOurs({ metadata: { namespace = "" }, status }: Selecting): boolean {
+  function isOurs({ metadata: { namespace = "" }, status }: WorkloadSelector): boolean {
     const { conditions = [] } = status ?? {};
     if (settings.isOnlyController || namespace === settings.rootNamespace) return true;
     return conditions.length === 0
@@ -85,23 +89,23 @@ export function createExtensionStatuses(
    * The condition of an object that selects nothing. It also names what would keep an extension from running once it
    * has a target, under the most permissive class: the extension is most likely meant for that one.
    */
-  function withoutTarget(object: Selecting, missed: readonly Problem[]): DesiredCondition {
+  function withoutTarget(object: WorkloadSelector, missed: readonly Problem[]): DesiredCondition {
     const byClass = object.kind === "TrafficExtension" ? needsIn(object, classNames.get("any") ?? []) : [];
     const [fewest = []] = byClass.toSorted((one, other) => one.length - other.length);
     const needs = fewest.map(
       (need): Problem => (need.subject?.trouble === "missing" ? need : { ...need, isWarning: true }),
     );
     const [first = noTarget(object), ...rest] = missed;
-    return isFalse("Accepted", joinProblems([first, ...rest, ...needs]) ?? first);
+    return falseCondition("Accepted", joinProblems([first, ...rest, ...needs]) ?? first);
   }
 
-  const statuses = (kind: Kind, conditionsOf: ConditionsOf) =>
+  const statuses = (kind: ExtensionKind, conditionsOf: ConditionsOf) =>
     graph.map<DesiredStatus, StoredKinds[typeof kind]>(`statusOf${kind}`, {
       from: store.objects[kind],
       compute: (object, key) => {
         const { generation = 0 } = object.metadata;
-        const selected = [...selectedBy(kind, key)].flatMap((site) => sites.get(site) ?? []);
-        const targets = selected.flatMap((site) => [site, ...selectedServices(object, site)]);
+        const selected = [...selectedBy(kind, key)].flatMap((workload) => sites.get(workload) ?? []);
+        const targets = selected.flatMap((workload) => [workload, ...selectedServices(object, workload)]);
         const missed = [
           ...missedTargets(object, targets, store, translated.uses),
           ...(object.kind === "TrafficExtension" ? skippingGateways(object, translated) : []),
@@ -113,7 +117,7 @@ export function createExtensionStatuses(
           key,
           generation,
           status: { conditions: observedAt(generation, conditions.map(sign)) },
-          problems: problemsIn(conditions),
+          problems: problemsOfConditions(conditions),
         };
       },
     });
@@ -124,21 +128,21 @@ export function createExtensionStatuses(
       const byClass = plans.get(key);
       if (object === undefined || byClass === undefined) return undefined;
       const matched = [...(sitesOf.get(key) ?? [])].toSorted().flatMap((name) => {
-        const site = sites.get(name);
-        if (site === undefined) return [];
-        const ports = [...matchedPorts(object, site), ...portsForServices(object, site)];
+        const workload = sites.get(name);
+        if (workload === undefined) return [];
+        const ports = [...matchedPorts(object, workload), ...portsForServices(object, workload)];
         if (ports.length === 0) return [];
         const acted = acting.get(`${key} ${name}`);
         const codes = () => {
           const own = [...(acted ?? [])].flatMap((listener) => listeners.get(listener)?.extensions ?? []);
-          const served = new Set([...(acted ?? [])].map((listener) => siteOf(listener).port));
-          const isMissing = !isGuard(object.spec) && ports.some((port) => !served.has(port));
+          const served = new Set([...(acted ?? [])].map((listener) => workloadOf(listener).port));
+          const isMissing = !hasGuardPhase(object.spec) && ports.some((port) => !served.has(port));
           return [
             ...own.flatMap(({ origin, code }) => (keyOfOrigin(origin) === key ? [code.kind] : [])),
             ...(isMissing || acted === undefined ? (["allow"] as const) : []),
           ];
         };
-        return [{ name, gateway: gatewayOf(site.proxy), hasListener: acted !== undefined, codes }];
+        return [{ name, gateway: gatewayOf(workload.proxy), hasListener: acted !== undefined, codes }];
       });
       const needs = needsIn(
         object,
@@ -151,7 +155,35 @@ export function createExtensionStatuses(
       const view = envoyFilters.get(key);
       if (view === undefined) return undefined;
       const problem = joinProblems(view.problems) ?? (patchedHosts.get(key) ? undefined : noRoute);
-      return [verdict("Accepted", problem, missed)];
+      return [conditionFor("Accepted", problem, missed)];
     }),
   };
+}
+
+/** Warns of the Gateways that forward to an extension's Services without running it. */
+function skippingGateways(
+  object: TrafficExtension,
+  { uses, running }: Pick<TranslatedExtensions, "uses" | "running">,
+): readonly Problem[] {
+  const { spec } = object;
+  if (spec.atGateways === false) return [];
+  const isRun = ({ gateway, listenerPort, hasRequests }: ServiceUse) =>
+    (hasRequests || isOfConnections(spec)) &&
+    (running.get(`Gateway ${gateway}`) ?? []).some(
+      ({ extension: { origin }, ports }) => keyOfOrigin(origin) === storeKeyOf(object) && ports.includes(listenerPort),
+    );
+  const remedyFor = ({ hasRequests }: ServiceUse) =>
+    isOfConnections(spec)
+      ? "a Gateway cannot run a Service's extension of type NETWORK; set spec.atGateways: false to accept that"
+      : hasRequests
+        ? "set spec.atGateways: true to run it there, or false to accept that"
+        : "it cannot run on the connections of a TCPRoute or TLSRoute";
+  return [...new Set(targetedServices(object))].flatMap((service) => {
+    const skipping = (uses?.get(service) ?? []).filter((use) => matchesPort(spec, use.port) && !isRun(use));
+    return [...Map.groupBy(skipping, remedyFor)].map(([remedy, own]): Problem => {
+      const gateways = formatList([...new Set(own.map(({ gateway }) => `Gateway ${gateway}`))]);
+      const message = `Service ${service} is reached without this extension by ${gateways}; ${remedy}`;
+      return { reason: notServed, field: "spec.targetRefs", message, isWarning: true };
+    });
+  });
 }

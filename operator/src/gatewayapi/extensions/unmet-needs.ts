@@ -1,11 +1,11 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
-import type { Inputs } from "../inputs.ts";
-import { below, type Problem } from "../problem.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { prefixFields, type Problem } from "../problem.ts";
 import { parsePatch } from "./patch.ts";
 import { prohibitions } from "./permission.ts";
-import { policyOf } from "./sites.ts";
+import { extensionPolicyOf } from "./workloads.ts";
 import { wantedModule } from "./wanted-module.ts";
 
 /**
@@ -15,9 +15,9 @@ import { wantedModule } from "./wanted-module.ts";
 export function unmetNeeds(
   object: TrafficExtension,
   { className, mesh }: { readonly className: string; readonly mesh: MeshConfig | undefined },
-  inputs: Pick<Inputs, "store" | "settings">,
+  inputs: Pick<TranslationInputs, "store" | "settings">,
 ): readonly Problem[] {
-  const policy = policyOf(className, mesh, inputs.settings);
+  const policy = extensionPolicyOf(className, mesh, inputs.settings);
   const subject = { kind: "GatewayClass", key: className, trouble: "not-allowed" } as const;
   const wanted = object.spec.lua ? undefined : wantedModule(object, policy, inputs);
   return [
@@ -31,5 +31,5 @@ export const unsupportedPatches = ({ spec: { configPatches = [] } }: EnvoyFilter
   configPatches.flatMap((patch, index) => {
     const entries = parsePatch(patch);
     const problems = "reason" in entries ? [entries] : entries.flatMap(({ problem }) => problem ?? []);
-    return problems.map((problem) => below(`spec.configPatches[${index}]`, problem));
+    return problems.map((problem) => prefixFields(`spec.configPatches[${index}]`, problem));
   });

@@ -3,10 +3,10 @@ import { calloutCluster } from "../backends/index.ts";
 import { translateExceptions } from "../filters/index.ts";
 import { formatKind } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import { moduleConfigOf, sizeProblem } from "../../core/ir/index.ts";
+import { configSizeProblem, moduleConfigOf } from "../../core/ir/index.ts";
 import { isOfConnections } from "./of-services.ts";
 import { outsideRoot } from "./permission.ts";
-import { closureOf, isGuard } from "./phase.ts";
+import { hasGuardPhase, scriptClosureOf } from "./phase.ts";
 import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
 import { parametersProblem } from "./values.ts";
@@ -46,7 +46,9 @@ export function specProblem(spec: TrafficExtensionSpec): Problem | undefined {
   const config = moduleConfigOf(dynamicModule ?? {});
   if (name === undefined && [url, sha256, filterName].includes(undefined))
     return invalid("spec.dynamicModule", "url, sha256 and filterName are required unless name is set");
-  return urlProblem(url, "spec.dynamicModule.url") ?? sizeProblem(config.text, `spec.dynamicModule.${config.field}`);
+  return (
+    urlProblem(url, "spec.dynamicModule.url") ?? configSizeProblem(config.text, `spec.dynamicModule.${config.field}`)
+  );
 }
 
 export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
@@ -90,17 +92,17 @@ const scriptField = "spec.lua.inlineCode";
 
 function luaProblem(source: string): Problem | undefined {
   const script = parseScript(source);
-  return script.kind === "invalid" ? invalid(scriptField, script.message) : sizeProblem(source, scriptField);
+  return script.kind === "invalid" ? invalid(scriptField, script.message) : configSizeProblem(source, scriptField);
 }
 
 function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): readonly Problem[] {
   const script = spec.lua && parseScript(spec.lua.inlineCode);
   if (script?.kind !== "parsed") return [];
   const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
-  const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: isGuard(spec) });
+  const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: hasGuardPhase(spec) });
   return [
     ...messages.map((message) => ({ reason: "script", field: scriptField, message })),
-    ...(closureOf(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
+    ...(scriptClosureOf(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
   ];
 }
 

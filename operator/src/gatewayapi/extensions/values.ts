@@ -7,7 +7,7 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import type { ValueReader } from "../../filters/index.ts";
 import type { ModuleValues } from "../../modules/index.ts";
 import { entryText } from "../entry-text.ts";
-import { createValueReader, withValuesForCode } from "../filters/index.ts";
+import { createValueReader, fillValuesForCode } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 
@@ -15,10 +15,10 @@ function withValues(
   { lua, wasm, dynamicModule, valuesFrom = [] }: TrafficExtensionSpec,
   values: Pick<ValueReader, "text" | "reject">,
 ) {
-  if (lua) return withValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
+  if (lua) return fillValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
   return wasm
-    ? withValuesForCode("wasm.pluginConfig", wasm.pluginConfig, valuesFrom, values)
-    : withValuesForCode("dynamicModule.filterConfig", dynamicModule?.filterConfig, valuesFrom, values);
+    ? fillValuesForCode("wasm.pluginConfig", wasm.pluginConfig, valuesFrom, values)
+    : fillValuesForCode("dynamicModule.filterConfig", dynamicModule?.filterConfig, valuesFrom, values);
 }
 
 const hasParameters = ({ lua, valuesFrom = [] }: TrafficExtensionSpec): boolean =>

@@ -12,11 +12,11 @@ import {
   toFilledFields,
   type WantedModule,
 } from "../../modules/index.ts";
-import { keyOf, objectKey } from "../../core/store/index.ts";
-import { contentOf, type Inputs } from "../inputs.ts";
+import { objectKey, storeKeyOf } from "../../core/store/index.ts";
+import { objectVersionOf, type TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { entryText } from "../entry-text.ts";
-import type { ExtensionPolicy } from "./sites.ts";
+import type { ExtensionPolicy } from "./workloads.ts";
 import { moduleValuesOf } from "./values.ts";
 
 /**
@@ -25,9 +25,9 @@ import { moduleValuesOf } from "./values.ts";
  */
 type CodeSettings = Omit<NativeCode, "file"> | Omit<WasmCode, "file">;
 
-type Objects = Pick<Inputs, "store" | "settings">;
+type ModuleInputs = Pick<TranslationInputs, "store" | "settings">;
 
-type Source = {
+type WantedSource = {
   readonly request: Pick<ModuleRequest, "kind" | "url" | "sha256" | "revision" | "builtForEnvoy">;
   readonly settings: CodeSettings;
   readonly secret: { readonly namespace: string; readonly name: string | undefined; readonly field: string };
@@ -37,7 +37,7 @@ type Source = {
 export function wantedModule(
   object: TrafficExtension,
   policy: ExtensionPolicy,
-  inputs: Objects,
+  inputs: ModuleInputs,
 ): WantedModule | Problem {
   const { wasm, dynamicModule = {} } = object.spec;
   const source = wasm ? wasmSource(object, wasm, policy) : nativeSource(object, dynamicModule, policy, inputs);
@@ -52,12 +52,12 @@ export function wantedModule(
       ...source.request,
       use: type === "NETWORK" ? "network" : "http",
       failOpen: failStrategy === "FAIL_OPEN",
-      requester: `TrafficExtension ${keyOf(object)}`,
+      requester: `TrafficExtension ${storeKeyOf(object)}`,
       ...(pullPolicy !== "UNSPECIFIED_POLICY" && { pullPolicy }),
       ...(pullSecret && { pullSecret }),
     },
     policy: policy.delivery,
-    edition: [object.metadata.uid ?? "", contentOf(object)].join(" "),
+    edition: [object.metadata.uid ?? "", objectVersionOf(object)].join(" "),
     ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
     ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
@@ -91,7 +91,11 @@ export function codeOf(
   };
 }
 
-function wasmSource({ metadata }: TrafficExtension, wasm: WasmConfig, { rootNamespace }: ExtensionPolicy): Source {
+function wasmSource(
+  { metadata }: TrafficExtension,
+  wasm: WasmConfig,
+  { rootNamespace }: ExtensionPolicy,
+): WantedSource {
   const { namespace = "", generation, labels, annotations } = metadata;
   const { url, sha256 = "" } = wasm;
   const { HOST = [], INLINE = [] } = Object.groupBy(wasm.vmConfig?.env ?? [], ({ valueFrom = "INLINE" }) => valueFrom);
@@ -118,8 +122,8 @@ function nativeSource(
   { metadata }: TrafficExtension,
   stated: DynamicModuleConfig,
   policy: ExtensionPolicy,
-  { settings }: Objects,
-): Source | Problem {
+  { settings }: ModuleInputs,
+): WantedSource | Problem {
   const field = "spec.dynamicModule.name";
   const registered = policy.modules?.registered?.find(({ name }) => name === stated.name);
   if (stated.name !== undefined && registered === undefined)
@@ -149,8 +153,8 @@ function nativeSource(
 export const isFileUrl = (url: string): boolean => url.startsWith("file://");
 
 function readPullSecret(
-  { namespace, name, field }: Source["secret"],
-  { store }: Objects,
+  { namespace, name, field }: WantedSource["secret"],
+  { store }: ModuleInputs,
 ): Sensitive | Problem | undefined {
   if (name === undefined) return undefined;
   const type = "kubernetes.io/dockerconfigjson";

@@ -1,12 +1,18 @@
-import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
-import { moduleConfigOf, sizeProblem } from "../../core/ir/index.ts";
-import { fieldOf, parseDurationMs } from "../../core/lib/index.ts";
+import type { HTTPFilterSpec, PathRewrite } from "@gatewright/crd-types/config/v1";
+import { configSizeProblem, maxRegexProgramSize, moduleConfigOf, type PathChange } from "../../core/ir/index.ts";
+import {
+  fieldOf,
+  isAbsolutePath,
+  normalPathRegex,
+  parseDurationMs,
+  parseRegex,
+  regexProblem,
+} from "../../core/lib/index.ts";
+import { type FormProblem, respondingFilters, type ValueReader } from "../../filters/index.ts";
 import type { RuleSetting } from "../views.ts";
-import { translatePathRewrite } from "./path-rewrite.ts";
-import { answeringFilters, type FormProblem, type ValueReader } from "../../filters/index.ts";
 
 export const builtInFields = [
-  ...answeringFilters.map(({ name }) => name),
+  ...respondingFilters.map(({ name }) => name),
   "idleTimeout",
   "moduleOverride",
   "pathRewrite",
@@ -20,17 +26,19 @@ export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
  * Returns undefined for any other HTTPFilter. The field of a problem is relative to the spec.
  */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
-  for (const filter of answeringFilters) {
-    const answer = filter.answerIn?.(spec, values);
-    if (answer)
-      return "message" in answer ? within(filter.name, answer) : { form: "answer", filter: filter.name, ...answer };
+  for (const filter of respondingFilters) {
+    const response = filter.answerIn?.(spec, values);
+    if (response)
+      return "message" in response
+        ? within(filter.name, response)
+        : { form: "answer", filter: filter.name, ...response };
   }
   const { idleTimeout, pathRewrite } = spec;
   if (idleTimeout !== undefined) return { form: "idleTimeout", timeoutMs: parseDurationMs(idleTimeout) ?? 0 };
   if (spec.moduleOverride !== undefined) {
     const { filterConfig: _, filterConfigText: _text, ...target } = spec.moduleOverride;
     const { field, text: config } = moduleConfigOf(spec.moduleOverride);
-    return sizeProblem(config, `moduleOverride.${field}`) ?? { form: "moduleOverride", ...target, config };
+    return configSizeProblem(config, `moduleOverride.${field}`) ?? { form: "moduleOverride", ...target, config };
   }
   if (pathRewrite === undefined) return undefined;
   const path = translatePathRewrite(pathRewrite);
@@ -38,3 +46,30 @@ export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): Rul
 }
 
 const within = (form: string, { field, message }: FormProblem): FormProblem => ({ field: `${form}.${field}`, message });
+
+const reference = /\$(.?)/g;
+
+function translatePathRewrite({ pattern: stated, replacement }: PathRewrite): PathChange | FormProblem {
+  const regex = parseRegex(stated);
+  if (regex.kind === "invalid") return { field: "pattern", message: regex.message };
+  // Envoy replaces each match, so the pattern must cover the whole path.
+  const pattern = `^.*?(?:${normalPathRegex(stated)}).*$`;
+  const problem = regexProblem(pattern, maxRegexProgramSize);
+  if (problem !== undefined) return { field: "pattern", message: problem };
+  const message = replacementProblem(replacement, regex.groups);
+  if (message !== undefined) return { field: "replacement", message };
+  const substitution = replacement
+    .replaceAll("\\", String.raw`\\`)
+    .replaceAll(reference, (_, group: string) => (group === "$" ? "$" : `\\${group}`));
+  return { kind: "regex", pattern, substitution };
+}
+
+function replacementProblem(replacement: string, groups: number): string | undefined {
+  for (const [text, group = ""] of replacement.matchAll(reference)) {
+    if (!/[1-9$]/.test(group)) return `${text} is not a capture group: write $1 to $9, or $$ for a dollar sign`;
+    if (Number(group) > groups) return `the pattern has no capture group ${text}`;
+  }
+  return isAbsolutePath(replacement)
+    ? undefined
+    : `${JSON.stringify(replacement)} is not an absolute path without query and fragment`;
+}

@@ -1,18 +1,18 @@
 import { type HTTPFilter, HTTPFilterReasonConflicted } from "@gatewright/crd-types/config/v1";
 import { objectKey } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
-import { isInbound, scopeOf } from "./form.ts";
-import { type FilterTarget, targetsOf } from "./targets.ts";
+import { filterScopeOf, isInbound } from "./form.ts";
+import { backendTargetsOf, type FilterTarget } from "./targets.ts";
 
 export const hasChainScope = ({ spec }: Pick<HTTPFilter, "spec">): boolean =>
-  scopeOf(spec) === "chain" && !isInbound(spec);
+  filterScopeOf(spec) === "chain" && !isInbound(spec);
 
 /** Why a filter of scope `chain` has no effect on the ports where one of the `older` filters has that scope too. */
 export function chainConflicts(filter: HTTPFilter, older: readonly HTTPFilter[]): readonly Problem[] {
   if (!hasChainScope(filter)) return [];
-  return targetsOf(filter).flatMap((target) => {
+  return backendTargetsOf(filter).flatMap((target) => {
     const first = older.find(
-      (other) => hasChainScope(other) && targetsOf(other).some((taken) => overlap(taken, target)),
+      (other) => hasChainScope(other) && backendTargetsOf(other).some((taken) => overlap(taken, target)),
     );
     if (first === undefined) return [];
     const { namespace = "", name = "" } = first.metadata;

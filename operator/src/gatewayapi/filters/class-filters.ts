@@ -13,7 +13,7 @@ import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
 /** The filters that a class allows in the opaque form. */
-export function allowedBy(mesh: ClassView["mesh"]): readonly string[] {
+export function filtersAllowedBy(mesh: ClassView["mesh"]): readonly string[] {
   const { allowed = defaultExtensionFilters, alsoAllowed = [] } = mesh?.spec?.extensionFilters ?? {};
   return [...allowed, ...alsoAllowed];
 }
@@ -25,7 +25,7 @@ export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?
   const databases = databasesNamedBy(mesh).map(([kind]) => kind);
   return {
     className,
-    allowed: allowedBy(mesh),
+    allowed: filtersAllowedBy(mesh),
     order: order ?? [],
     ...(ordering === "AsWritten" && { isAsWritten: true }),
     luaNamespaces,
@@ -50,7 +50,7 @@ export const createClassFilters = (
   });
 
 /** What an HTTPFilter requires from a class. Undefined if every class can serve it. */
-export function needOf(key: string, view: FilterView): FilterNeed | undefined {
+export function filterNeedOf(key: string, view: FilterView): FilterNeed | undefined {
   if (view.kind !== "valid") return undefined;
   const { filter, config, typed } = view;
   const databases = databasesOf({ filter, config });
@@ -59,14 +59,14 @@ export function needOf(key: string, view: FilterView): FilterNeed | undefined {
 }
 
 /** The problem of an HTTPFilter that a class does not allow. */
-export const notAllowed = (key: string, message: string): Problem => ({
+export const notAllowedProblem = (key: string, message: string): Problem => ({
   reason: "NotAllowed",
   subject: { kind: "HTTPFilter", key, trouble: "not-allowed" },
   message,
 });
 
 /** Why a filter cannot be used for a Gateway; undefined: it can. */
-export function disallowance(need: FilterNeed, filters: ClassFilters | undefined): Problem | undefined {
+export function whyNotAllowed(need: FilterNeed, filters: ClassFilters | undefined): Problem | undefined {
   const { filter, key } = need;
   if (filters === undefined) return undefined;
   const denied = need.isAlwaysAllowed
@@ -77,7 +77,7 @@ export function disallowance(need: FilterNeed, filters: ClassFilters | undefined
       ? missingDatabase(need, filters)
       : `${describeClass(filters.className)} does not allow ${denied}`;
   if (why === undefined) return undefined;
-  return notAllowed(key, `HTTPFilter ${key} cannot be used: ${why}`);
+  return notAllowedProblem(key, `HTTPFilter ${key} cannot be used: ${why}`);
 }
 
 function deniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string | undefined {

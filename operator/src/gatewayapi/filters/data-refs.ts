@@ -1,6 +1,6 @@
 import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { type Change, objectKey } from "../../core/store/index.ts";
-import { standInProvider } from "../../filters/index.ts";
+import { placeholderProvider } from "../../filters/index.ts";
 import { databasesNamedBy } from "../databases.ts";
 import { parseForm } from "./form.ts";
 
@@ -29,7 +29,7 @@ export function dataRefsOf(change: Change): readonly { readonly kind: "Secret" |
     entries: noting({}),
     provider: (ref) => {
       if (ref.caFrom) refs.push(ref.caFrom);
-      return standInProvider(ref);
+      return placeholderProvider(ref);
     },
   });
   return refs.map(({ kind = "Secret", namespace = metadata.namespace ?? "", name }) => ({

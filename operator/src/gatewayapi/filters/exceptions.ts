@@ -9,7 +9,7 @@ import {
 import { expressionsProblem, isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
 import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../filters/index.ts";
 
-type Stated = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
+type StatedException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
 
 /**
  * The requests that skip an HTTPFilter or a TrafficExtension, or the first mistake in the exceptions. The paths of
@@ -20,7 +20,7 @@ export function translateExceptions(
   namespace = "",
 ): readonly FilterException[] | FormProblem {
   const [except, publicPaths] = [spec.except ?? [], spec.oidc?.publicPaths ?? []];
-  const stated: readonly Stated[] = [
+  const stated: readonly StatedException[] = [
     ...except.map((entry, index) => ({ ...entry, field: `spec.except[${index}].path.value`, isPublicPath: false })),
     ...publicPaths.map((path, index) => ({ path, field: `spec.oidc.publicPaths[${index}].value`, isPublicPath: true })),
   ];

@@ -1,6 +1,6 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import { certificatesIn, type Graph, type Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
+import { type Graph, splitCertificates, type Table } from "../../core/lib/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { faultsOfBundle } from "../trust/index.ts";
 import type { ClassView } from "../views.ts";
@@ -8,7 +8,7 @@ import type { ClassView } from "../views.ts";
 /** Returns the CAs in PEM that classes add for fetches. A table that calls this function follows their changes. */
 export type FetchAuthorities = () => string;
 
-export type FilterInputs = Inputs & { readonly fetchAuthorities?: FetchAuthorities };
+export type FilterInputs = TranslationInputs & { readonly fetchAuthorities?: FetchAuthorities };
 
 /**
  * An HTTPFilter belongs to no class, so the CAs of all classes are trusted, as they are for the operator's own fetches.
@@ -20,7 +20,7 @@ export function createFetchAuthorities(graph: Graph, classes: Table<ClassView>):
     compute: (names) =>
       [...names]
         .toSorted()
-        .flatMap((name) => certificatesIn(statedBy(classes.get(name))))
+        .flatMap((name) => splitCertificates(statedBy(classes.get(name))))
         .join(""),
   });
   return () => joined.get("all") ?? "";

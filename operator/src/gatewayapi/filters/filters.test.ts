@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
-import type { ExtensionCheck, Inputs, Rejection } from "../inputs.ts";
-import { quarantineKey } from "../inputs.ts";
+import { type ExtensionCheck, quarantineKey, type RejectedConfig, type TranslationInputs } from "../inputs.ts";
 import { describeProblems } from "../problem.ts";
 import { createGrants } from "../refs/index.ts";
 import { createFilters } from "./filters.ts";
@@ -33,9 +32,9 @@ function checker() {
 function fixture() {
   const graph = createGraph();
   const store = createStore(graph);
-  const quarantine = graph.source<Rejection>("quarantine");
+  const quarantine = graph.source<RejectedConfig>("quarantine");
   const { asked, check } = checker();
-  const inputs: Inputs = {
+  const inputs: TranslationInputs = {
     store,
     quarantine,
     placements: graph.source("placements"),

@@ -3,24 +3,23 @@ import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters, traitsOfName, typedForms } from "../../filters/index.ts";
-import { type Grants, overrideFailure, overrideProblem, rejectionOf } from "../refs/index.ts";
+import { type Grants, objectRejectionOf, overrideFailure, overrideProblem } from "../refs/index.ts";
 import { type BackendReader, createBackendReader, resolverFor, withGuards } from "../backends/index.ts";
-import type { ExtensionCheck, Inputs } from "../inputs.ts";
+import type { ExtensionCheck, TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
 import { connectionRoleOf, translateAddressList } from "./address-lists.ts";
 import { translateExceptions } from "./exceptions.ts";
 import { parseForm } from "./form.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
-import { withFallback } from "./key-servers.ts";
-import { withinProviderLimits } from "./provider-limits.ts";
-import { withProviders } from "./providers.ts";
+import { withKeyFallback } from "./key-servers.ts";
+import { withinProviderLimits, withProviders } from "./providers.ts";
 import { defaultRateLimitService, type RateLimitService } from "./rate-limit-service.ts";
 import { createServerResolver } from "./servers.ts";
 import { createBackendGuards } from "./service-filters.ts";
 import { withUrlServer } from "./url-server.ts";
 import { withoutSecrets } from "./values-from.ts";
-import { createValueReader, type ValueNotes } from "./values.ts";
+import { createValueReader, type RecordingValueReader } from "./values.ts";
 
 /**
  * Validates every HTTPFilter, used or not, so that its status shows whether Envoy would accept it. The allow-list depends on the
@@ -44,7 +43,7 @@ export function createFilters(
     compute: (filter, key): FilterView => {
       const unread = unreadFieldsOf(filter);
       if (unread.length > 0) return invalid("Invalid", ...unread.map(({ field, message }) => ({ field, message })));
-      const rejection = rejectionOf(quarantine, "HTTPFilter", filter);
+      const rejection = objectRejectionOf(quarantine, "HTTPFilter", filter);
       if (rejection !== undefined)
         return invalid("Rejected", { message: `Envoy rejected the configuration: ${rejection}` });
       const { namespace = "" } = filter.metadata;
@@ -55,7 +54,7 @@ export function createFilters(
       });
       const sessionKey = inputs.sessionKeys?.get("current") ?? inputs.settings.sessionKey;
       const translated = translateFilter(filter, checkExtension, { ...values, sessionKey });
-      const providers = values.uses.map((use) => withFallback(key, use, inputs));
+      const providers = values.uses.map((use) => withKeyFallback(key, use, inputs));
       const view = providers.length === 0 ? translated : { ...translated, providers };
       if (view.kind === "invalid") return view;
       const servers = extensionProblem(filter, inputs, grants) ?? serversOf(filter);
@@ -71,7 +70,7 @@ const noPolicies = { policyFor: () => undefined, settingsFor: () => undefined };
 
 function extensionProblem(
   { metadata: { namespace = "" }, spec: { moduleOverride } }: HTTPFilter,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   grants: Grants,
 ): Problem | undefined {
   if (moduleOverride === undefined) return undefined;
@@ -89,7 +88,11 @@ const invalid = (reason: string, ...problems: readonly Omit<Problem, "reason">[]
 });
 
 /** Validates an HTTPFilter by itself, regardless of which classes allow it. */
-export function translateFilter({ metadata, spec }: HTTPFilter, check: ExtensionCheck, values: ValueNotes): FilterView {
+export function translateFilter(
+  { metadata, spec }: HTTPFilter,
+  check: ExtensionCheck,
+  values: RecordingValueReader,
+): FilterView {
   const form = parseForm(spec, values);
   // An unresolved reference is reported alone, because it would cause misleading follow-up errors.
   const [lost] = values.problems;

@@ -13,11 +13,11 @@ import type { Problem } from "../problem.ts";
 import type { RuleSetting } from "../views.ts";
 import { builtInFields, builtInFieldsOf, translateBuiltIn } from "./built-in.ts";
 import { selectorProblem } from "./selectors.ts";
-import { withValues, withValuesForCode } from "./values-from.ts";
+import { fillValuesForCode, fillValuesFrom } from "./values-from.ts";
 import { targetedBackend } from "../backend-objects.ts";
 
 /** The Envoy configuration from an HTTPFilter's spec, in any of its forms. */
-export type Form =
+export type ParsedForm =
   | {
       readonly kind: "form";
       readonly spec: ExtensionSpec;
@@ -44,36 +44,42 @@ const scopes: ReadonlyMap<string, "route" | "chain"> = new Map([
   ["SCOPE_INBOUND", "chain"],
 ]);
 
-const problem = (field: string, message: string): Form => ({ kind: "problem", field, message });
+const problem = (field: string, message: string): ParsedForm => ({ kind: "problem", field, message });
 
 /** The name of the backend that a targetRef refers to, if it refers to one. */
-export const backendOf = (ref: TargetRef, namespace: string): string | undefined =>
+export const targetedBackendOf = (ref: TargetRef, namespace: string): string | undefined =>
   targetedBackend(ref.group === "core" ? { ...ref, group: "" } : ref, namespace);
 
 const connectionKinds = ["TCPRoute", "TLSRoute", "UDPRoute"] as const;
 
-export const routeKinds = ["HTTPRoute", "GRPCRoute", ...connectionKinds] as const;
+export const targetableRouteKinds = ["HTTPRoute", "GRPCRoute", ...connectionKinds] as const;
 
 /** Whether this is a kind of route for TCP, TLS or UDP. */
 export const carriesConnections = (kind: string): boolean => connectionKinds.some((each) => each === kind);
 
 /** The kind of a target that is a route. The group may be left out, since the core group has no such kinds. */
-export const routeKindOf = ({ group = "", kind }: Partial<TargetRef>): (typeof routeKinds)[number] | undefined =>
-  group === "" || group === GroupName ? routeKinds.find((each) => each === kind) : undefined;
+export const routeKindOf = ({
+  group = "",
+  kind,
+}: Partial<TargetRef>): (typeof targetableRouteKinds)[number] | undefined =>
+  group === "" || group === GroupName ? targetableRouteKinds.find((each) => each === kind) : undefined;
 
 /** The targets and selectors of an HTTPFilter, each with its field path. */
-export const placesOf = ({ targetRefs = [], targetSelectors = [] }: HTTPFilterSpec) => [
-  ...targetRefs.map((ref) => ({ field: "spec.targetRefs", ...placeOf(ref) })),
-  ...targetSelectors.map(({ kind }) => ({ field: "spec.targetSelectors", ...placeOf({ group: "", kind, name: "" }) })),
+export const targetsWithFields = ({ targetRefs = [], targetSelectors = [] }: HTTPFilterSpec) => [
+  ...targetRefs.map((ref) => ({ field: "spec.targetRefs", ...attachmentLevelOf(ref) })),
+  ...targetSelectors.map(({ kind }) => ({
+    field: "spec.targetSelectors",
+    ...attachmentLevelOf({ group: "", kind, name: "" }),
+  })),
 ];
 
-const placeOf = (ref: TargetRef) => ({
-  isBackend: backendOf(ref, "") !== undefined,
+const attachmentLevelOf = (ref: TargetRef) => ({
+  isBackend: targetedBackendOf(ref, "") !== undefined,
   isRoute: routeKindOf(ref) !== undefined,
 });
 
 /** The scope of an HTTPFilter. Undefined for an unknown one, which a file may contain. */
-export const scopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
+export const filterScopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "chain" | undefined => scopes.get(scope);
 
 /**
  * Whether an HTTPFilter asks to run on the nodes of its Service's pods, as all filters of a port with mTLS do. It has
@@ -98,8 +104,8 @@ export const formWarnings = (spec: HTTPFilterSpec): readonly Problem[] =>
     })),
   );
 
-export function parseForm(stated: HTTPFilterSpec, values: ValueReader): Form {
-  const scope = scopeOf(stated);
+export function parseForm(stated: HTTPFilterSpec, values: ValueReader): ParsedForm {
+  const scope = filterScopeOf(stated);
   if (scope === undefined) return problem("spec.scope", `${JSON.stringify(stated.scope)} is neither route nor chain`);
   const wrong = selectorProblem(stated);
   if (wrong !== undefined) return problem(wrong.field, wrong.message);
@@ -108,7 +114,7 @@ export function parseForm(stated: HTTPFilterSpec, values: ValueReader): Form {
 
 const onlyForRoutes = "can target only routes and their rules";
 
-function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): Form | undefined {
+function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm | undefined {
   const forms = typedForms(stated);
   const fields = [...forms.map(({ field }) => field), ...builtInFieldsOf(stated)];
   if (fields.length > 0 && (stated.filter ?? stated.typedConfig) !== undefined)
@@ -118,11 +124,11 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   if (typed === undefined) return parseBuiltIn(stated, values);
   const wrong = typed.problem();
   if (wrong !== undefined) return problem(`spec.${typed.field}.${wrong.field}`, wrong.message);
-  const places = placesOf(stated);
-  const backend = places.find(({ isBackend }) => isBackend);
+  const targets = targetsWithFields(stated);
+  const backend = targets.find(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).replacesResponses && backend)
     return problem(backend.field, `Services do not support ${typed.field}; refer to the filter from a rule`);
-  const isOfBackends = backend !== undefined && places.every(({ isBackend }) => isBackend);
+  const isOfBackends = backend !== undefined && targets.every(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
   const script = stated.lua && withParameters(stated.lua, stated, values);
@@ -133,26 +139,26 @@ function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: Va
   const traits = knownFilters.has(spec.filter)
     ? traitsOfName(spec.filter)
     : traitsOf({ filter: spec.filter, config: spec.typedConfig });
-  const other = places.find(({ isRoute }) => !isRoute);
+  const other = targets.find(({ isRoute }) => !isRoute);
   if (other && traits.rewritesPath) return problem(other.field, `a filter that may change the path ${onlyForRoutes}`);
   return { kind: "form", spec, scope, typed: true, authorsPath: typed.authorsPath };
 }
 
 function withParameters(lua: LuaScript, { valuesFrom = [] }: HTTPFilterSpec, values: ValueReader) {
   if (lua.filterContext === undefined && valuesFrom.length === 0) return lua;
-  const filled = withValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
+  const filled = fillValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
   return "message" in filled ? filled : { ...lua, filterContext: filled.config };
 }
 
-function parseBuiltIn(stated: HTTPFilterSpec, values: ValueReader): Form | undefined {
+function parseBuiltIn(stated: HTTPFilterSpec, values: ValueReader): ParsedForm | undefined {
   const builtIn = translateBuiltIn(stated, values);
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
-  const other = placesOf(stated).find(({ isRoute }) => !isRoute);
+  const other = targetsWithFields(stated).find(({ isRoute }) => !isRoute);
   return other ? problem(other.field, `${filterNameOf(stated)} ${onlyForRoutes}`) : { kind: "built-in", builtIn };
 }
 
-function parseOpaque(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): Form {
+function parseOpaque(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm {
   const { filter, typedConfig, valuesFrom = [] } = stated;
   if (filter === undefined && typedConfig === undefined)
     return problem(
@@ -166,7 +172,7 @@ function parseOpaque(stated: HTTPFilterSpec, scope: "route" | "chain", values: V
     return problem("spec.backendRef", known.server ? `must name the server of ${filter}` : `${filter} calls no server`);
   const form = { kind: "form", scope, typed: false, authorsPath: (path: string) => path } as const;
   if (valuesFrom.length === 0) return { ...form, spec: { filter, typedConfig } };
-  const filled = withValues(typedConfig, valuesFrom, values);
+  const filled = fillValuesFrom(typedConfig, valuesFrom, values);
   if ("message" in filled) return problem(filled.field, filled.message);
   return { ...form, spec: { filter, typedConfig: filled.config } };
 }

@@ -2,11 +2,11 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { originAt, type RouteExtension } from "../../core/ir/index.ts";
 import {
-  answeringFilters,
-  remainingRemoval,
+  fallbackRemoval,
+  type FilterTraits,
   removesByPattern,
+  respondingFilters,
   restrictsAccess,
-  type Traits,
   traitsOfName,
   typedForms,
   unwrapped,
@@ -41,7 +41,7 @@ export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
  * Whether an HTTPFilter, valid or not, is meant to be a filter whose traits satisfy `does`. An unknown field in the
  * spec also gives true, since that field may be a guard of another release.
  */
-export const isMeantTo = (does: (traits: Traits) => boolean, spec: HTTPFilterSpec): boolean =>
+export const isMeantTo = (does: (traits: FilterTraits) => boolean, spec: HTTPFilterSpec): boolean =>
   Object.keys(spec).some((field) => !knownFields.includes(field)) ||
   namesMeantBy(spec).some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
 
@@ -60,7 +60,7 @@ export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
 
 /** Whether an HTTPFilter, valid or not, is meant to block some or all clients from a backend. */
 export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
-  isMeantToRestrict(spec) || answeringFilters.some((filter) => filter.refusesIn?.(spec));
+  isMeantToRestrict(spec) || respondingFilters.some((filter) => filter.refusesIn?.(spec));
 
 /** Whether the targets of an HTTPFilter return 500 while it cannot be used. */
 export const failsClosed = (spec: HTTPFilterSpec): boolean =>
@@ -69,7 +69,7 @@ export const failsClosed = (spec: HTTPFilterSpec): boolean =>
   removesByPattern(spec);
 
 /** The fallback that runs at the targets of an unusable HTTPFilter, unless it fails closed. */
-export function standInOf(key: string, spec: HTTPFilterSpec): { readonly standIn?: RouteExtension } {
-  const removal = remainingRemoval(spec);
+export function fallbackFilterOf(key: string, spec: HTTPFilterSpec): { readonly standIn?: RouteExtension } {
+  const removal = fallbackRemoval(spec);
   return removal ? { standIn: { ...removal, origin: originAt("HTTPFilter", key) } } : {};
 }

@@ -14,7 +14,7 @@ import { translateUrlServer } from "./url-server.ts";
  * Adds the URL from which Envoy itself may fetch a provider's keys. That is only a URL at which the operator has found
  * keys. If Envoy may not call it, the HTTPFilter `filter` stays valid, and only lacks this fallback.
  */
-export function withFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
+export function withKeyFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
   const { field, order, backend } = use;
   const url = inputs.providers?.get(providerStateKey(order))?.provider?.keysUrl;
   if (url === undefined) return use;

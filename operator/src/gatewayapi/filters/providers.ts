@@ -1,39 +1,49 @@
 import { hash } from "node:crypto";
-import { HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1";
+import { type HTTPFilter, HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1";
 import {
   type Endpoints,
   type Provider,
-  type WantedProvider,
   type ProviderState,
   providerStateKey,
   tenantPlaceholder,
+  type WantedProvider,
 } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, parsePem, type Table } from "../../core/lib/index.ts";
-import { keyTimesOf, type ProviderRef, standInProvider, usesDiscovery, type ValueReader } from "../../filters/index.ts";
-import { formatBackendKey, type Resolve } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
+import {
+  keyTimesOf,
+  placeholderProvider,
+  type ProviderRef,
+  usesDiscovery,
+  type ValueReader,
+} from "../../filters/index.ts";
+import { formatBackendKey, type ResolveBackend } from "../backends/index.ts";
+import { byAge } from "../created-at.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView, ProviderUse } from "../views.ts";
-import type { ValueNotes } from "./values.ts";
+import type { RecordingValueReader } from "./values.ts";
 
-type Sources = {
+type ProviderSources = {
   /** The namespace of the HTTPFilter. */
   readonly namespace: string;
-  readonly resolve: Resolve;
-  readonly states: Inputs["providers"];
+  readonly resolve: ResolveBackend;
+  readonly states: TranslationInputs["providers"];
 };
 
 /**
  * Extends a reader of values so that it also resolves identity providers. It records each provider in `uses`, and adds
  * any problems to `values.problems`.
  */
-export function withProviders(values: ValueNotes, sources: Sources): ValueNotes & { readonly uses: ProviderUse[] } {
+export function withProviders(
+  values: RecordingValueReader,
+  sources: ProviderSources,
+): RecordingValueReader & { readonly uses: ProviderUse[] } {
   const uses: ProviderUse[] = [];
   const lacking: Problem[] = [];
   const provider: ValueReader["provider"] = (ref, field) => {
     const use = useOf(ref, field, values, sources);
     if (use !== undefined) uses.push(use);
-    if (use === undefined || sources.states === undefined) return standInProvider(ref);
+    if (use === undefined || sources.states === undefined) return placeholderProvider(ref);
     const state = sources.states.get(providerStateKey(use.order)) ?? {};
     const { authorizationEndpoint, tokenEndpoint } = state.provider ?? {};
     if (state.provider && ref.needsEndpoints && !(authorizationEndpoint && tokenEndpoint)) {
@@ -46,7 +56,7 @@ export function withProviders(values: ValueNotes, sources: Sources): ValueNotes 
       lacking.push({ reason: HTTPFilterReasonKeysUnavailable, field, message: describeKeys(use.order, state) });
       if (lacking.length >= (ref.among ?? 1)) values.problems.push(...lacking);
     }
-    return state.provider ?? standInProvider(ref);
+    return state.provider ?? placeholderProvider(ref);
   };
   return { ...values, provider, uses };
 }
@@ -65,7 +75,12 @@ function tenancyProblem(
 /**
  * Says how to fetch the keys of one provider. Returns undefined, and records a problem, if a reference is unresolved.
  */
-function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sources): ProviderUse | undefined {
+function useOf(
+  ref: ProviderRef,
+  field: string,
+  values: RecordingValueReader,
+  sources: ProviderSources,
+): ProviderUse | undefined {
   const { issuer, keysURL, caFrom, backendRef } = ref;
   const { problems } = values;
   const known = problems.length;
@@ -102,11 +117,11 @@ function useOf(ref: ProviderRef, field: string, values: ValueNotes, sources: Sou
 export function describeKeys({ maxAgeMs }: WantedProvider, { provider, failure, fetchedAtMs }: ProviderState): string {
   if (failure === undefined) return "the keys are being fetched";
   if (fetchedAtMs === undefined) return `the keys were never fetched: ${failure}`;
-  const end = `${provider === undefined ? "expired" : "expire"} at ${formatTime(fetchedAtMs + maxAgeMs)}`;
-  return `the keys were last fetched at ${formatTime(fetchedAtMs)} and ${end}: ${failure}`;
+  const end = `${provider === undefined ? "expired" : "expire"} at ${formatSeconds(fetchedAtMs + maxAgeMs)}`;
+  return `the keys were last fetched at ${formatSeconds(fetchedAtMs)} and ${end}: ${failure}`;
 }
 
-const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
+const formatSeconds = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
 
 export const providersOf = (view: FilterView | undefined): readonly ProviderUse[] =>
   view?.kind === "built-in" ? [] : (view?.providers ?? []);
@@ -115,8 +130,11 @@ export const providersOf = (view: FilterView | undefined): readonly ProviderUse[
 export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
   providersOf(view).length > 0 ? [namespaceOf(key)] : [];
 
-/** How long each of a namespace's providers must pause, so that together they make at most four fetches a second. */
-export const minPauseMsOf = (providers: number): number => providers * 250;
+/**
+ * How long each of a namespace's providers must wait between fetches, so that together they make at most four fetches a
+ * second.
+ */
+export const minDelayMsOf = (providers: number): number => providers * 250;
 
 /**
  * Lists the providers to fetch for each namespace. For one behind a Service, the entry includes the Service's current
@@ -144,8 +162,58 @@ export function createWantedProviders(
     compute: (users): readonly WantedProvider[] | undefined => {
       const keys = [...users].toSorted();
       const wanted = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
-      const minPauseMs = minPauseMsOf(new Set(wanted.map(({ id }) => id)).size);
+      const minPauseMs = minDelayMsOf(new Set(wanted.map(({ id }) => id)).size);
       return wanted.length === 0 ? undefined : wanted.map((each) => ({ ...each, minPauseMs }));
+    },
+  });
+}
+
+// One thread fetches the keys of all tenants, so each namespace may use only a share of it:
+// docs/reference/filters/jwt.md#limits
+
+const maxProviders = 100;
+
+/**
+ * Invalidates the filters that exceed their namespace's limit of providers. Older filters have priority, so a new one
+ * never breaks one that works.
+ */
+export function withinProviderLimits(
+  graph: Graph,
+  objects: Table<HTTPFilter>,
+  stated: Table<FilterView>,
+): Table<FilterView> {
+  const fetching = graph.index("statedFetchingFilters", stated, namespaceIfFetching);
+  const shares = graph.map("providerShares", {
+    from: fetching,
+    compute: (keys) => {
+      let ids = new Set<string>();
+      const beyond: string[] = [];
+      for (const key of byAge(objects, keys)) {
+        const more = new Set([...ids, ...providersOf(stated.get(key)).map(({ order }) => order.id)]);
+        if (more.size > maxProviders) beyond.push(key);
+        else ids = more;
+      }
+      return { beyond, minPauseMs: minDelayMsOf(ids.size) };
+    },
+  });
+
+  return graph.map("filters", {
+    from: stated,
+    compute: (view, key): FilterView => {
+      if (view.kind === "built-in") return view;
+      const [namespace] = namespaceIfFetching(view, key);
+      const share = namespace === undefined ? undefined : shares.get(namespace);
+      if (share === undefined) return view;
+      const uses = providersOf(view);
+      if (share.beyond.includes(key)) {
+        const message = `namespace ${namespace} may have ${maxProviders} identity providers whose keys the operator fetches, and older HTTPFilters have reached that limit; remove some, or use keysFrom`;
+        return { kind: "invalid", reason: "NotAllowed", problems: [{ field: uses[0]?.field ?? "spec", message }] };
+      }
+      const paced = uses.map((use) => ({
+        ...use,
+        order: { ...use.order, refreshMs: Math.max(use.order.refreshMs, share.minPauseMs) },
+      }));
+      return { ...view, providers: paced };
     },
   });
 }

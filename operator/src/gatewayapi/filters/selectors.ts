@@ -7,11 +7,11 @@ import { matchesSelector } from "../attach/index.ts";
 export type SelectableKind = TargetSelector["kind"];
 
 /** An HTTPFilter's key, and the field of its selector. */
-export type Selection = { readonly filter: string; readonly field: string };
+export type FilterSelection = { readonly filter: string; readonly field: string };
 
-type Condition = NonNullable<TargetSelector["matchExpressions"]>[number];
+type LabelRequirement = NonNullable<TargetSelector["matchExpressions"]>[number];
 
-const isWellFormed = ({ operator, values = [] }: Condition): boolean =>
+const isWellFormed = ({ operator, values = [] }: LabelRequirement): boolean =>
   (values.length > 0 ? ["In", "NotIn"] : ["Exists", "DoesNotExist"]).includes(operator);
 
 /** The first mistake in an HTTPFilter's selectors that its schema does not find. */
@@ -31,7 +31,7 @@ export function selectorProblem({ targetSelectors = [] }: HTTPFilterSpec): FormP
  * Whether a selector chooses an object with these labels. A malformed condition matches, so that the targets of an
  * invalid guard fail closed.
  */
-export const selects = (
+export const selectsLabels = (
   { matchLabels = {}, matchExpressions = [] }: TargetSelector,
   labels: Readonly<Record<string, string>> = {},
 ): boolean => matchesSelector({ matchLabels, matchExpressions: matchExpressions.filter(isWellFormed) }, labels);
@@ -43,7 +43,7 @@ export const selects = (
 export function createSelectors(
   graph: Graph,
   { objects }: Store,
-): (kind: SelectableKind, key: string) => readonly Selection[] {
+): (kind: SelectableKind, key: string) => readonly FilterSelection[] {
   const filters: Table<HTTPFilter> = objects.HTTPFilter;
   const selecting = graph.index("selectingFilters", filters, ({ spec }, key) =>
     (spec.targetSelectors ?? []).map(({ kind }) => `${kind} ${namespaceOf(key)}`),
@@ -65,9 +65,9 @@ export function createSelectors(
     const object = all && objects[kind].get(key);
     if (all === undefined || object === undefined) return none;
     return all
-      .filter(({ selector }) => selects(selector, object.metadata.labels))
+      .filter(({ selector }) => selectsLabels(selector, object.metadata.labels))
       .map(({ filter, field }) => ({ filter, field }));
   };
 }
 
-const none: readonly Selection[] = [];
+const none: readonly FilterSelection[] = [];

@@ -1,5 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { type Cluster, hostOf, type Server } from "../../core/ir/index.ts";
+import { type Cluster, type FilterServer, hostOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { knownFilters, type ServerRef, typedForms, unwrapped } from "../../filters/index.ts";
 import { backendKeyOf, type BackendReader, formatBackendKey, resolverFor } from "../backends/index.ts";
@@ -25,14 +25,14 @@ export const serverKeysOf = (filter: HTTPFilter, rateLimitService?: RateLimitSer
     return (target && backendKeyOf(target, filter.metadata.namespace ?? "", transport)) ?? [];
   });
 
-type Servers = NonNullable<(FilterView & { kind: "valid" })["servers"]>;
+type ResolvedServers = NonNullable<(FilterView & { kind: "valid" })["servers"]>;
 
 /** Returns the servers of an HTTPFilter, or why it cannot call one. */
 export function createServerResolver(
   grants: Grants,
   read: BackendReader,
   rateLimitService: RateLimitService,
-): (filter: HTTPFilter) => Servers | Problem {
+): (filter: HTTPFilter) => ResolvedServers | Problem {
   /** Resolves the rate limit service. It needs no ReferenceGrant, because the administrator names it. */
   function resolveRateLimitService(from: GrantFrom, transport: ServerRef["transport"]) {
     const ref = rateLimitService();
@@ -43,7 +43,7 @@ export function createServerResolver(
   return (filter) => {
     const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: filter.metadata.namespace ?? "" };
     const resolve = resolverFor(from, grants, read);
-    const servers: Servers[number][] = [];
+    const servers: ResolvedServers[number][] = [];
     for (const { field, ref, transport, purpose = "filterServer" } of serverRefsOf(filter)) {
       const target =
         ref === "rateLimitService" ? resolveRateLimitService(from, transport) : resolve(ref, purpose, transport);
@@ -58,7 +58,7 @@ export function createServerResolver(
   };
 }
 
-export const serverAt = (cluster: Cluster): Server => ({ cluster: cluster.name, authority: hostOf(cluster) });
+export const serverAt = (cluster: Cluster): FilterServer => ({ cluster: cluster.name, authority: hostOf(cluster) });
 
 /** The backends that each HTTPFilter calls, by its key. Filters without a server cost nothing. */
 export const createFilterServers = (

@@ -1,18 +1,18 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { maxWaitingOfService, type RouteExtension, type Server } from "../../core/ir/index.ts";
+import { type FilterServer, maxWaitingOfService, type RouteExtension } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { headersOf, needsOwnRoute, removesByPattern, traitsOf } from "../../filters/index.ts";
+import { headerUseOf, needsOwnRoute, removesByPattern, traitsOf } from "../../filters/index.ts";
 import { byAge } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
 import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
-import { failsClosed, isMeantAsCredential, isMeantToGuard, isMeantToRestrict, standInOf } from "./guard.ts";
-import { needOf } from "./class-filters.ts";
-import { countedFor, requestFilterOf } from "./request-filter.ts";
+import { failsClosed, fallbackFilterOf, isMeantAsCredential, isMeantToGuard, isMeantToRestrict } from "./guard.ts";
+import { filterNeedOf } from "./class-filters.ts";
+import { requestFilterOf, withCounterOf } from "./request-filter.ts";
 import { createFilterTargets, type FilterTargets } from "./target-tables.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
-import { asService, type BackendGuard, type BackendId, forTokens } from "../backends/index.ts";
+import { asService, type BackendGuard, type BackendId, tokenCluster } from "../backends/index.ts";
 
 /** An HTTPFilter that applies to all requests to a Service, through any route. */
 export type ServiceFilter = {
@@ -43,7 +43,7 @@ export type ServiceFilters = {
 };
 
 /** The filters that apply to a port of a backend. */
-export const filtersAt = (table: Table<ServiceFilters> | undefined, backend: BackendId): readonly ServiceFilter[] =>
+export const filtersAtPort = (table: Table<ServiceFilters> | undefined, backend: BackendId): readonly ServiceFilter[] =>
   (table?.get(formatBackendName(backend))?.filters ?? []).filter(({ ports }) => ports?.includes(backend.port) ?? true);
 
 /** The HTTPFilters, valid or not, that are meant to guard each backend, by the backend's name. */
@@ -74,7 +74,7 @@ export function createServiceFilters(
 ): Table<ServiceFilters> {
   const { HTTPFilter } = store.objects;
 
-  function statedAt(service: string): readonly Stated[] {
+  function statedAt(service: string): readonly TargetingHttpFilter[] {
     const targets = Map.groupBy(atBackend.get(service) ?? [], ({ filter }) => filter);
     return byAge(HTTPFilter, targets.keys()).flatMap((key) => {
       const [object, view] = [HTTPFilter.get(key), filters.get(key)];
@@ -102,7 +102,7 @@ export function createServiceFilters(
   });
 }
 
-type Stated = {
+type TargetingHttpFilter = {
   readonly key: string;
   readonly object: HTTPFilter;
   readonly view: FilterView;
@@ -117,7 +117,7 @@ function portNamesOf(targets: readonly { readonly port?: string }[]): readonly s
 }
 
 /** Finds the filters that lose a conflict, with the reason. `stated` is sorted by age, and the oldest wins. */
-function conflictsAmong(stated: readonly Stated[]): ReadonlyMap<string, string> {
+function conflictsAmong(stated: readonly TargetingHttpFilter[]): ReadonlyMap<string, string> {
   const conflicts = new Map<string, string>();
   for (const [index, filter] of stated.entries()) {
     const older = stated.slice(0, index).filter((other) => !conflicts.has(other.key) && sharesPort(other, filter));
@@ -130,12 +130,13 @@ function conflictsAmong(stated: readonly Stated[]): ReadonlyMap<string, string> 
 /**
  * Why a filter conflicts with an older one, if it does. A port can have only one filter of scope `chain`, valid or not.
  */
-function conflictWith(older: readonly Stated[], filter: Stated): string | undefined {
+function conflictWith(older: readonly TargetingHttpFilter[], filter: TargetingHttpFilter): string | undefined {
   const first = isChain(filter) ? older.find(isChain) : undefined;
   if (first !== undefined) return chainConflict(first.key);
   const header = credentialHeaderOf(filter);
-  const rival = header === undefined ? undefined : older.find((other) => credentialHeaderOf(other) === header);
-  if (rival !== undefined) return `the older HTTPFilter ${rival.key} has a credential for the header ${header}`;
+  const conflicting = header === undefined ? undefined : older.find((other) => credentialHeaderOf(other) === header);
+  if (conflicting !== undefined)
+    return `the older HTTPFilter ${conflicting.key} has a credential for the header ${header}`;
   const isFull = mayHoldBack(filter) && older.filter(mayHoldBack).length >= maxWaitingOfService;
   if (!isFull) return undefined;
   return isMeantToGuard(filter.object.spec) ? noRoomForGuard : noRoom;
@@ -144,47 +145,50 @@ function conflictWith(older: readonly Stated[], filter: Stated): string | undefi
 const noRoom = `${maxWaitingOfService} older HTTPFilters of this Service can already pause requests, which is the limit`;
 const noRoomForGuard = `${noRoom}; requests get 500, since this filter guards the Service`;
 
-const credentialHeaderOf = ({ view }: Stated): string | undefined =>
-  view.kind === "valid" && traitsOf(view).runsInCluster ? headersOf(view)?.writes[0] : undefined;
+const credentialHeaderOf = ({ view }: TargetingHttpFilter): string | undefined =>
+  view.kind === "valid" && traitsOf(view).runsInCluster ? headerUseOf(view)?.writes[0] : undefined;
 
-const isChain = ({ object }: Stated): boolean => hasChainScope(object);
+const isChain = ({ object }: TargetingHttpFilter): boolean => hasChainScope(object);
 
-const mayHoldBack = ({ view }: Stated): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
+const mayHoldBack = ({ view }: TargetingHttpFilter): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
 
-const sharesPort = ({ ports: left }: Stated, { ports: right }: Stated): boolean =>
+const sharesPort = ({ ports: left }: TargetingHttpFilter, { ports: right }: TargetingHttpFilter): boolean =>
   left === undefined || right === undefined || left.some((port) => right.includes(port));
 
-const tokenServer = ({ cluster, authority }: Server): Server => ({ cluster: forTokens(cluster), authority });
+const tokenServer = ({ cluster, authority }: FilterServer): FilterServer => ({
+  cluster: tokenCluster(cluster),
+  authority,
+});
 
-function unusable(place: Omit<ServiceFilter, "isGuard">, { spec }: HTTPFilter): readonly ServiceFilter[] {
-  if (place.isCredential ?? failsClosed(spec)) return [{ ...place, isGuard: true }];
-  const { standIn } = standInOf(place.key, spec);
-  return standIn ? [{ ...place, isGuard: false, extension: standIn }] : [];
+function unusable(common: Omit<ServiceFilter, "isGuard">, { spec }: HTTPFilter): readonly ServiceFilter[] {
+  if (common.isCredential ?? failsClosed(spec)) return [{ ...common, isGuard: true }];
+  const { standIn } = fallbackFilterOf(common.key, spec);
+  return standIn ? [{ ...common, isGuard: false, extension: standIn }] : [];
 }
 
 function serviceFilter(
-  { key, object, view, ports: names }: Stated,
+  { key, object, view, ports: names }: TargetingHttpFilter,
   serviceKey: string,
   service: Service | undefined,
 ): readonly ServiceFilter[] {
   const ports = names?.flatMap((name) => service?.spec?.ports?.find((port) => port.name === name)?.port ?? []);
   const isCredential = isMeantAsCredential(object.spec);
-  const place = { key, ...(ports !== undefined && { ports }), ...(isCredential && { isCredential }) };
-  if (view.kind !== "valid") return unusable(place, object);
+  const common = { key, ...(ports !== undefined && { ports }), ...(isCredential && { isCredential }) };
+  if (view.kind !== "valid") return unusable(common, object);
   const { servers } = view;
-  const need = needOf(key, view);
+  const need = filterNeedOf(key, view);
   if (needsOwnRoute(traitsOf(view))) return [];
   return [
     {
-      ...place,
+      ...common,
       isGuard: traitsOf(view).isGuard === true || removesByPattern(object.spec),
       extension: {
-        ...countedFor(describeBackend(serviceKey), requestFilterOf(key, view)),
+        ...withCounterOf(describeBackend(serviceKey), requestFilterOf(key, view)),
         ...(isCredential && servers && { servers: servers.map(tokenServer) }),
         ...(object.spec.valuesFrom?.some(({ kind = "Secret" }) => kind === "Secret") && { hasSecrets: true }),
       },
       ...(servers && { backends: servers.map(({ backend }) => backend) }),
-      ...(need && { need, ...standInOf(key, object.spec) }),
+      ...(need && { need, ...fallbackFilterOf(key, object.spec) }),
     },
   ];
 }

@@ -9,21 +9,21 @@
 // a guard's selector is invalid, all objects of its kind fail closed, since we cannot know which were meant.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { keyOf, type Store } from "../../core/store/index.ts";
+import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { TargetingFilter } from "../views.ts";
 import { connectionRoleOf } from "./address-lists.ts";
 import { carriesConnections } from "./form.ts";
-import { failsClosed, standInOf } from "./guard.ts";
-import { createSelectors, type Selection } from "./selectors.ts";
-import { type FilterTarget, type ParentTarget, parentTargetsOf, routeTargetsOf, targetsOf } from "./targets.ts";
+import { failsClosed, fallbackFilterOf } from "./guard.ts";
+import { createSelectors, type FilterSelection } from "./selectors.ts";
+import { backendTargetsOf, type FilterTarget, type ParentTarget, parentTargetsOf, routeTargetsOf } from "./targets.ts";
 
 export type FilterTargets = {
   /** The HTTPFilters that target each backend, by its name, sorted by key. A filter has an entry for each of its ports. */
   readonly atBackend: Table<readonly { readonly filter: string; readonly port?: string }[]>;
   /** The selectors that choose each Gateway or ListenerSet, by `parentKey`. */
-  readonly selectingParent: Table<readonly Selection[]>;
+  readonly selectingParent: Table<readonly FilterSelection[]>;
   /**
    * The HTTPFilters that target a route or its rules, sorted by key. The argument is a `routeKey`. A TCP, TLS or UDP
    * route gets only guards.
@@ -38,7 +38,11 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
   const selectorsOf = createSelectors(graph, store);
 
   /** The selections of some objects, and a function that lists those of one filter. */
-  function selections(name: string, keysOf: readonly Table<unknown>[], find: (key: string) => readonly Selection[]) {
+  function selections(
+    name: string,
+    keysOf: readonly Table<unknown>[],
+    find: (key: string) => readonly FilterSelection[],
+  ) {
     const compute = (key: string) => {
       const found = find(key);
       return found.length === 0 ? undefined : found;
@@ -46,10 +50,10 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
     const table = graph.join(name, { keysOf, compute });
     const byFilter = graph.index(`${name}ByFilter`, table, (all) => all.map(({ filter }) => filter));
     const selectedBy = (object: HTTPFilter) =>
-      [...((object.spec.targetSelectors && byFilter.get(keyOf(object))) ?? [])]
+      [...((object.spec.targetSelectors && byFilter.get(storeKeyOf(object))) ?? [])]
         .toSorted(compareText)
         .flatMap((key) =>
-          (table.get(key) ?? []).flatMap(({ filter, field }) => (filter === keyOf(object) ? { key, field } : [])),
+          (table.get(key) ?? []).flatMap(({ filter, field }) => (filter === storeKeyOf(object) ? { key, field } : [])),
         );
     return { table, selectedBy };
   }
@@ -65,14 +69,14 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
   });
 
   const namingBackend = graph.index("filtersNamingBackend", filters, (filter) =>
-    targetsOf(filter).map(({ service }) => service),
+    backendTargetsOf(filter).map(({ service }) => service),
   );
   const atBackend = graph.join("filtersAtBackend", {
     keysOf: [namingBackend, services.table],
     compute: (backend) => {
       const named = [...(namingBackend.get(backend) ?? [])].flatMap((filter) => {
         const object = filters.get(filter);
-        const own = (object ? targetsOf(object) : []).filter(({ service }) => service === backend);
+        const own = (object ? backendTargetsOf(object) : []).filter(({ service }) => service === backend);
         return own.map(({ port }) => ({ filter, ...(port !== undefined && { port }) }));
       });
       const selected = (services.table.get(backend) ?? []).map(({ filter }) => ({ filter }));
@@ -85,7 +89,7 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
     selectingParent: parents.table,
     atRoute: createRouteTargets(graph, filters, selectorsOf),
     backendsOf: (filter) => [
-      ...targetsOf(filter),
+      ...backendTargetsOf(filter),
       ...services.selectedBy(filter).map(({ key, field }) => ({ service: key, field })),
     ],
     parentsOf: (filter) => [
@@ -130,7 +134,7 @@ function createRouteTargets(
       .map((each) => ({
         ...each,
         isGuard: failsClosed(specOf(each.filter)),
-        ...standInOf(each.filter, specOf(each.filter)),
+        ...fallbackFilterOf(each.filter, specOf(each.filter)),
       }))
       .toSorted((left, right) => compareText(left.filter, right.filter));
   };

@@ -15,14 +15,14 @@ import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { connectionRoleOf, onlyLists } from "./address-lists.ts";
 import {
-  backendOf,
   carriesConnections,
   filterNameOf,
+  filterScopeOf,
   isInbound,
-  placesOf,
   routeKindOf,
-  routeKinds,
-  scopeOf,
+  targetableRouteKinds,
+  targetedBackendOf,
+  targetsWithFields,
 } from "./form.ts";
 import { isMeantToGuard, isMeantToRestrict } from "./guard.ts";
 import { absentBackend, describeBackend } from "../backend-objects.ts";
@@ -36,9 +36,9 @@ export type FilterTarget = {
   readonly field: string;
 };
 
-export const targetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): readonly FilterTarget[] =>
+export const backendTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilter): readonly FilterTarget[] =>
   (spec.targetRefs ?? []).flatMap((ref, index) => {
-    const service = backendOf(ref, namespace);
+    const service = targetedBackendOf(ref, namespace);
     const port = ref.sectionName;
     return service === undefined ? [] : [{ service, ...(port && { port }), field: `spec.targetRefs[${index}]` }];
   });
@@ -91,7 +91,7 @@ export const routeTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilte
     return { route, ...(rule && { rule }), field: `spec.targetRefs[${index}]` };
   });
 
-export const hasTargets = ({ spec }: Pick<HTTPFilter, "spec">): boolean => placesOf(spec).length > 0;
+export const hasTargets = ({ spec }: Pick<HTTPFilter, "spec">): boolean => targetsWithFields(spec).length > 0;
 
 /**
  * Extends the problem of a guard's target to say which requests stay unprotected. The problems of other filters are
@@ -106,25 +106,25 @@ export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFil
       : `requests to ${ref ? `${ref.kind} ${objectKey(namespace, ref.name)}` : "it"}`;
   const lacksSection = problem.reason === HTTPFilterReasonTargetNotFound && problem.field?.endsWith(".sectionName");
   const remedies = [
-    ...(placesOf(spec).length > 1 ? ["another target covers them"] : []),
+    ...(targetsWithFields(spec).length > 1 ? ["another target covers them"] : []),
     ...(lacksSection && isMeantToRestrict(spec) ? ["the Gateway has requireGuards"] : []),
   ];
   const unless = remedies.length > 0 ? `, unless ${remedies.join(" or ")}` : "";
   return { ...problem, message: `${problem.message}; ${requests} stay unprotected${unless}` };
 }
 
-const targetKinds = ["Gateway", "ListenerSet", ...routeKinds, ...backendKinds];
+const targetKinds = ["Gateway", "ListenerSet", ...targetableRouteKinds, ...backendKinds];
 
 /** Reports targets of unsupported kinds. */
-export const strangeTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
+export const unsupportedTargets = ({ spec }: HTTPFilter): readonly Problem[] =>
   (spec.targetRefs ?? []).flatMap((ref, index) => {
-    if ((backendOf(ref, "") ?? parentKindOf(ref) ?? routeKindOf(ref)) !== undefined) return [];
+    if ((targetedBackendOf(ref, "") ?? parentKindOf(ref) ?? routeKindOf(ref)) !== undefined) return [];
     const message = `${describeKind(ref)} is not supported as a target; use ${targetKinds.slice(0, -1).join(", ")} or ${targetKinds.at(-1)}`;
     return [{ reason: HTTPFilterReasonInvalidTarget, field: `spec.targetRefs[${index}]`, message }];
   });
 
 /** Reports the targets that are routes for TCP, TLS or UDP, unless the filter can be enforced there. */
-export function unfitTargets({ spec }: HTTPFilter): readonly Problem[] {
+export function unenforceableTargets({ spec }: HTTPFilter): readonly Problem[] {
   const role = connectionRoleOf(spec);
   if (role === "list") return [];
   const named = (spec.targetRefs ?? []).map((ref, index) => ({
@@ -151,17 +151,17 @@ export function unfitTargets({ spec }: HTTPFilter): readonly Problem[] {
  */
 export function misplacement(filter: HTTPFilter): Problem | undefined {
   const field = "spec.targetRefs";
-  const places = placesOf(filter.spec);
-  if (isInbound(filter.spec) && (places.length === 0 || places.some(({ isBackend }) => !isBackend)))
+  const targets = targetsWithFields(filter.spec);
+  if (isInbound(filter.spec) && (targets.length === 0 || targets.some(({ isBackend }) => !isBackend)))
     return {
       reason: HTTPFilterReasonInvalid,
       field,
       message: "SCOPE_INBOUND needs targets, and all of them must be Services",
     };
-  if (scopeOf(filter.spec) === "chain" && !hasTargets(filter))
+  if (filterScopeOf(filter.spec) === "chain" && !hasTargets(filter))
     return { reason: HTTPFilterReasonInvalid, field, message: "a filter of scope chain needs a target" };
   const name = filterNameOf(filter.spec);
-  return name !== undefined && needsOwnRoute(traitsOfName(name)) && places.some(({ isBackend }) => isBackend)
+  return name !== undefined && needsOwnRoute(traitsOfName(name)) && targets.some(({ isBackend }) => isBackend)
     ? { reason: HTTPFilterReasonInvalidTarget, field, message: `Services do not support ${name}` }
     : undefined;
 }

@@ -1,8 +1,8 @@
 // A server that a filter calls by its URL has no Service, so the HTTPFilter's key identifies that backend.
 import { isIP } from "node:net";
 import { type Cluster, originAt, type UpstreamTls } from "../../core/ir/index.ts";
-import { type Graph, type ProxyChoice, serverOf, type Table } from "../../core/lib/index.ts";
-import { type ServerUrl, urlOf } from "../../filters/index.ts";
+import { type Graph, hostAndPortOf, type ProxyChoice, type Table } from "../../core/lib/index.ts";
+import { type ServerUrl, serverUrlOf } from "../../filters/index.ts";
 import {
   type BackendReader,
   clusterNamesIn,
@@ -12,9 +12,10 @@ import {
   urlBackendKey,
 } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { currentBundle } from "../trust/index.ts";
+import { currentBundle, deadlineOfBundle } from "../trust/index.ts";
 import type { FilterView } from "../views.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
+import { providersOf } from "./providers.ts";
 
 const isLoopback = (host: string): boolean =>
   host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
@@ -33,7 +34,7 @@ export function translateUrlServer(
   const problem = (reason: string, why: string) => ({ reason, field, message: `Envoy cannot call ${url}: ${why}` });
   const parsed = URL.parse(url);
   if (parsed === null) return problem("Invalid", "it is not a URL");
-  const { hostname, port } = serverOf(parsed);
+  const { hostname, port } = hostAndPortOf(parsed);
   const isTls = parsed.protocol === "https:";
   const isLocal = settings.isOnlyController === true && isLoopback(hostname) && !(isTls && isIP(hostname));
   if (!isLocal && hostnameProblem(hostname, clusterNamesIn(store, settings.clusterDomain)))
@@ -80,7 +81,7 @@ const tunnelOf = (proxy: ProxyChoice, authorities = "") =>
 
 /** Adds the server that the filter calls by URL, if it has one. */
 export function withUrlServer(key: string, view: FilterView & { kind: "valid" }, inputs: FilterInputs): FilterView {
-  const url = urlOf(view);
+  const url = serverUrlOf(view);
   if (url === undefined) return view;
   const { servers = [], providers } = view;
   const cluster = translateUrlServer(key, url, inputs);
@@ -105,3 +106,25 @@ export const withUrlBackends =
     const cluster = filter === undefined ? undefined : urlClusterOf(filters.get(filter));
     return cluster ? urlBackend(cluster) : read(key);
   };
+
+/** The next time at which the trusted CAs change for the servers that an HTTPFilter calls by URL. */
+export const createUrlDeadlines = (
+  graph: Graph,
+  { clock, settings, fetchAuthorities }: FilterInputs,
+  filters: Table<FilterView>,
+): Table<number> =>
+  graph.map("urlDeadlines", {
+    from: filters,
+    compute: (view) => {
+      if (view.kind !== "valid") return undefined;
+      const servers = [
+        { cluster: view.urlCluster, own: serverUrlOf(view)?.authorities },
+        ...providersOf(view).map(({ fallback, order }) => ({ cluster: fallback?.cluster, own: order.authorities })),
+      ].filter(({ cluster }) => cluster?.tls?.authorities.kind === "bundle");
+      if (servers.length === 0) return undefined;
+      const bundles = servers.map(
+        ({ own }) => own ?? (settings.outbound?.authorities() ?? "") + (fetchAuthorities?.() ?? ""),
+      );
+      return deadlineOfBundle(bundles.join(""), clock?.get("now") ?? Infinity);
+    },
+  });

@@ -1,14 +1,14 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { isEnvoyFilter, standInProvider } from "../../filters/index.ts";
+import { isEnvoyFilter, placeholderProvider } from "../../filters/index.ts";
 import type { ExtensionCheck } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";
 import { translateFilter } from "./filters.ts";
-import { formWarnings, placesOf } from "./form.ts";
-import { misplacement, strangeTargets, unfitTargets, withOpenRequests } from "./targets.ts";
+import { formWarnings, targetsWithFields } from "./form.ts";
+import { misplacement, unenforceableTargets, unsupportedTargets, withOpenRequests } from "./targets.ts";
 import { isOfFilledField } from "./values-from.ts";
-import type { ValueNotes } from "./values.ts";
+import type { RecordingValueReader } from "./values.ts";
 
 /** The result of validating an HTTPFilter without Services, Secrets and classes. */
 export type FilterValidation = {
@@ -32,15 +32,15 @@ export function validateFilter(
   const isOfValue = (field = "") =>
     elsewhere.has(field) || (spec.valuesFrom ?? []).some((value) => isOfFilledField(value, field));
   const ofConfig = view.kind === "invalid" ? view.problems.filter(({ field }) => !isOfValue(field)) : [];
-  const strange = [
-    ...strangeTargets(filter).map((problem) => withOpenRequests(filter, problem)),
-    ...unfitTargets(filter),
+  const unsupported = [
+    ...unsupportedTargets(filter).map((problem) => withOpenRequests(filter, problem)),
+    ...unenforceableTargets(filter),
   ];
-  const isWithoutTarget = strange.length > 0 && strange.length === placesOf(spec).length;
-  const ofTargets = [...(isWithoutTarget ? strange : []), ...chainConflicts(filter, older)];
+  const isWithoutTarget = unsupported.length > 0 && unsupported.length === targetsWithFields(spec).length;
+  const ofTargets = [...(isWithoutTarget ? unsupported : []), ...chainConflicts(filter, older)];
   return {
     problems: [...ofConfig, ...ofTargets, misplacement(filter) ?? []].flat(),
-    warnings: [...(isWithoutTarget ? [] : strange), ...formWarnings(spec)],
+    warnings: [...(isWithoutTarget ? [] : unsupported), ...formWarnings(spec)],
     ...(view.kind === "valid" && isEnvoyFilter(view) && { config: view.config }),
   };
 }
@@ -49,9 +49,9 @@ export function validateFilter(
  * A reader of values that reads nothing, and only records the fields that ask for one. Secrets and ConfigMaps can be
  * created or changed later, so only the filter's status reports their problems.
  */
-const unreadValues = (fields: Set<string>): ValueNotes => ({
+const unreadValues = (fields: Set<string>): RecordingValueReader => ({
   problems: [],
-  provider: standInProvider,
+  provider: placeholderProvider,
   text: (_, field) => {
     fields.add(field);
     return "";

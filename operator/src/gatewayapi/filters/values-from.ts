@@ -1,18 +1,18 @@
 import { isUtf8 } from "node:buffer";
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
-import { configText, sizeProblem } from "../../core/ir/index.ts";
+import { configSizeProblem, configText } from "../../core/ir/index.ts";
 import { fillField, stepsOfField } from "../../core/lib/index.ts";
 import { type FormProblem, leadsToBytes, type ValueReader } from "../../filters/index.ts";
 
-type Tree = { [key: string]: unknown };
+type JsonTree = { [key: string]: unknown };
 
 /** Fills in the fields of `valuesFrom`, and creates their missing parents. */
-export function withValues(
+export function fillValuesFrom(
   config: Readonly<Record<string, unknown>>,
   valuesFrom: readonly ValueFrom[],
   values: ValueReader,
 ): { readonly config: unknown } | { readonly field: string; readonly message: string } {
-  const copy: Tree = structuredClone(config);
+  const copy: JsonTree = structuredClone(config);
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
     const [steps, text] = [stepsOfField(source.field), values.text(source, at)];
@@ -28,13 +28,13 @@ export function withValues(
  * Fills in the parameters of a script, a plugin or a module, whose field has this `name`. A grant lets a filter use a
  * Secret, but code could hand it to its author, so code reads only its own namespace.
  */
-export function withValuesForCode(
+export function fillValuesForCode(
   name: string,
   config: Readonly<Record<string, unknown>> = {},
   valuesFrom: readonly ValueFrom[],
   values: Pick<ValueReader, "text" | "reject">,
-): { readonly config: Tree } | FormProblem {
-  const copy: Tree = structuredClone(config);
+): { readonly config: JsonTree } | FormProblem {
+  const copy: JsonTree = structuredClone(config);
   for (const [index, source] of valuesFrom.entries()) {
     const at = `spec.valuesFrom[${index}]`;
     if (source.namespace !== undefined)
@@ -51,16 +51,16 @@ export function withValuesForCode(
     const message = fillField(copy, name, stepsOfField(source.field), text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
-  return sizeProblem(configText(copy), `spec.${name}`) ?? { config: copy };
+  return configSizeProblem(configText(copy), `spec.${name}`) ?? { config: copy };
 }
 
 /**
- * Whether a problem at `place` may be caused by a value from `valuesFrom`: the place is the filled field, lies below
+ * Whether a problem at `problemField` may be caused by a value from `valuesFrom`: it is the filled field, lies below
  * it, or is the message that contains it.
  */
-export function isOfFilledField({ field }: ValueFrom, place: string): boolean {
+export function isOfFilledField({ field }: ValueFrom, problemField: string): boolean {
   const filled = namesOf(`spec.typedConfig.${field}`);
-  const steps = namesOf(place);
+  const steps = namesOf(problemField);
   return steps.length >= filled.length - 1 && filled.every((step, index) => (steps[index] ?? step) === step);
 }
 

@@ -1,18 +1,18 @@
 import type { KeyReference } from "@gatewright/crd-types/config/v1";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { standInProvider, type ValueReader } from "../../filters/index.ts";
+import { placeholderProvider, type ValueReader } from "../../filters/index.ts";
 import { entryBytes, entryNames, entryText } from "../entry-text.ts";
-import { absent, type Problem } from "../problem.ts";
+import { missingObject, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 
 /** A `ValueReader`, with the problems that it has recorded while reading Secrets and ConfigMaps. */
-export type ValueNotes = ValueReader & { readonly problems: Problem[] };
+export type RecordingValueReader = ValueReader & { readonly problems: Problem[] };
 
 export function createValueReader(
   { Secret, ConfigMap }: Store["objects"],
   grants: Grants,
   ownNamespace: string,
-): ValueNotes {
+): RecordingValueReader {
   const problems: Problem[] = [];
 
   /** Reads the Secret or ConfigMap of a reference. Returns undefined, and records a problem, if it is unavailable. */
@@ -27,13 +27,13 @@ export function createValueReader(
       return undefined;
     }
     const object = kind === "Secret" ? Secret.get(key) : ConfigMap.get(key);
-    if (object === undefined) problems.push({ reason: "RefNotFound", field, ...absent(kind, key) });
+    if (object === undefined) problems.push({ reason: "RefNotFound", field, ...missingObject(kind, key) });
     return object;
   }
 
   return {
     problems,
-    provider: standInProvider,
+    provider: placeholderProvider,
     reject: (field, message) => {
       // A missing entry is read as an empty one, which the caller may then reject. Report that field only once.
       if (!problems.some((problem) => problem.field === field)) problems.push({ reason: "Invalid", field, message });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { AccessLog, MeshConfig } from "@gatewright/crd-types/config/v1";
 import { createGraph } from "../../core/lib/index.ts";
-import type { Rejection } from "../inputs.ts";
+import type { RejectedConfig } from "../inputs.ts";
 import { effectivePart } from "../mesh-config.ts";
 import { accessLogOf } from "./access-log.ts";
 
@@ -54,7 +54,7 @@ describe("accessLogOf()", () => {
   });
 
   it("keeps the other settings if Envoy cannot write to the path", () => {
-    const quarantine = createGraph().source<Rejection>("quarantine");
+    const quarantine = createGraph().source<RejectedConfig>("quarantine");
     const stated = { ...mesh({ path: "/a", format: "x" }), metadata: { name: "mesh", namespace: "r", generation: 1 } };
     quarantine.set("MeshConfig r/mesh", { message: "cannot open", content: "1" });
     const log = accessLogOf(effectivePart(stated, quarantine), settings);

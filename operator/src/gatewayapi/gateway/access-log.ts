@@ -1,7 +1,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { AccessLog } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import type { Settings } from "../inputs.ts";
+import type { TranslationSettings } from "../inputs.ts";
 import { accessLogProblem } from "../mesh-config.ts";
 import { routePrefixes } from "../route-prefixes.ts";
 
@@ -14,7 +14,10 @@ const defaultPath = "/dev/stdout";
 const fallback = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
 
 /** The access log, if any. The path in the settings overrides the class's MeshConfig, which also sets the format. */
-export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Settings): AccessLog | undefined {
+export function accessLogOf(
+  mesh: MeshConfig | undefined,
+  { accessLogPath }: TranslationSettings,
+): AccessLog | undefined {
   const stated = mesh?.spec?.telemetry?.accessLog;
   if (mesh === undefined || stated === undefined)
     return accessLogPath === undefined ? undefined : { path: accessLogPath };
@@ -30,10 +33,10 @@ export function accessLogOf(mesh: MeshConfig | undefined, { accessLogPath }: Set
   };
 }
 
-type Selection = Pick<AccessLog, "only" | "exceptRoutes" | "logsFailedHandshakes" | "logsEachAttempt">;
+type LogSelection = Pick<AccessLog, "only" | "exceptRoutes" | "logsFailedHandshakes" | "logsEachAttempt">;
 
 /** What gets a line in the access log of a MeshConfig. A stated `false` is kept, since it overrides the class's `true`. */
-export function loggedRequestsOf(mesh: MeshConfig): Selection {
+export function loggedRequestsOf(mesh: MeshConfig): LogSelection {
   const { only, exceptRoutes, failedHandshakes, attempts } = mesh.spec?.telemetry?.accessLog ?? {};
   const { errors, slowerThan = "", routes, percent } = only ?? {};
   const slowerThanMs = parseDurationMs(slowerThan);

@@ -10,7 +10,7 @@ import {
 import type { RequestedAddress } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
 import type { PlacedAddress, Placement } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 
 /**
  * A value of `routability` that guarantees nothing, and that the status only echoes. Conformance tests use it to check
@@ -35,7 +35,7 @@ export function unsupportedAddress({ addresses = [] }: Gateway["spec"]): Problem
   );
   return bad.length === 0
     ? undefined
-    : { reason: GatewayReasonUnsupportedAddress, field: "spec.addresses", message: listed(bad, "; ") };
+    : { reason: GatewayReasonUnsupportedAddress, field: "spec.addresses", message: formatList(bad, "; ") };
 }
 
 export function addressRequest({

@@ -20,10 +20,10 @@ import {
   IPAddressType,
 } from "@gatewright/crd-types/gateway/v1";
 import { requestKey } from "../../core/ir/index.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { PlacedAddress, Placement } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { DesiredCondition } from "../views.ts";
 import { type AddressRequest, addressRequest } from "./address-requests.ts";
 
@@ -59,7 +59,7 @@ export function addressOutcome(
   });
   const missing = wants.filter((_, index) => !assigned.has(index));
   if (missing.length === 0) return { addresses, condition: allAssigned };
-  const words = `not assigned: ${listed(
+  const message = `not assigned: ${formatList(
     missing.map(({ entry, request }) => formatMissing(entry, reasonOf(entry, request, placement))),
     "; ",
   )}`;
@@ -67,22 +67,22 @@ export function addressOutcome(
   const unusable = missing.flatMap(({ entry, request }) => unusableStatic(entry, request, placement) ?? []);
   return {
     addresses,
-    condition: isFalse(GatewayConditionAddressesAssigned, {
+    condition: falseCondition(GatewayConditionAddressesAssigned, {
       reason: isNone ? GatewayReasonAddressesNotAssigned : GatewayReasonAddressesPartiallyAssigned,
       field: "spec.addresses",
-      message: words,
+      message: message,
     }),
     // A Gateway that gets only some of its addresses is still programmed (GEP-5093), unless a missing one is a static
     // address that cannot be used, as the conformance test `GatewayStaticAddresses` requires.
     ...(isNone
-      ? { problem: { reason: GatewayReasonAddressNotAssigned, message: words } }
+      ? { problem: { reason: GatewayReasonAddressNotAssigned, message: message } }
       : unusable.length > 0 && {
-          problem: { reason: GatewayReasonAddressNotUsable, message: `cannot be used: ${listed(unusable, "; ")}` },
+          problem: { reason: GatewayReasonAddressNotUsable, message: `cannot be used: ${formatList(unusable, "; ")}` },
         }),
   };
 }
 
-const allAssigned = isTrue(GatewayConditionAddressesAssigned, GatewayReasonAddressesAssigned);
+const allAssigned = trueCondition(GatewayConditionAddressesAssigned, GatewayReasonAddressesAssigned);
 
 /** The outcome for a Gateway that requests no address: it gets all default addresses. */
 const usualOutcome = ({ addresses }: Placement): AddressOutcome => ({
@@ -106,9 +106,9 @@ function assign(
 ): ReadonlyMap<number, PlacedAddress> {
   const assigned = new Map<number, PlacedAddress>();
   const taken = new Set<string>();
-  const places = requests.keys().toArray();
-  for (const place of places.toSorted((left, right) => choiceOf(requests[left]) - choiceOf(requests[right]))) {
-    const request = requests[place];
+  const candidates = requests.keys().toArray();
+  for (const candidate of candidates.toSorted((left, right) => choiceOf(requests[left]) - choiceOf(requests[right]))) {
+    const request = requests[candidate];
     if (request?.kind !== "supported") continue;
     const isCluster = request.routability === "Cluster";
     const found = (isCluster ? [...furtherAddresses, ...addresses] : addresses).find(
@@ -119,7 +119,7 @@ function assign(
         !taken.has(requestKey({ type: address.type, value: address.value })),
     );
     if (found === undefined) continue;
-    assigned.set(place, found);
+    assigned.set(candidate, found);
     taken.add(requestKey({ type: found.type, value: found.value }));
   }
   return assigned;
@@ -140,8 +140,8 @@ const reasonOf = (entry: GatewaySpecAddress, request: AddressRequest, placement:
 function unusableStatic(entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined {
   const { value = "" } = entry;
   if (value === "" || request.kind === "unsupported" || request.routability === "Cluster") return undefined;
-  const words = reasonOf(entry, request, placement);
-  if (words !== undefined) return `${value} (${words})`;
+  const message = reasonOf(entry, request, placement);
+  if (message !== undefined) return `${value} (${message})`;
   return placement.addresses.length > 0 ? value : undefined;
 }
 

@@ -8,10 +8,10 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { allowsNamespace, type AllowedNamespaces, allowedNamespacesOf, type Labels } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 
 /** A ListenerSet whose parent is a Gateway of ours. */
-export type Admission = {
+export type ListenerSetAdmission = {
   /** Key of the Gateway. */
   readonly gateway: string;
   /** Why the Gateway does not admit the ListenerSet. */
@@ -21,10 +21,10 @@ export type Admission = {
 /** Whether our Gateways admit each ListenerSet, by ListenerSet key. https://gateway-api.sigs.k8s.io/geps/gep-1713/ */
 export function createAdmissions(
   graph: Graph,
-  { store }: Inputs,
+  { store }: TranslationInputs,
   own: Table<Gateway>,
   labels: (namespace: string) => Labels,
-): Table<Admission> {
+): Table<ListenerSetAdmission> {
   const { ListenerSet } = store.objects;
   // A table of `allowedListeners` alone, so that other edits of a Gateway do not recompute its ListenerSets.
   const allowances = graph.map("allowedListeners", {
@@ -34,7 +34,7 @@ export function createAdmissions(
 
   return graph.map("listenerSetAdmissions", {
     from: ListenerSet,
-    compute: (set): Admission | undefined => {
+    compute: (set): ListenerSetAdmission | undefined => {
       if (!isGateway(set.spec.parentRef)) return undefined;
       const { namespace = "" } = set.metadata;
       const { name, namespace: gatewayNamespace = namespace } = set.spec.parentRef;

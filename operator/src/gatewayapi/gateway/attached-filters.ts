@@ -7,7 +7,13 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RouteExtension } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { connectionRoleOf, failsClosed, type FilterTargets, parentTargetsOf, standInOf } from "../filters/index.ts";
+import {
+  connectionRoleOf,
+  failsClosed,
+  fallbackFilterOf,
+  type FilterTargets,
+  parentTargetsOf,
+} from "../filters/index.ts";
 import { type ParentKey, parentKey } from "../listener-parents.ts";
 import type { ConnectionRole } from "../views.ts";
 
@@ -54,7 +60,13 @@ export function createAttachedFilters(
         .toSorted(compareText)
         .map((key) => {
           const spec = filters.get(key)?.spec ?? {};
-          return { key, target, isGuard: failsClosed(spec), ...standInOf(key, spec), role: connectionRoleOf(spec) };
+          return {
+            key,
+            target,
+            isGuard: failsClosed(spec),
+            ...fallbackFilterOf(key, spec),
+            role: connectionRoleOf(spec),
+          };
         }),
   });
 

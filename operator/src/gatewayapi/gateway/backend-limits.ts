@@ -53,10 +53,10 @@ export const deniedNames = (limits: BackendLimits | undefined): string | undefin
   limits?.deniesNames ? `${describeClass(limits.className)} does not allow external names as backends` : undefined;
 
 /** `isByDefault` is set if a class needs no setting for the denial, but one to lift it. */
-export type Denial = Problem & { readonly isByDefault: boolean };
+export type BackendDenial = Problem & { readonly isByDefault: boolean };
 
 /** Why a Gateway with these limits may not connect to some backends of a route. */
-export const deniedBackends = ({ clusters }: RulesView, limits: BackendLimits | undefined): readonly Denial[] =>
+export const deniedBackends = ({ clusters }: RulesView, limits: BackendLimits | undefined): readonly BackendDenial[] =>
   clusters.flatMap((cluster) => {
     const problem = limits && denial(limits, cluster);
     return problem ? { ...problem, isByDefault: !limits.deniesNames || cluster.endpoints.kind !== "dns" } : [];

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { ListenerReasonInvalidCertificateRef, type SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
-import { joinProblems, type Problem, type Subject } from "../problem.ts";
+import { type CauseSubject, joinProblems, type Problem } from "../problem.ts";
 import { formatKind } from "../messages.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 import type { CertificateTables } from "./certificates.ts";
@@ -37,7 +37,7 @@ export function resolveCertificates(
     const field = `tls.certificateRefs[${index}]`;
     const { group = coreGroup, kind = secretKind, namespace = owner.namespace, name } = ref;
     const key = keyOfRef(owner.namespace, ref);
-    const invalid = (message: string, trouble?: Subject["trouble"]) =>
+    const invalid = (message: string, trouble?: CauseSubject["trouble"]) =>
       problems.push({
         reason: ListenerReasonInvalidCertificateRef,
         field,

@@ -2,16 +2,16 @@ import { createPrivateKey, type KeyObject, type X509Certificate } from "node:cry
 import type { Secret } from "@gatewright/crd-types/core/v1";
 import { ed25519Mark } from "../../core/ir/index.ts";
 import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
-import { parseRevision, type UsableCertificate } from "../memory.ts";
+import { parseRevision, type UsableCertificate } from "../last-known-good.ts";
 import {
   describeMissingPem,
   keyUsageProblem,
   readCertificates,
   serverCertificateProblem,
   strictPem,
-  titleOf,
+  subjectTitleOf,
 } from "../trust/index.ts";
 import { firstToExpire, orderChain } from "./chain-order.ts";
 
@@ -46,13 +46,13 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   return {
     kind: "usable",
     certificate: {
-      name: keyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519Mark : ""),
+      name: storeKeyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519Mark : ""),
       certificateChain: orderChain(leaf, chain.certificates).join(""),
       privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" }).toString()),
     },
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: ending.validToDate.getTime(),
-    ...(ending !== leaf && { endingIssuer: titleOf(ending) }),
+    ...(ending !== leaf && { endingIssuer: subjectTitleOf(ending) }),
     ...(listenerFault !== undefined && { listenerFault }),
     ...(uid !== undefined && { uid }),
     ...parseRevision(resourceVersion),
@@ -64,9 +64,10 @@ const unusable = (message: string): { readonly kind: "unusable"; readonly messag
   message,
 });
 
-type Key = { readonly kind: "key"; readonly key: KeyObject } | { readonly kind: "unusable"; readonly message: string };
+type ParsedKey =
+  { readonly kind: "key"; readonly key: KeyObject } | { readonly kind: "unusable"; readonly message: string };
 
-function readKey(text: string | undefined): Key {
+function readKey(text: string | undefined): ParsedKey {
   if (text === undefined || text.trim() === "") return unusable(`has no ${keyField}`);
   // Search for the key's block, since OpenSSL may write a block with the curve's parameters before it.
   const block = parsePem(text).find(({ label, isCut }) => !isCut && label.endsWith("PRIVATE KEY"));

@@ -2,14 +2,14 @@ import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import { secretOfCertificate } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { indexTlsRefs } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
-import { certificatesIn, recall, type UsableCertificate } from "../memory.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { lastGoodCertificates, lastKnownGood, type UsableCertificate } from "../last-known-good.ts";
 import { formatTime } from "../messages.ts";
-import { certificateSuspect, type CertificateUse, envoysWords } from "../rejections.ts";
+import { certificateSuspect, type CertificateUse, describeRejection } from "../rejections.ts";
 import { warningTimeOf } from "../trust/index.ts";
-import type { Admission } from "./admissions.ts";
+import type { ListenerSetAdmission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
-import { secretsOf } from "./secret-refs.ts";
+import { secretKeysOf } from "./secret-refs.ts";
 
 export type CertificateTables = {
   /** The Secrets that our Gateways, their ListenerSets and backends refer to, by Secret key. Each version is parsed once. */
@@ -26,18 +26,18 @@ export type CertificateTables = {
  * A second key in `certificates`, which has an entry while listeners and backends share a Secret whose certificate only
  * backends can get. Envoy then needs two secrets.
  */
-export const backendKeyOf = (secret: string): string => `${secret}+backend`;
+export const backendSecretKeyOf = (secret: string): string => `${secret}+backend`;
 
 export function createCertificates(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   gateways: Table<Gateway>,
-  admissions: Table<Admission>,
+  admissions: Table<ListenerSetAdmission>,
 ): Required<CertificateTables> {
   const { store, clock, quarantine } = inputs;
   const { Secret, ListenerSet } = store.objects;
   const named = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
-    secretsOf(
+    secretKeysOf(
       metadata.namespace ?? "",
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
     ),
@@ -50,22 +50,24 @@ export function createCertificates(
     equal: Object.is,
   });
   const namedBySets = graph.index("certificateRefsOfSets", sets, ({ metadata, spec }) =>
-    secretsOf(
+    secretKeysOf(
       metadata.namespace ?? "",
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
     ),
   );
   const ofBackends = [
     graph.index("clientCertificateRefs", gateways, ({ metadata, spec }) =>
-      secretsOf(metadata.namespace ?? "", [spec.tls?.backend?.clientCertificateRef ?? []].flat()),
+      secretKeysOf(metadata.namespace ?? "", [spec.tls?.backend?.clientCertificateRef ?? []].flat()),
     ),
-    ...indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) => secretsOf(namespace, refs.certificates)),
+    ...indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) => secretKeysOf(namespace, refs.certificates)),
   ];
-  const apart = ofBackends.map((table) => graph.index(`${table.name} apart`, table, (_, key) => [backendKeyOf(key)]));
+  const apart = ofBackends.map((table) =>
+    graph.index(`${table.name} apart`, table, (_, key) => [backendSecretKeyOf(key)]),
+  );
   const isOfListener = (key: string) => (named.get(key) ?? namedBySets.get(key)) !== undefined;
 
   const rejectionOf = ({ certificate }: UsableCertificate, use: CertificateUse) =>
-    envoysWords(quarantine, certificateSuspect(certificate, use), "the certificate");
+    describeRejection(quarantine, certificateSuspect(certificate, use), "the certificate");
   const listenerFaultOf = (view: UsableCertificate) => view.listenerFault ?? rejectionOf(view, "listener");
 
   /** The certificate of the Secret `key`, or else the last one without a fault of those that `entry` remembers. */
@@ -81,7 +83,7 @@ export function createCertificates(
     if (fault === undefined) return view;
     // A Secret that is written in two steps, or wrongly, must not take its hosts down. A recreated Secret does not
     // inherit its predecessor's certificate, since deleting a Secret is how its owner ends the use of a key.
-    const kept = certificatesIn(recall(inputs, "Secret", entry), secret.metadata.uid);
+    const kept = lastGoodCertificates(lastKnownGood(inputs, "Secret", entry), secret.metadata.uid);
     const last = kept.find((each) => faultOf(each) === undefined);
     return last === undefined ? { kind: "unusable", message: fault } : { ...last, fault };
   }

@@ -4,7 +4,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { parseQuantity } from "../../core/lib/index.ts";
-import { givesRights } from "../proxy-patches.ts";
+import { grantsPrivileges } from "../proxy-patches.ts";
 
 /** The page cache can hold all 102 MiB of Envoy's binary, which would be too much of a lower limit. */
 const minLimitBytes = 512 * 1024 ** 2;
@@ -19,7 +19,7 @@ export function cgroupObstacle(deployment: ProxyDeployment, mesh: MeshConfig | u
   if (!(telemetry?.accessLog?.path ?? "/dev/stdout").startsWith("/dev/std")) return "with an access log in a file";
   if (modules?.enabled === true && modules.delivery !== "Agent") return "with modules, unless their delivery is Agent";
   // A patch can add a volume. It can also choose a runtime or privileges with which a container sees no cgroup of its own.
-  const isPatched = patches.some((patch) => /^(Deployment|DaemonSet)$/.test(patch.kind) && givesRights(patch));
+  const isPatched = patches.some((patch) => /^(Deployment|DaemonSet)$/.test(patch.kind) && grantsPrivileges(patch));
   return isPatched ? "with a patch of more than the pod's metadata, probes, resources and pull policy" : undefined;
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createGraph } from "../../core/lib/index.ts";
-import { createClaims } from "./claims.ts";
+import { createListenerClaims } from "./claims.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 type Stated = {
@@ -17,7 +17,7 @@ type Stated = {
 function open(parents: Readonly<Record<string, readonly Stated[]>>) {
   const graph = createGraph();
   const stated = graph.source<StatedListeners>("stated");
-  const conflictsOf = createClaims(graph, stated);
+  const conflictsOf = createListenerClaims(graph, stated);
   const put = (parent: string, listeners: readonly Stated[] | undefined, precedence = parent) =>
     stated.set(
       parent,
@@ -60,7 +60,7 @@ function open(parents: Readonly<Record<string, readonly Stated[]>>) {
 const gateway = "infra/gw";
 const [first, second, third] = ["ListenerSet a/1", "ListenerSet a/2", "ListenerSet a/3"];
 
-describe("createClaims()", () => {
+describe("createListenerClaims()", () => {
   it("gives a host to the first parent, and to the next when the first is deleted", () => {
     const { conflicts, put } = open({
       [third]: [{ name: "x" }],

@@ -2,9 +2,9 @@ import { ListenerReasonHostnameConflict, ListenerReasonProtocolConflict } from "
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { parseParentKey } from "../listener-parents.ts";
-import { type Contender, findConflicts, socketOf, transportOf } from "./conflicts.ts";
+import { type ContendingListener, findConflicts, socketOf, transportOf } from "./conflicts.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 /** The conflicts of a parent's listeners, with each other and with other parents, by listener name. */
@@ -18,9 +18,10 @@ type SocketClaim = { readonly parent: string; readonly transports: readonly stri
  * replacing a certificate must not hand a host to another tenant. `findConflicts` handles conflicts within a parent.
  * https://gateway-api.sigs.k8s.io/geps/gep-1713/#listener-precedence
  */
-export function createClaims(graph: Graph, stated: Table<StatedListeners>): ConflictsOf {
-  const socketKey = (gateway: string, contender: Contender) => `${gateway} ${socketOf(contender)}`;
-  const hostKey = (gateway: string, contender: Contender) => `${socketKey(gateway, contender)} ${contender.hostname}`;
+export function createListenerClaims(graph: Graph, stated: Table<StatedListeners>): ConflictsOf {
+  const socketKey = (gateway: string, contender: ContendingListener) => `${gateway} ${socketOf(contender)}`;
+  const hostKey = (gateway: string, contender: ContendingListener) =>
+    `${socketKey(gateway, contender)} ${contender.hostname}`;
   const claimsOf = (keyOf: typeof socketKey) => (view: StatedListeners) =>
     claiming(view).map((listener) => keyOf(view.gateway, listener));
   const socketClaimants = graph.index("socketClaimants", stated, claimsOf(socketKey));
@@ -47,7 +48,7 @@ export function createClaims(graph: Graph, stated: Table<StatedListeners>): Conf
   });
 
   /** Whether the listener's protocol is compatible with other parents' claims on the port. */
-  const fitsSocket = (parent: string, gateway: string, listener: Contender): boolean => {
+  const fitsSocket = (parent: string, gateway: string, listener: ContendingListener): boolean => {
     const socket = sockets.get(socketKey(gateway, listener));
     return (
       socket === undefined ||
@@ -87,17 +88,17 @@ export function createClaims(graph: Graph, stated: Table<StatedListeners>): Conf
 const claiming = ({ listeners }: StatedListeners) => listeners.filter(({ claims }) => claims);
 
 /** Names the winner of a conflict for messages. A ListenerSet may belong to another team, so its name is not given. */
-const nameOf = (parent: string): string => {
+const describeWinner = (parent: string): string => {
   const { kind, key } = parseParentKey(parent);
   return kind === "Gateway" ? `Gateway ${key}` : "another ListenerSet, which takes precedence";
 };
 
-const protocolConflict = ({ port }: Contender, { parent, transports }: SocketClaim): Problem => ({
+const protocolConflict = ({ port }: ContendingListener, { parent, transports }: SocketClaim): Problem => ({
   reason: ListenerReasonProtocolConflict,
-  message: `port ${port} is already used for ${listed(transports)} by ${nameOf(parent)}`,
+  message: `port ${port} is already used for ${formatList(transports)} by ${describeWinner(parent)}`,
 });
 
-const hostnameConflict = ({ port, hostname }: Contender, owner: string): Problem => ({
+const hostnameConflict = ({ port, hostname }: ContendingListener, owner: string): Problem => ({
   reason: ListenerReasonHostnameConflict,
-  message: `port ${port} with ${hostname === anyHost ? "no hostname" : `hostname ${hostname}`} is already used by ${nameOf(owner)}`,
+  message: `port ${port} with ${hostname === anyHost ? "no hostname" : `hostname ${hostname}`} is already used by ${describeWinner(owner)}`,
 });

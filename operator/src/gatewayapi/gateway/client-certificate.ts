@@ -8,7 +8,7 @@ import {
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { resolveCertificates } from "./certificate-refs.ts";
-import { backendKeyOf, type CertificateTables } from "./certificates.ts";
+import { backendSecretKeyOf, type CertificateTables } from "./certificates.ts";
 
 /**
  * The client certificate that a Gateway presents to backends, and why its reference is not resolved. Without a
@@ -56,7 +56,7 @@ export function clientCertificateOf(
 
 const resolveForBackends = (...[owner, ref, grants, tables]: Parameters<typeof clientCertificateOf>) =>
   resolveCertificates(owner, [ref], grants, tables, (secret) =>
-    tables.certificates.get(backendKeyOf(secret)) ? backendKeyOf(secret) : secret,
+    tables.certificates.get(backendSecretKeyOf(secret)) ? backendSecretKeyOf(secret) : secret,
   );
 
 /** Warns of a client certificate that expires soon, or is not valid now. */

@@ -1,5 +1,6 @@
 import {
   type ClientPolicy,
+  type MeshConfig,
   type PathPolicy,
   ProxyProtocolDisabled,
   ProxyProtocolRequired,
@@ -9,8 +10,9 @@ import {
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type ClientSettings, type KeptSlashes, parseRanges, usualWindows } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { createHostShares, type HostShares } from "../attach/index.ts";
 import { translateBuffers } from "../buffers.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { translateRouteDefaults } from "../routes/index.ts";
 import type { ClassView } from "../views.ts";
 import type { GatewayParameters } from "./parameters.ts";
@@ -24,7 +26,7 @@ export type ClientSources = {
 /** The client settings of each Gateway, by its key: those of its own MeshConfig, with those of its class as defaults. */
 export const createClientSettings = (
   graph: Graph,
-  { inEffect }: Inputs,
+  { inEffect }: TranslationInputs,
   { own, classes, parameters }: ClientSources,
 ): Table<ClientSettings> =>
   graph.map("clientSettings", {
@@ -162,3 +164,20 @@ const trusted = ({
         ...(header !== undefined && { header: { name: header.toLowerCase(), isRequired: requireHeader } }),
       }
     : { kind: "hops", count: hops };
+
+const listOf = (config: MeshConfig | undefined) =>
+  config?.spec?.hostOwners?.length ? config.spec.hostOwners : undefined;
+
+/** A Gateway has the `hostOwners` of its class and those of its own MeshConfig. Both must allow the use of a host. */
+export const createSharesOfGateways = (graph: Graph, { own, classes, parameters }: ClientSources): HostShares =>
+  createHostShares(graph, {
+    // The key of a Gateway has a slash, so it is never the name of a class.
+    uses: graph.index("ownerListUses", own, ({ spec }, key) => [`${key} ${spec.gatewayClassName}`, `${key} ${key}`]),
+    lists: [
+      graph.map("ownersOfClass", { from: classes, compute: ({ mesh }) => listOf(mesh) }),
+      graph.map("ownersOfGateway", {
+        from: parameters,
+        compute: (stated) => (stated.kind === "valid" ? listOf(stated.config) : undefined),
+      }),
+    ],
+  });

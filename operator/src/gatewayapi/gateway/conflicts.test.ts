@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { type Contender, findConflicts } from "./conflicts.ts";
+import { type ContendingListener, findConflicts } from "./conflicts.ts";
 
-const contender = (name: string, port: number, protocol = "HTTP", hostname = "*"): Contender => ({
+const contender = (name: string, port: number, protocol = "HTTP", hostname = "*"): ContendingListener => ({
   name,
   port,
   protocol,
   hostname,
 });
 
-const conflictsOf = (...contenders: readonly Contender[]) =>
+const conflictsOf = (...contenders: readonly ContendingListener[]) =>
   Object.fromEntries([...findConflicts(contenders)].map(([name, { reason }]) => [name, reason]));
 
 describe("findConflicts()", () => {

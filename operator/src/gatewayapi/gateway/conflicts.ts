@@ -1,9 +1,9 @@
 import { ListenerReasonHostnameConflict, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
 import { anyHost } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 
-export type Contender = {
+export type ContendingListener = {
   readonly name: string;
   readonly port: number;
   readonly protocol: string;
@@ -15,21 +15,22 @@ export const transportOf = (protocol: string): string =>
   protocol === "HTTPS" || protocol === "TLS" ? "TLS" : protocol;
 
 /** The socket that a listener needs. UDP and TCP can use the same port number. */
-export const socketOf = ({ protocol, port }: Contender): string => `${protocol === "UDP" ? "UDP" : "TCP"} ${port}`;
+export const socketOf = ({ protocol, port }: ContendingListener): string =>
+  `${protocol === "UDP" ? "UDP" : "TCP"} ${port}`;
 
 /**
  * Finds indistinguishable listeners of one Gateway or ListenerSet. All of them lose, because the API forbids picking a winner. Omit broken
  * listeners from `contenders`: they must not take a port or host from others.
  */
-export function findConflicts(contenders: readonly Contender[]): ReadonlyMap<string, Problem> {
+export function findConflicts(contenders: readonly ContendingListener[]): ReadonlyMap<string, Problem> {
   const conflicts = new Map<string, Problem>();
   for (const sharing of Map.groupBy(contenders, socketOf).values()) {
     const port = sharing[0]?.port ?? 0;
     const transports = new Set(sharing.map(({ protocol }) => transportOf(protocol)));
     if (transports.size > 1) {
       for (const { name, protocol } of sharing) {
-        const rivals = sharing.filter((rival) => transportOf(rival.protocol) !== transportOf(protocol));
-        const message = `port ${port} conflicts with ${listed(rivals.map((rival) => `${rival.name} (${rival.protocol})`))}`;
+        const conflicting = sharing.filter((other) => transportOf(other.protocol) !== transportOf(protocol));
+        const message = `port ${port} conflicts with ${formatList(conflicting.map((other) => `${other.name} (${other.protocol})`))}`;
         conflicts.set(name, { reason: ListenerReasonProtocolConflict, message });
       }
       continue;
@@ -38,8 +39,8 @@ export function findConflicts(contenders: readonly Contender[]): ReadonlyMap<str
       if (same.length === 1) continue;
       const what = hostname === anyHost ? "no hostname" : `hostname ${hostname}`;
       for (const { name } of same) {
-        const rivals = same.filter((rival) => rival.name !== name).map((rival) => rival.name);
-        const message = `port ${port} with ${what} conflicts with ${listed(rivals)}`;
+        const conflicting = same.filter((other) => other.name !== name).map((other) => other.name);
+        const message = `port ${port} with ${what} conflicts with ${formatList(conflicting)}`;
         conflicts.set(name, { reason: ListenerReasonHostnameConflict, message });
       }
     }

@@ -3,14 +3,14 @@ import { type FilterChain, gatewayOf, parseRouteTableKey, type TcpProxy, type Ud
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost, compareSpecificity, type HostBorders, isHttp, widerHostnames } from "../attach/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { presentingTarget, type RequiredGuards } from "../routes/index.ts";
+import { type RequiredGuards, targetWithCertificate } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
 /** Gives a list for a route that does not fit into its namespace's budget. */
 export type StandInsAt = (routeKey: string, gateway: string, isCopy: boolean) => readonly unknown[] | undefined;
 
-type Sources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
+type ConnectionChainSources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
   readonly standInsAt?: StandInsAt;
@@ -24,7 +24,7 @@ export type ConnectionChains = {
   readonly datagramsOf: (listener: ListenerView) => UdpProxy | undefined;
 };
 
-type Candidate = {
+type ConnectionCandidate = {
   readonly stated: string;
   readonly createdAt: string;
   readonly key: string;
@@ -34,14 +34,14 @@ type Candidate = {
   readonly isOverBudget?: true;
 };
 
-const nowhere: TcpProxy = { backends: [], failingWeight: 0 };
+const noBackends: TcpProxy = { backends: [], failingWeight: 0 };
 
 /** A route that lacks a required guard, or room in its budget, keeps its hosts, so that no other route gets its connections. */
-const closed = { tcp: nowhere, reencrypted: nowhere, udp: {} };
+const closed = { tcp: noBackends, reencrypted: noBackends, udp: {} };
 
 export function createConnectionChains(
   graph: Graph,
-  { attachments, clientCertificates, rules, guards, standInsAt, borders }: Sources,
+  { attachments, clientCertificates, rules, guards, standInsAt, borders }: ConnectionChainSources,
 ): ConnectionChains {
   const routesOf = graph.index("connectionRoutes", attachments, ({ parents }, key) => {
     const { kind } = parseRouteKey(key);
@@ -56,12 +56,12 @@ export function createConnectionChains(
   }
 
   /** The routes that are attached to each host of a listener. */
-  function candidatesOf(routeTable: string): ReadonlyMap<string, readonly Candidate[]> {
-    const candidates = new Map<string, Candidate[]>();
+  function candidatesOf(routeTable: string): ReadonlyMap<string, readonly ConnectionCandidate[]> {
+    const candidates = new Map<string, ConnectionCandidate[]>();
     for (const routeKey of routesOf.get(routeTable) ?? []) {
       const view = rules.get(routeKey);
       if (view?.tcp === undefined && view?.udp === undefined) continue;
-      const { createdAt, tcp = nowhere, reencrypted = tcp, udp } = view;
+      const { createdAt, tcp = noBackends, reencrypted = tcp, udp } = view;
       for (const { listeners } of attachments.get(routeKey)?.parents ?? [])
         for (const listener of listeners) {
           if (listener.routeTable !== routeTable) continue;
@@ -83,7 +83,7 @@ export function createConnectionChains(
   }
 
   /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
-  function winnersOf(routeTable: string): ReadonlyMap<string, Candidate | undefined> {
+  function winnersOf(routeTable: string): ReadonlyMap<string, ConnectionCandidate | undefined> {
     const candidates = candidatesOf(routeTable);
     const winnerAt = (host: string) =>
       [host, ...widerHostnames(host)]
@@ -104,15 +104,16 @@ export function createConnectionChains(
     return [...hosts].toSorted().map((host): FilterChain => {
       // The hosts of a route that is over its budget must not cost a copy of the listener's address lists.
       const winner = winners.get(host)?.isOverBudget ? undefined : winners.get(host);
-      const tcp = winner ? guardedAt(listener, winner.tcp) : nowhere;
+      const tcp = winner ? guardedAt(listener, winner.tcp) : noBackends;
       const certificate = clientCertificates.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
-      if (protocol !== TLSProtocolType) return { name: id, serverNames: [], tcp: presentingTcp(tcp, certificate) };
+      if (protocol !== TLSProtocolType)
+        return { name: id, serverNames: [], tcp: tcpWithClientCertificate(tcp, certificate) };
       const chain = { name: `${id}/${host}`, serverNames: host === anyHost ? [] : [host] };
       const { passthrough = false } = listener;
       if (passthrough) return { ...chain, tcp, passthrough: true };
       return {
         ...chain,
-        tcp: presentingTcp(winner ? guardedAt(listener, winner.reencrypted) : nowhere, certificate),
+        tcp: tcpWithClientCertificate(winner ? guardedAt(listener, winner.reencrypted) : noBackends, certificate),
         tls: downstreamTlsOf(listener, []),
       };
     });
@@ -133,14 +134,14 @@ function guardedAt<Proxy extends TcpProxy | UdpProxy>({ addressLists }: Listener
   return { ...proxy, addressLists: proxy.addressLists ? [...addressLists, ...proxy.addressLists] : addressLists };
 }
 
-const presentingTcp = ({ backends, ...rest }: TcpProxy, certificate: string | undefined): TcpProxy => ({
-  backends: backends.map((backend) => presentingTarget(backend, certificate)),
+const tcpWithClientCertificate = ({ backends, ...rest }: TcpProxy, certificate: string | undefined): TcpProxy => ({
+  backends: backends.map((backend) => targetWithCertificate(backend, certificate)),
   ...rest,
 });
 
-type Standing = Pick<Candidate, "stated" | "createdAt" | "key">;
+type CandidateRank = Pick<ConnectionCandidate, "stated" | "createdAt" | "key">;
 
-export const compareCandidates = (left: Standing, right: Standing): number =>
+export const compareCandidates = (left: CandidateRank, right: CandidateRank): number =>
   compareSpecificity(left.stated, right.stated) ||
   compareText(left.createdAt, right.createdAt) ||
   compareText(left.key, right.key);

@@ -1,7 +1,7 @@
 // https://gateway-api.sigs.k8s.io/geps/gep-3793/
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import type { ClassView, DesiredCondition, GatewayView } from "../views.ts";
 
 const type = "DefaultGateway";
@@ -17,9 +17,9 @@ export function defaultConditions(
   if (spec.defaultScope !== "All") return [];
   const { namespaces = ["*"] } = mesh?.spec?.defaultGateways ?? {};
   if (namespaces.includes("*") || namespaces.includes(namespace))
-    return [isTrue(type, "Accepted", "routes with useDefaultGateways attach to it")];
+    return [trueCondition(type, "Accepted", "routes with useDefaultGateways attach to it")];
   const message = `GatewayClass ${spec.gatewayClassName} allows no default Gateway in namespace ${namespace}; add it to spec.defaultGateways.namespaces of the class's MeshConfig`;
-  return [isFalse(type, { reason: "NotAllowed", field: "spec.defaultScope", message })];
+  return [falseCondition(type, { reason: "NotAllowed", field: "spec.defaultScope", message })];
 }
 
 /** The keys of our default Gateways, by scope. */

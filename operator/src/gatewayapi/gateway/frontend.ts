@@ -15,8 +15,8 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ClientValidation } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
-import { isTrue } from "../conditions.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
+import { trueCondition } from "../conditions.ts";
 import { authorityRefsIn } from "../policies/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
@@ -57,7 +57,7 @@ export const frontendAuthorityRefs = (gateway: Gateway): readonly AuthorityRef[]
 export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: Authorities): Frontend {
   const { default: fallback, perPort = [] } = gateway.spec.tls?.frontend ?? {};
   const { namespace = "" } = gateway.metadata;
-  const owner = { kind: "Gateway", namespace, gateway: keyOf(gateway), grants, authorities };
+  const owner = { kind: "Gateway", namespace, gateway: storeKeyOf(gateway), grants, authorities };
   const view = (config: TLSConfig | undefined, field: string) =>
     config?.validation && viewOf(config.validation, `spec.tls.frontend.${field}`, owner);
   return {
@@ -122,7 +122,7 @@ export function resolveClients(
 export function insecureFrontendCondition(gateway: Gateway): readonly DesiredCondition[] {
   return statedBy(gateway).some(({ mode }) => mode === AllowInsecureFallback)
     ? [
-        isTrue(
+        trueCondition(
           GatewayConditionInsecureFrontendValidationMode,
           GatewayReasonConfigurationChanged,
           `clients without a valid certificate are accepted: mode ${AllowInsecureFallback} in spec.tls.frontend`,

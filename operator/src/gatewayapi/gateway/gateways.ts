@@ -11,18 +11,18 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, reasonsOf, repeats, verdict } from "../conditions.ts";
+import { conditionFor, falseCondition, reasonsOf, summaryCondition, trueCondition } from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
-import type { Inputs } from "../inputs.ts";
-import { recallGateway } from "../memory.ts";
-import { listed } from "../messages.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { lastGoodGateway } from "../last-known-good.ts";
+import { formatList } from "../messages.ts";
 import type { ClassView, DesiredCondition, GatewayView, ListenerView } from "../views.ts";
 import { unsupportedAddress } from "./address-requests.ts";
 import type { ConflictsOf } from "./claims.ts";
 import { defaultConditions } from "./default-gateways.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
-import { portsOf } from "./listener-ports.ts";
+import { listenerPortsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
 import { type GatewayParameters, parameterWarnings } from "./parameters.ts";
@@ -32,13 +32,13 @@ import type { StatedListeners } from "./stated-listeners.ts";
  * The Gateways whose class is ours, by Gateway key. If a served Gateway is edited to name a class that does not exist,
  * it keeps its old class until the new one is created.
  */
-export const createOwnGateways = (graph: Graph, inputs: Inputs, classes: Table<ClassView>): Table<Gateway> =>
+export const createOwnGateways = (graph: Graph, inputs: TranslationInputs, classes: Table<ClassView>): Table<Gateway> =>
   graph.map("ownGateways", {
     from: inputs.store.objects.Gateway,
     compute: (gateway): Gateway | undefined => {
       if (classes.get(gateway.spec.gatewayClassName)) return gateway;
       if (inputs.store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined) return undefined;
-      const before = recallGateway(inputs, gateway);
+      const before = lastGoodGateway(inputs, gateway);
       return before && classes.get(before.className)
         ? { ...gateway, spec: { ...gateway.spec, gatewayClassName: before.className } }
         : undefined;
@@ -47,7 +47,7 @@ export const createOwnGateways = (graph: Graph, inputs: Inputs, classes: Table<C
   });
 
 /** Gateways whose class does not exist, by Gateway key. We cannot know which controller such a class would name. */
-export const createUnclaimedGateways = (graph: Graph, { store }: Inputs): Table<true> =>
+export const createUnclaimedGateways = (graph: Graph, { store }: TranslationInputs): Table<true> =>
   graph.map("unclaimedGateways", {
     from: store.objects.Gateway,
     compute: (gateway): true | undefined =>
@@ -72,7 +72,7 @@ export type GatewaySources = {
   readonly parameters: Table<GatewayParameters>;
 };
 
-export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySources): Table<GatewayView> {
+export function createGateways(graph: Graph, inputs: TranslationInputs, sources: GatewaySources): Table<GatewayView> {
   const { own, classes, stated, conflictsOf, gatewayTls, parameters } = sources;
   return graph.map("gateways", {
     from: own,
@@ -82,7 +82,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
       const { problem, note, serves, waits } = validateGateway(gateway, {
         gatewayClass,
         parameters: parameters.get(key),
-        wasServed: () => recallGateway(inputs, gateway) !== undefined,
+        wasServed: () => lastGoodGateway(inputs, gateway) !== undefined,
         hasClass: inputs.store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined,
         statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
       });
@@ -111,7 +111,7 @@ export function createGateways(graph: Graph, inputs: Inputs, sources: GatewaySou
         listeners,
         served: serves,
         ...(waits && { waits }),
-        ports: portsOf(checked, conflicts),
+        ports: listenerPortsOf(checked, conflicts),
         conditions: [
           acceptedCondition(problem, listeners, ({ accepted }) => accepted, note),
           resolvedRefsCondition(listeners, tls?.problem, tls?.warnings),
@@ -130,7 +130,7 @@ type GatewayValidation = {
   readonly waits?: true;
   /** A problem with the whole Gateway. */
   readonly problem?: Problem;
-  /** Further remarks about the Gateway. */
+  /** Further warnings about the Gateway. */
   readonly note?: string | readonly Problem[];
 };
 
@@ -149,26 +149,25 @@ function validateGateway(
   { spec }: Gateway,
   { gatewayClass, parameters, wasServed, hasClass, statedClass }: GatewaySettings,
 ): GatewayValidation {
-  const words = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
+  const message = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
   if (!gatewayClass.accepted && (!gatewayClass.isInEffect || !wasServed()))
     return {
       serves: false,
       waits: true,
       // `parts` is empty, because the class's status lists the problems.
-      problem: { reason: GatewayReasonInvalidParameters, message: words, parts: [] },
+      problem: { reason: GatewayReasonInvalidParameters, message: message, parts: [] },
     };
   // The API server rejects duplicate names, but files may contain them.
-  const doubled = doubledName(spec.listeners);
-  const own = doubled === undefined ? unsupportedAddress(spec) : { reason: GatewayReasonInvalid, message: doubled };
+  const duplicate = duplicateListenerName(spec.listeners);
+  const own = duplicate === undefined ? unsupportedAddress(spec) : { reason: GatewayReasonInvalid, message: duplicate };
   const ofClass =
     statedClass === spec.gatewayClassName ? undefined : missingClass(statedClass ?? "", spec.gatewayClassName);
   if (parameters?.problem !== undefined) {
     const serves = parameters.kind === "valid" && own === undefined;
     const { problem } = parameters;
-    const message = `${problem.message}${serves ? "; the last valid parameters stay in effect" : ""}`;
-    const told = { ...problem, message };
-    if (!serves) return { serves, waits: true, problem: told };
-    return { serves, problem: (ofClass && joinProblems([ofClass, told])) ?? told };
+    if (!serves) return { serves, waits: true, problem };
+    const kept = { ...problem, message: `${problem.message}; the last valid parameters stay in effect` };
+    return { serves, problem: (ofClass && joinProblems([ofClass, kept])) ?? kept };
   }
   if (own !== undefined) return { serves: false, problem: own };
   if (ofClass !== undefined) return { serves: true, problem: ofClass };
@@ -177,7 +176,7 @@ function validateGateway(
       serves: true,
       note: `GatewayClass ${statedClass} was deleted; the Gateway is still served with its settings`,
     };
-  const note = gatewayClass.accepted ? parameterWarnings(parameters, gatewayClass) : words;
+  const note = gatewayClass.accepted ? parameterWarnings(parameters, gatewayClass) : message;
   return { serves: true, ...(note !== undefined && { note }) };
 }
 
@@ -189,10 +188,10 @@ const missingClass = (stated: string, former: string): Problem => ({
 });
 
 /** Reports a duplicate listener name, which would make the status ambiguous. */
-export function doubledName(listeners: readonly { readonly name: string }[]): string | undefined {
+export function duplicateListenerName(listeners: readonly { readonly name: string }[]): string | undefined {
   const names = listeners.map(({ name }) => name);
-  const doubled = names.find((name, index) => names.indexOf(name) !== index);
-  return doubled === undefined ? undefined : `several listeners have the name ${doubled}`;
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  return duplicate === undefined ? undefined : `several listeners have the name ${duplicate}`;
 }
 
 /**
@@ -206,12 +205,16 @@ export function acceptedCondition(
   note?: GatewayValidation["note"],
 ): DesiredCondition {
   const idle = listeners.filter((listener) => !isServing(listener));
-  if (problem !== undefined || idle.length === 0) return verdict(GatewayConditionAccepted, problem, note);
-  const message = listed(
+  if (problem !== undefined || idle.length === 0) return conditionFor(GatewayConditionAccepted, problem, note);
+  const message = formatList(
     idle.map(({ name, conditions }) => `listener ${name}: ${reasonsOf(conditions)}`),
     "; ",
   );
-  return (listeners.some(counts) ? isTrue : repeats)(GatewayConditionAccepted, GatewayReasonListenersNotValid, message);
+  return (listeners.some(counts) ? trueCondition : summaryCondition)(
+    GatewayConditionAccepted,
+    GatewayReasonListenersNotValid,
+    message,
+  );
 }
 
 /** A Gateway's condition `ResolvedRefs`. `own` is a problem with a reference outside its listeners. */
@@ -223,12 +226,12 @@ function resolvedRefsCondition(
   const unresolved = listeners.flatMap(({ name, conditions }) =>
     conditions.some(({ type, status }) => type === ListenerConditionResolvedRefs && status === "False") ? [name] : [],
   );
-  const ofListeners = `listeners with unresolved references: ${listed(unresolved)}`;
+  const ofListeners = `listeners with unresolved references: ${formatList(unresolved)}`;
   if (own !== undefined) {
     const message = unresolved.length === 0 ? own.message : `${own.message}; ${ofListeners}`;
-    return isFalse(GatewayConditionResolvedRefs, { ...own, message });
+    return falseCondition(GatewayConditionResolvedRefs, { ...own, message });
   }
   return unresolved.length === 0
-    ? isTrue(GatewayConditionResolvedRefs, GatewayReasonResolvedRefs, warnings)
-    : repeats(GatewayConditionResolvedRefs, GatewayReasonListenersNotResolved, ofListeners);
+    ? trueCondition(GatewayConditionResolvedRefs, GatewayReasonResolvedRefs, warnings)
+    : summaryCondition(GatewayConditionResolvedRefs, GatewayReasonListenersNotResolved, ofListeners);
 }

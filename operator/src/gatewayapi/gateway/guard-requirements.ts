@@ -1,5 +1,5 @@
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { standInUid } from "../route-objects.ts";
+import { placeholderUid } from "../route-objects.ts";
 import type { GuardRequirement } from "../views.ts";
 import type { ClientSources } from "./client-settings.ts";
 
@@ -12,7 +12,7 @@ export const createGuardRequirements = (
     from: own,
     compute: ({ metadata, spec: { gatewayClassName: className } }, key): GuardRequirement | undefined => {
       // This Gateway is a placeholder, and we cannot know which guards the real one has.
-      if (metadata.uid === standInUid) return undefined;
+      if (metadata.uid === placeholderUid) return undefined;
       const stated = parameters.get(key);
       const isOwn = stated?.kind === "valid" && stated.requireGuards === true;
       if (classes.get(className)?.mesh?.spec?.requireGuards === true) return { className, isOwn };

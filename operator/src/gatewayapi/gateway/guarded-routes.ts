@@ -11,7 +11,7 @@ import {
   normalizeHostname,
   widerHostnames,
 } from "../attach/index.ts";
-import { backendOf, type FilterTargets, isMeantToKeepOut } from "../filters/index.ts";
+import { type FilterTargets, isMeantToKeepOut, targetedBackendOf } from "../filters/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { publicLabel, routeKey } from "../route-objects.ts";
 import type { CheckedListener } from "./listener.ts";
@@ -20,7 +20,7 @@ import type { StatedListeners } from "./stated-listeners.ts";
 /** `parent` is a `parentKey`. */
 export type HasGuardedRoute = (parent: string, listener: CheckedListener, gateway: string) => boolean;
 
-type Filtering = {
+type RuleWithFilters = {
   readonly name?: string;
   readonly filters?: readonly Pick<HTTPRouteFilter, "type" | "extensionRef">[];
 };
@@ -29,8 +29,8 @@ type StoredRoute = {
   readonly spec: {
     readonly parentRefs?: readonly ParentReference[];
     readonly hostnames?: readonly string[];
-    readonly rules?: readonly (Filtering & {
-      readonly backendRefs?: readonly (Filtering & BackendObjectReference)[];
+    readonly rules?: readonly (RuleWithFilters & {
+      readonly backendRefs?: readonly (RuleWithFilters & BackendObjectReference)[];
     })[];
   };
 };
@@ -73,7 +73,7 @@ export function createGuardedRoutes(
   const atBackends = ({ spec: { rules = [] } }: StoredRoute, namespace: string) =>
     rules
       .flatMap(({ backendRefs = [] }) => backendRefs)
-      .flatMap((ref) => backendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
+      .flatMap((ref) => targetedBackendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
       .flatMap((backend) => atBackend.get(backend) ?? []);
 
   const wildcards = graph.index("parentsWithWildcard", stated, ({ gateway, listeners }) =>

@@ -2,7 +2,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { classFieldsOfProxy } from "../mesh-config.ts";
-import { givesRights } from "../proxy-patches.ts";
+import { grantsPrivileges } from "../proxy-patches.ts";
 
 /**
  * The fields of `spec.proxy` that a Gateway can override only with `hostAccess`, if its pods use the nodes' network or
@@ -11,7 +11,7 @@ import { givesRights } from "../proxy-patches.ts";
 const guardedFields = ["network", "image", "env", "scheduling"] as const;
 
 /** The fields in which a Gateway's settings differ from those of its class, although the class does not allow that. */
-export function ungrantedFields(
+export function fieldsNeedingHostAccess(
   deployment: ProxyDeployment,
   namespace: string,
   ofClass: MeshConfig | undefined,
@@ -19,7 +19,7 @@ export function ungrantedFields(
   const { hostAccess, proxy = {} } = ofClass?.spec ?? {};
   const isOnNodes = (deployment.network ?? "Pod") !== "Pod";
   const hasRights = classFieldsOfProxy.some((field) =>
-    field === "patches" ? proxy.patches?.some(givesRights) : proxy[field] !== undefined,
+    field === "patches" ? proxy.patches?.some(grantsPrivileges) : proxy[field] !== undefined,
   );
   if (!(isOnNodes || hasRights) || hostAccess?.namespaces.includes(namespace) === true) return [];
   const fields = guardedFields.filter(
@@ -29,8 +29,8 @@ export function ungrantedFields(
 }
 
 /**
- * Replaces the `ungrantedFields` by those of the class, so that a Gateway's last valid settings do not keep a right
- * that the class has withdrawn.
+ * Replaces the `fieldsNeedingHostAccess` by those of the class, so that a Gateway's last valid settings do not keep a
+ * right that the class has withdrawn.
  */
 export function withinGrant(
   stated: ProxyDeployment,
@@ -38,7 +38,7 @@ export function withinGrant(
   ofClass: MeshConfig | undefined,
 ): ProxyDeployment {
   const deployment = withRightsOf(ofClass, stated);
-  if (ungrantedFields(deployment, namespace, ofClass).length === 0) return deployment;
+  if (fieldsNeedingHostAccess(deployment, namespace, ofClass).length === 0) return deployment;
   const { network, image, env, scheduling } = ofClass?.spec?.proxy ?? {};
   const isOnNodes = (deployment.network ?? "Pod") !== "Pod";
   if (isOnNodes && (network ?? "Pod") === "Pod")

@@ -21,7 +21,7 @@ import {
   type RouteTable,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 
 /** HTTP/3 for an HTTPS listener. */
@@ -51,7 +51,7 @@ const isHttps = ({ http, tls }: FilterChain): boolean => http !== undefined && t
  */
 export function createHttp3(
   graph: Graph,
-  { placements, refusedListeners }: Inputs,
+  { placements, refusedListeners }: TranslationInputs,
   tcp: Table<Listener>,
   proxies: Table<Proxy>,
 ): Http3 {
@@ -79,13 +79,13 @@ export function createHttp3(
     const rejection = refusedListeners.get(listenerKey(proxy, port, "quic"));
     if (rejection !== undefined)
       return refused(ListenerReasonPortUnavailable, `Envoy rejected the QUIC listener: ${rejection.message}`);
-    const places = placements.get(gatewayOf(proxy))?.publicUdp ?? { [port]: { kind: "open", port: bind.port } };
-    const place = places[port];
-    if (place === undefined || place.kind === "pending")
+    const publicPorts = placements.get(gatewayOf(proxy))?.publicUdp ?? { [port]: { kind: "open", port: bind.port } };
+    const publicPort = publicPorts[port];
+    if (publicPort === undefined || publicPort.kind === "pending")
       return { kind: "pending", message: `no Service has an address for UDP port ${port} yet` };
-    if (place.kind === "closed") return refused(ListenerReasonPortUnavailable, place.message);
-    const { host = "" } = place;
-    const authority = `${host.includes(":") ? `[${host}]` : host}:${clients?.http3?.advertisedPort ?? place.port}`;
+    if (publicPort.kind === "closed") return refused(ListenerReasonPortUnavailable, publicPort.message);
+    const { host = "" } = publicPort;
+    const authority = `${host.includes(":") ? `[${host}]` : host}:${clients?.http3?.advertisedPort ?? publicPort.port}`;
     return { kind: "served", authority };
   }
 

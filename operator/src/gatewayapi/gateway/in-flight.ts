@@ -20,12 +20,12 @@ import {
 import { formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { isLargeBuffer, ownBufferBytes, parseVariant } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { initialBudget } from "../namespace-budget.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { createLoopFinder } from "./loops.ts";
 
-export type InFlight = {
+export type InFlightLimits = {
   /** By `useKey`. */
   readonly bounds: Table<ClusterBounds>;
   /** Warnings about the large buffers of an HTTPFilter or a backend. The argument has the form `Service shop/cart`. */
@@ -40,7 +40,7 @@ const maxLoopingConnections = 1_000;
 type RequestBuffer = { readonly owner: string; readonly bytes: number };
 
 /** What one proxy's use of a cluster needs. */
-type Demand = {
+type ClusterDemand = {
   /** The `useKey` of the namespace that is charged. */
   readonly account: string;
   readonly isCounted: boolean;
@@ -62,12 +62,12 @@ export const createInFlightSettings = (graph: Graph, proxies: Ir["proxies"]): In
     compute: ({ ports, namespaceBudget }) => ({ ports, ...(namespaceBudget && { namespaceBudget }) }),
   });
 
-export function createInFlight(
+export function createInFlightLimits(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   proxies: InFlightSettings,
   ir: Pick<Ir, "listeners" | "clusters" | "endpoints" | "virtualHosts" | "clusterUses">,
-): InFlight {
+): InFlightLimits {
   const budgetAt = (use: string) => proxies.get(gatewayOf(parseUseKey(use).proxy))?.namespaceBudget ?? {};
   const mayLoop = createLoopFinder(inputs, { ...ir, proxies });
 
@@ -99,7 +99,7 @@ export function createInFlight(
 
   const demands = graph.map("inFlightDemands", {
     from: ir.clusterUses,
-    compute: (users, use): Demand | undefined => {
+    compute: (users, use): ClusterDemand | undefined => {
       const { proxy, name } = parseUseKey(use);
       const cluster = ir.clusters.get(name);
       if (cluster === undefined || cluster.protocol === "udp") return undefined;
@@ -125,7 +125,7 @@ export function createInFlight(
    * The number of shares into which each namespace's budget is divided. It is rounded, so that a new backend does not
    * change all the others.
    */
-  const sharesOf = (name: string, takes: (demand: Demand) => boolean) =>
+  const sharesOf = (name: string, takes: (demand: ClusterDemand) => boolean) =>
     graph.map(`${name}Shares`, {
       from: graph.index(`${name}Takers`, demands, (demand) => (takes(demand) ? [demand.account] : [])),
       compute: ({ size }) => (size <= 8 ? size : 2 ** Math.ceil(Math.log2(size))),
@@ -138,10 +138,10 @@ export function createInFlight(
     breaker ? [`${breaker.group}\n${breaker.bytes}`] : [],
   );
   const sizesOf = graph.index("bufferSizesOf", sizes, (_, key) => key.split("\n", 1));
-  const allowed = ({ breaker }: Demand) =>
+  const allowed = ({ breaker }: ClusterDemand) =>
     breaker ? atLeastOne(breaker.limit / (sizesOf.get(breaker.group)?.size ?? 1)) : Infinity;
 
-  const fitting = (budget: number, { account, buffers }: Demand) =>
+  const fitting = (budget: number, { account, buffers }: ClusterDemand) =>
     atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestOf(buffers));
 
   const bounds = graph.map("clusterBounds", {
@@ -173,9 +173,9 @@ export function createInFlight(
     const effect = bufferedBytes
       ? "further requests get 503"
       : "the class sets no budget, so further requests can overload Envoy for all namespaces";
-    const cure = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
+    const remedy = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
     return [
-      `${cost}, so ${most} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${cure}`,
+      `${cost}, so ${most} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${remedy}`,
     ];
   }
 
@@ -187,7 +187,7 @@ export function createInFlight(
   return { bounds, warningsOf };
 }
 
-function breakerOf({ name, protocol, traffic }: Cluster, account: string): Pick<Demand, "breaker"> {
+function breakerOf({ name, protocol, traffic }: Cluster, account: string): Pick<ClusterDemand, "breaker"> {
   const { base, buffer } = parseVariant(name);
   const { maxRequests = Infinity, maxConnections = Infinity } = traffic?.limits ?? {};
   const limit = Math.min(maxRequests, protocol === "http2" ? Infinity : maxConnections);
@@ -202,7 +202,7 @@ const bufferOf = (cluster: Cluster): RequestBuffer => ({
   bytes: ownBufferBytes(cluster),
 });
 
-/** The clusters that get a route's requests, each with the large buffers of the filters on the way. */
+/** The clusters that get a route's requests, each with the large buffers of the filters that they pass. */
 function forwardsOf(route: Route): readonly { readonly cluster: string; readonly buffers: readonly RequestBuffer[] }[] {
   if (route.action.kind !== "forward") return [];
   const { backends, mirrors } = route.action;

@@ -10,21 +10,21 @@ export { createGateways, createOwnGateways, createUnclaimedGateways, createWaiti
 export { createHttp3, type Http3View, withHttp3 } from "./http3.ts";
 export { createListeners, listenerKeyOf } from "./listeners.ts";
 export { cgroupObstacle } from "./cgroup.ts";
-export { createClientSettings, keptSlashes } from "./client-settings.ts";
+export { createClientSettings, createSharesOfGateways, keptSlashes } from "./client-settings.ts";
 export { createParameters, type GatewayParameters } from "./parameters.ts";
-export { createBackendSecretUses, createClusterUses, createListenerNeeds, createProxies } from "./proxies.ts";
+export { createBackendSecretUses, createClusterUses, createListenerNeeds, translateProxies } from "./proxies.ts";
 export {
+  type BackendDenial,
   type BackendLimits,
   backendLimitsOf,
   backendsWithin,
   createBackendLimits,
+  deniedBackends,
   deniedNames,
   isDeniedCluster,
-  type Denial,
-  deniedBackends,
   rulesWithin,
 } from "./backend-limits.ts";
-export { createClaims } from "./claims.ts";
+export { createListenerClaims } from "./claims.ts";
 export { createPorts, createPortsWithHttp3 } from "./listener-ports.ts";
 export { createListenerGroups, createListenerSets } from "./listener-sets.ts";
 export { createOverlaps, type OverlapsOf } from "./overlaps.ts";
@@ -39,7 +39,6 @@ export { indexDefaultGateways } from "./default-gateways.ts";
 export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
 export { createGuardedRoutes } from "./guarded-routes.ts";
-export { createInFlight, createInFlightSettings, type InFlight } from "./in-flight.ts";
+export { createInFlightLimits, createInFlightSettings, type InFlightLimits } from "./in-flight.ts";
 export { compareCandidates } from "./connection-chains.ts";
-export { createSharesOfGateways } from "./owner-lists.ts";
 export { lostProtections } from "./overrides.ts";

@@ -1,11 +1,17 @@
 import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { backendKeyOf, type BackendReader, type BackendView, createBackends, presenting } from "../backends/index.ts";
+import {
+  backendKeyOf,
+  type BackendReader,
+  type BackendView,
+  createBackends,
+  withClientCertificate,
+} from "../backends/index.ts";
 import { createFilterServers } from "../filters/index.ts";
-import { backendsCalledBy, serversAskedBy } from "../routes/index.ts";
+import { backendsCalledBy, serversCalledBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
-import { filtersOf } from "./listener-filters.ts";
+import { statedFiltersOf } from "./listener-filters.ts";
 
 export type ListenerBackends = {
   /** The backends of listener filters, by `formatBackendKey`. */
@@ -40,7 +46,7 @@ export function createListenerBackends(
 
 const keysIn = (listeners: readonly (Listener | ListenerEntry)[], namespace = ""): readonly string[] =>
   listeners
-    .flatMap(filtersOf)
+    .flatMap(statedFiltersOf)
     .flatMap(backendsCalledBy)
     .flatMap(({ ref, transport }) => backendKeyOf(ref, namespace, transport) ?? []);
 
@@ -60,10 +66,10 @@ export function createListenerClusters(
     compute: (parent) => {
       const group = listenerGroups.get(parent);
       const certificate = group && clientCertificates.get(group.gateway);
-      return group && clustersAsked(group).map((name) => presenting(name, certificate));
+      return group && clustersAsked(group).map((name) => withClientCertificate(name, certificate));
     },
   });
 }
 
 const clustersAsked = ({ listeners }: ListenerGroup): readonly string[] =>
-  listeners.flatMap(({ filters = [] }) => serversAskedBy(filters));
+  listeners.flatMap(({ filters = [] }) => serversCalledBy(filters));

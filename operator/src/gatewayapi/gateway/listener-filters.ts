@@ -16,8 +16,8 @@ import { objectKey } from "../../core/store/index.ts";
 import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
-import { joinProblems, partsOf, type Problem, unusableFilter } from "../problem.ts";
-import { type ClassFilters, countedFor, disallowance, guardConnections } from "../filters/index.ts";
+import { flattenProblem, joinProblems, type Problem, unusableFilter } from "../problem.ts";
+import { type ClassFilters, guardConnections, whyNotAllowed, withCounterOf } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
 import { lacksClaims, limitsLast, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
@@ -68,7 +68,7 @@ const invalidFilterRef = "InvalidListenerFilterRef";
 const invalidOrder = "InvalidListenerFilterOrder";
 
 /** The Gateway or ListenerSet that has a listener. */
-export type Owner = {
+export type ParentOfListener = {
   readonly kind: ListenerParentKind;
   readonly namespace: string;
   /** Key of the Gateway that serves the listener. */
@@ -77,13 +77,13 @@ export type Owner = {
   readonly set?: string;
 };
 
-export const filtersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
+export const statedFiltersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
   filters?.requests ?? [];
 
 /** Resolves, validates and orders the filters of a listener. */
 export function checkListenerFilters(
   listener: Pick<Listener | ListenerEntry, "filters" | "hostname"> & Partial<Pick<Listener, "name" | "protocol">>,
-  owner: Owner,
+  owner: ParentOfListener,
   grants: Grants,
   { filters, classFilters, listenerBackends, attachedFilters }: FilterTables,
 ): CheckedFilters {
@@ -91,7 +91,7 @@ export function checkListenerFilters(
   const parent = parentKey(owner.kind, owner.set ?? owner.gateway);
   const lists = attachedFilters?.(owner.gateway, parent, name) ?? [];
   if (!isHttp(protocol)) return checkConnectionGuards(lists.flat(), owner, filters);
-  const stated = filtersOf(listener);
+  const stated = statedFiltersOf(listener);
   if (stated.length === 0 && lists.every((list) => list.length === 0)) return none;
   const references = createReferences(owner.namespace, { grants, filters, backends: listenerBackends }, owner.kind);
   const context = { references, allowed: () => classFilters.get(owner.gateway), hostname };
@@ -102,7 +102,7 @@ export function checkListenerFilters(
       .find(({ key }) => extensionRef?.kind === "HTTPFilter" && key === objectKey(owner.namespace, extensionRef.name));
   const [inherited = [], targeting = []] = attached.map((list) => list.flatMap(runningFor));
   const entries: WrittenFilter[] = [];
-  const listed = stated.flatMap((filter, index): readonly Checked[] => {
+  const listed = stated.flatMap((filter, index): readonly CheckedFilter[] => {
     const field = `filters.requests[${index}]`;
     const own = checkFilter(filter, field, context);
     if (own.kind !== "filter") return [own];
@@ -135,10 +135,10 @@ export function checkListenerFilters(
 }
 
 const refusing = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
-  { ...refuseAll, causes: problems.flatMap((problem) => (problem ? partsOf(problem) : [])) },
+  { ...refuseAll, causes: problems.flatMap((problem) => (problem ? flattenProblem(problem) : [])) },
 ];
 
-const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: Owner): boolean =>
+const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: ParentOfListener): boolean =>
   attached.some(({ isGuard, target }) => isGuard && target !== parentKey("Gateway", gateway));
 
 /**
@@ -147,7 +147,7 @@ const hasOwnGuard = (attached: readonly AttachedFilter[], { gateway }: Owner): b
  */
 function checkConnectionGuards(
   all: readonly AttachedFilter[],
-  owner: Owner,
+  owner: ParentOfListener,
   filters: Table<FilterView>,
 ): CheckedFilters {
   const attached = all.filter(({ role, namesListener }) => role === "list" || (role === "guard" && namesListener));
@@ -195,22 +195,26 @@ export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters)
 
 const none: CheckedFilters = { requests: [] };
 
-type Checked =
+type CheckedFilter =
   | { readonly kind: "filter"; readonly filter: RequestFilter }
   | { readonly kind: "refused" | "unresolved"; readonly problem: Problem };
 
-type Context = {
+type FilterCheckContext = {
   readonly hostname: string;
   readonly references: References;
   readonly allowed: () => ClassFilters | undefined;
 };
 
-const refused = (field: string, problem: string | Problem, reason: string = invalidFilter): Checked => ({
+const refused = (field: string, problem: string | Problem, reason: string = invalidFilter): CheckedFilter => ({
   kind: "refused",
   problem: typeof problem === "string" ? { reason, field, message: problem } : { ...problem, reason, field },
 });
 
-function checkFilter({ type, externalAuth, extensionRef }: ListenerFilter, at: string, context: Context): Checked {
+function checkFilter(
+  { type, externalAuth, extensionRef }: ListenerFilter,
+  at: string,
+  context: FilterCheckContext,
+): CheckedFilter {
   if (type === ListenerFilterExternalAuth && externalAuth !== undefined && extensionRef === undefined)
     return checkExternalAuth(externalAuth, `${at}.externalAuth`, context.references);
   if (type === ListenerFilterExtensionRef && extensionRef !== undefined && externalAuth === undefined)
@@ -220,7 +224,7 @@ function checkFilter({ type, externalAuth, extensionRef }: ListenerFilter, at: s
     : refused(`${at}.type`, `${JSON.stringify(type)} is not supported`, ListenerReasonUnsupportedValue);
 }
 
-function checkExtension(ref: LocalObjectReference, at: string, context: Context): Checked {
+function checkExtension(ref: LocalObjectReference, at: string, context: FilterCheckContext): CheckedFilter {
   const target = context.references.filter(ref);
   if (target.kind === "unresolved") return unfollowed(target, at);
   const filter = usable(target, `listener ${context.hostname}`, context);
@@ -231,7 +235,7 @@ function checkExtension(ref: LocalObjectReference, at: string, context: Context)
  * The filter as a listener runs it, or why it cannot. `counter` identifies the requests that share a rate limit
  * counter.
  */
-function usable(target: FoundFilter, counter: string, { allowed }: Context): RequestFilter | Problem {
+function usable(target: FoundFilter, counter: string, { allowed }: FilterCheckContext): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
   if (traitsOf(target.extension).rewritesPath)
@@ -239,13 +243,13 @@ function usable(target: FoundFilter, counter: string, { allowed }: Context): Req
       reason: invalidFilter,
       message: "a filter that may change the path is supported on rules, not on listeners",
     };
-  const problem = target.need && disallowance(target.need, allowed());
-  return problem ?? countedFor(counter, target.extension);
+  const problem = target.need && whyNotAllowed(target.need, allowed());
+  return problem ?? withCounterOf(counter, target.extension);
 }
 
 type CheckedAttached = AttachedFilter & { readonly filter?: RequestFilter; readonly problem?: Problem };
 
-function checkAttached(attached: AttachedFilter, context: Context): CheckedAttached {
+function checkAttached(attached: AttachedFilter, context: FilterCheckContext): CheckedAttached {
   const target = context.references.attached(attached.key);
   if (target.kind === "unresolved") {
     const { kind: _, ...problem } = target;
@@ -270,7 +274,7 @@ const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] 
  * Reports a reference that cannot be followed. A filter that exists but is invalid makes the listener not `Accepted`;
  * any other cause counts against `ResolvedRefs`.
  */
-function unfollowed({ reason, subject, message }: Unresolved, at: string): Checked {
+function unfollowed({ reason, subject, message }: Unresolved, at: string): CheckedFilter {
   const problem = { reason, ...(subject && { subject }), message };
   if (reason === "InvalidFilter") return refused(at, problem);
   const isForbidden = reason === ListenerReasonRefNotPermitted;
@@ -280,7 +284,7 @@ function unfollowed({ reason, subject, message }: Unresolved, at: string): Check
   };
 }
 
-function checkExternalAuth(auth: HTTPExternalAuthFilter, at: string, references: References): Checked {
+function checkExternalAuth(auth: HTTPExternalAuthFilter, at: string, references: References): CheckedFilter {
   const filter = translateExternalAuth(auth, references, "listenerAuthorization");
   if (filter.kind === "filter") return filter;
   if (filter.kind === "unresolved") return unfollowed(filter, `${at}.backendRef`);

@@ -7,7 +7,7 @@ import type { ListenerGroup } from "../views.ts";
 import type { CheckedListener } from "./listener.ts";
 
 /** The ports of the listeners that are valid and not in conflict, whether or not these ports can be bound. */
-export function portsOf(
+export function listenerPortsOf(
   listeners: readonly CheckedListener[],
   conflicts: ReadonlyMap<string, Problem>,
 ): readonly ProxyPort[] {
@@ -61,13 +61,13 @@ function parsePort(key: string): ProxyPort {
   return { port: Number(port), protocol: protocol === "UDP" ? "UDP" : "TCP" };
 }
 
-export function portProblem(port: number, placement: Placement | undefined): Problem | undefined {
-  const words =
+export function unavailablePortProblem(port: number, placement: Placement | undefined): Problem | undefined {
+  const message =
     placement?.unavailablePorts?.get(port) ??
     (placement?.onlyPorts?.includes(port) === false
       ? "Envoys in the host network can use a new port only after all of them have been replaced"
       : undefined);
-  return words === undefined
+  return message === undefined
     ? undefined
-    : { reason: ListenerReasonPortUnavailable, message: `port ${port} cannot be bound: ${words}` };
+    : { reason: ListenerReasonPortUnavailable, message: `port ${port} cannot be bound: ${message}` };
 }

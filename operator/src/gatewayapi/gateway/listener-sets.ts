@@ -8,22 +8,22 @@ import {
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { HostShares } from "../attach/index.ts";
-import { isFalse } from "../conditions.ts";
+import { falseCondition } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import type { DesiredCondition, GatewayView, ListenerGroup, ListenerSetView } from "../views.ts";
-import type { Admission } from "./admissions.ts";
+import type { ListenerSetAdmission } from "./admissions.ts";
 import type { ConflictsOf } from "./claims.ts";
-import { acceptedCondition, doubledName } from "./gateways.ts";
-import { portsOf } from "./listener-ports.ts";
+import { acceptedCondition, duplicateListenerName } from "./gateways.ts";
+import { listenerPortsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
 import { isServing, viewListener } from "./listener-view.ts";
 import { createPassedHosts } from "./passed-hosts.ts";
 import type { StatedListeners } from "./stated-listeners.ts";
 
 export type ListenerSetSources = {
-  readonly admissions: Table<Admission>;
+  readonly admissions: Table<ListenerSetAdmission>;
   readonly stated: Table<StatedListeners>;
   readonly conflictsOf: ConflictsOf;
   readonly hasGuardedRoute?: HasGuardedRoute;
@@ -33,7 +33,7 @@ export type ListenerSetSources = {
 /** The ListenerSets whose parent is a Gateway of ours, whether it admits them or not, by ListenerSet key. */
 export function createListenerSets(
   graph: Graph,
-  { store, placements }: Inputs,
+  { store, placements }: TranslationInputs,
   { admissions, stated, conflictsOf, gateways, hasGuardedRoute }: ListenerSetSources,
 ): Table<ListenerSetView> {
   const { ListenerSet } = store.objects;
@@ -44,12 +44,18 @@ export function createListenerSets(
       gateway.served ? undefined : gateway.conditions.find(({ type }) => type === GatewayConditionAccepted),
   });
 
-  function view(key: string, set: ListenerSet, { gateway, refusal }: Admission): ListenerSetView {
+  function view(key: string, set: ListenerSet, { gateway, refusal }: ListenerSetAdmission): ListenerSetView {
     const { namespace = "", generation = 0 } = set.metadata;
-    const place = { gateway, namespace, generation };
+    const common = { gateway, namespace, generation };
     if (refusal !== undefined) {
       const closed = `ListenerSet ${key} is not attached: ${refusal.message}`;
-      return { ...place, listeners: [], ports: [], accepted: isFalse(ListenerSetConditionAccepted, refusal), closed };
+      return {
+        ...common,
+        listeners: [],
+        ports: [],
+        accepted: falseCondition(ListenerSetConditionAccepted, refusal),
+        closed,
+      };
     }
     const parent = parentKey("ListenerSet", key);
     const checked = stated.get(parent)?.listeners ?? [];
@@ -65,9 +71,9 @@ export function createListenerSets(
         hasGuardedRoute: () => hasGuardedRoute?.(parent, listener, gateway),
       }),
     );
-    const ports = problem === undefined ? portsOf(checked, conflicts) : [];
+    const ports = problem === undefined ? listenerPortsOf(checked, conflicts) : [];
     // A set without a listener that can be served is not accepted, whatever the reason.
-    return { ...place, listeners, ports, accepted: acceptedCondition(problem, listeners, isServing) };
+    return { ...common, listeners, ports, accepted: acceptedCondition(problem, listeners, isServing) };
   }
 
   return graph.map("listenerSets", {
@@ -87,8 +93,8 @@ function problemOf({ spec }: ListenerSet, gateway: string, refused: DesiredCondi
       message: `Gateway ${gateway} is not accepted: ${refused.message}`,
       parts: [],
     };
-  const doubled = doubledName(spec.listeners);
-  return doubled === undefined ? undefined : { reason: ListenerSetReasonInvalid, message: doubled };
+  const duplicate = duplicateListenerName(spec.listeners);
+  return duplicate === undefined ? undefined : { reason: ListenerSetReasonInvalid, message: duplicate };
 }
 
 /** The listeners of Gateways and ListenerSets, by `parentKey`. */

@@ -12,15 +12,15 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { type ConfigurationKey, type DownstreamTls, routeTableKey } from "../../core/ir/index.ts";
 import { anyHost } from "../attach/index.ts";
-import { isTrue, repeats, verdict } from "../conditions.ts";
+import { conditionFor, summaryCondition, trueCondition } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { Placement } from "../inputs.ts";
 import type { DesiredCondition, ListenerView } from "../views.ts";
 import type { CheckedListener } from "./listener.ts";
-import { portProblem } from "./listener-ports.ts";
+import { unavailablePortProblem } from "./listener-ports.ts";
 
 /** The inputs from other listeners and the rest of the Gateway. */
-export type Surroundings = {
+export type ListenerContext = {
   readonly proxy: ConfigurationKey;
   readonly id: string;
   readonly conflict: Problem | undefined;
@@ -30,21 +30,21 @@ export type Surroundings = {
   readonly hasGuardedRoute?: () => boolean | undefined;
 };
 
-export function viewListener(checked: CheckedListener, around: Surroundings): ListenerView {
+export function viewListener(checked: CheckedListener, context: ListenerContext): ListenerView {
   const { name, port, protocol, hostname, certificates, clients, filters, supportedKinds, allowedNamespaces } = checked;
-  const unserved = checked.refusal ?? around.conflict ?? portProblem(port, around.placement);
+  const unserved = checked.refusal ?? context.conflict ?? unavailablePortProblem(port, context.placement);
   const refusal = unserved ?? filters.refusal;
-  const routeTable = routeTableOf(around, checked);
-  const programmable = around.serves && unserved === undefined && checked.serves;
+  const routeTable = routeTableOf(context, checked);
+  const programmable = context.serves && unserved === undefined && checked.serves;
   return {
     name,
-    id: around.id,
+    id: context.id,
     port,
     protocol,
     ...(hostname !== anyHost && { hostname }),
     accepted: refusal === undefined,
     programmable,
-    ...(!programmable && closesHost(checked, around) && { closesHost: true }),
+    ...(!programmable && closesHost(checked, context) && { closesHost: true }),
     ...(filters.blocked && { blocked: true }),
     ...(filters.requests.length > 0 && { filters: filters.requests }),
     ...(filters.attached && { attached: filters.attached }),
@@ -57,7 +57,7 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
     supportedKinds,
     allowedNamespaces,
     ...(routeTable !== undefined && { routeTable }),
-    conditions: conditionsOf(checked, around, refusal),
+    conditions: conditionsOf(checked, context, refusal),
   };
 }
 
@@ -68,7 +68,7 @@ export function viewListener(checked: CheckedListener, around: Surroundings): Li
  */
 const closesHost = (
   { isGuarded, claims, hostname }: CheckedListener,
-  { serves, conflict, hasGuardedRoute }: Surroundings,
+  { serves, conflict, hasGuardedRoute }: ListenerContext,
 ): boolean =>
   claims &&
   serves &&
@@ -82,22 +82,22 @@ export const isServing = ({ programmable, blocked }: ListenerView): boolean => p
 /** Listeners of these protocols each have their own route table, selected by SNI or port. */
 const ownTable: ReadonlySet<string> = new Set([HTTPSProtocolType, TLSProtocolType, TCPProtocolType, UDPProtocolType]);
 
-function routeTableOf({ proxy, id }: Surroundings, { port, protocol }: CheckedListener): string | undefined {
+function routeTableOf({ proxy, id }: ListenerContext, { port, protocol }: CheckedListener): string | undefined {
   if (protocol === HTTPProtocolType) return routeTableKey(proxy, port);
   return ownTable.has(protocol) ? routeTableKey(proxy, port, id) : undefined;
 }
 
 function conditionsOf(
   { unresolved, warnings, filters }: CheckedListener,
-  { conflict }: Surroundings,
+  { conflict }: ListenerContext,
   refusal: Problem | undefined,
 ): readonly DesiredCondition[] {
   return [
-    verdict(ListenerConditionAccepted, refusal, filters.swaps),
+    conditionFor(ListenerConditionAccepted, refusal, filters.swaps),
     conflict === undefined
-      ? repeats(ListenerConditionConflicted, ListenerReasonNoConflicts, "")
-      : isTrue(ListenerConditionConflicted, conflict.reason, conflict.message),
-    verdict(ListenerConditionResolvedRefs, unresolved, warnings),
+      ? summaryCondition(ListenerConditionConflicted, ListenerReasonNoConflicts, "")
+      : trueCondition(ListenerConditionConflicted, conflict.reason, conflict.message),
+    conditionFor(ListenerConditionResolvedRefs, unresolved, warnings),
   ];
 }
 

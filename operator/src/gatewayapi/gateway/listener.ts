@@ -24,7 +24,7 @@ import {
   normalizeHostname,
 } from "../attach/index.ts";
 import { describeProblems, type Problem, warningOf } from "../problem.ts";
-import { formatKind, listed } from "../messages.ts";
+import { formatKind, formatList } from "../messages.ts";
 import type { Grants } from "../refs/index.ts";
 import type { Authorities } from "../trust/index.ts";
 import type { ListenerView } from "../views.ts";
@@ -36,9 +36,9 @@ import {
   blockedBy,
   type CheckedFilters,
   checkListenerFilters,
-  filtersOf,
   type FilterTables,
-  type Owner,
+  type ParentOfListener,
+  statedFiltersOf,
 } from "./listener-filters.ts";
 import { type ListenerTls, resolveListenerTls } from "./listener-tls.ts";
 import { foreignOptions } from "./tls-options.ts";
@@ -76,7 +76,7 @@ export type CheckedListener = {
 };
 
 /** The owner of a listener, and the Gateway's settings for all its listeners. */
-export type ListenerOwner = Owner & {
+export type ListenerOwner = ParentOfListener & {
   readonly gatewayTls: GatewayTlsView | undefined;
   readonly shares?: HostShares | undefined;
   /** Envoy's error for the listener of this name, if its filter chain was rejected. */
@@ -137,7 +137,7 @@ const changeable =
   "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders";
 
 const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Problem[] =>
-  filtersOf(listener).flatMap(({ externalAuth }, index) =>
+  statedFiltersOf(listener).flatMap(({ externalAuth }, index) =>
     externalAuth?.protocol === "GRPC" && (listener.allowedRoutes?.namespaces?.from ?? "Same") !== "Same"
       ? warningOf("unprotected-header", changeable, `filters.requests[${index}].externalAuth.protocol`)
       : [],
@@ -160,7 +160,7 @@ const isGuarded = (
   { clients, invalid }: ListenerTls,
   owner: ListenerOwner,
 ): boolean =>
-  filtersOf(listener).length > 0 || invalid !== undefined || clients !== frontendOf(listener, owner)?.clients;
+  statedFiltersOf(listener).length > 0 || invalid !== undefined || clients !== frontendOf(listener, owner)?.clients;
 
 /**
  * The TLS problem that keeps a listener from being served. Invalid `tls.options` do not count for HTTPS: that listener
@@ -193,7 +193,7 @@ function listenerProblem(listener: Listener | ListenerEntry, owner: ListenerOwne
   const mode = tls?.mode ?? TLSModeTerminate;
   if (mode !== TLSModeTerminate && !(mode === TLSModePassthrough && protocol === TLSProtocolType))
     return unsupported(`tls.mode ${mode} is not supported for protocol ${protocol}`);
-  if (filtersOf(listener).length > 0 && !isHttp(protocol))
+  if (statedFiltersOf(listener).length > 0 && !isHttp(protocol))
     return unsupported(`filters are not supported for protocol ${protocol}`);
   return hostnameProblem(listener, owner);
 }
@@ -230,9 +230,9 @@ const endsTls = (listener: Pick<Listener, "protocol" | "tls">): boolean =>
 const frontendOf = (listener: Listener | ListenerEntry, { gatewayTls }: ListenerOwner): FrontendView | undefined =>
   gatewayTls && endsTls(listener) ? frontendAt(gatewayTls.frontend, listener.port) : undefined;
 
-type Kinds = { readonly supported: readonly GroupKind[]; readonly problem?: Problem };
+type SupportedKinds = { readonly supported: readonly GroupKind[]; readonly problem?: Problem };
 
-function kindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): Kinds {
+function kindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): SupportedKinds {
   const possible = kindsOfProtocol(protocol);
   const stated = (allowedRoutes?.kinds ?? []).map(({ group = GroupName, kind }): GroupKind => ({ group, kind }));
   if (stated.length === 0) return { supported: possible };
@@ -242,6 +242,6 @@ function kindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): Kinds {
   const invalid = stated.filter((kind) => !among(possible, kind));
   if (invalid.length === 0) return { supported };
   const names = invalid.map(({ group, kind }) => formatKind({ group: group === GroupName ? "" : group, kind }));
-  const message = `unsupported route kinds for protocol ${protocol}: ${listed(names)}`;
+  const message = `unsupported route kinds for protocol ${protocol}: ${formatList(names)}`;
   return { supported, problem: { reason: ListenerReasonInvalidRouteKinds, field: "allowedRoutes.kinds", message } };
 }

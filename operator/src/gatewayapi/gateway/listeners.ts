@@ -12,7 +12,7 @@ import {
   withTelemetry,
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { type HostBorders, isHttp } from "../attach/index.ts";
 import { chainSuspect } from "../rejections.ts";
 import type { RequiredGuards } from "../routes/index.ts";
@@ -48,7 +48,7 @@ const alpnProtocols = ["h2", "http/1.1"];
  * Builds an Envoy listener for each port that a Gateway serves, once the Gateway has a placement. Keyed by
  * `listenerKey`.
  */
-export function createListeners(graph: Graph, inputs: Inputs, sources: ListenerSources): Table<Listener> {
+export function createListeners(graph: Graph, inputs: TranslationInputs, sources: ListenerSources): Table<Listener> {
   const { gateways, listenerGroups, clientSettings } = sources;
   const connections = createConnectionChains(graph, sources);
   const byPort = graph.index("listenerPorts", listenerGroups, ({ proxy, listeners }) =>

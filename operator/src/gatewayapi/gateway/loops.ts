@@ -2,14 +2,14 @@
 // cost. Such a backend is not a mistake in itself: a rule may rewrite the host, and pass the Gateway a second time.
 import { type Cluster, type Ir, keyOfOrigin, membersOf, type Proxy } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 
 export type LoopSources = Pick<Ir, "clusters" | "endpoints" | "listeners"> & {
   readonly proxies: Table<Pick<Proxy, "ports">>;
 };
 
 export function createLoopFinder(
-  { store, placements }: Inputs,
+  { store, placements }: TranslationInputs,
   { proxies, clusters, endpoints, listeners }: LoopSources,
 ) {
   /** Where a cluster leads, unless that is to the pods of an application. */

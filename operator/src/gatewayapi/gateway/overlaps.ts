@@ -29,11 +29,11 @@ export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts
     let others = 0;
     for (const host of [...widerHostnames(hostname), ...served.within(gateway, port, hostname)])
       for (const at of served.at(gateway, port, host))
-        for (const rival of groups.get(at)?.listeners ?? []) {
-          if (!serves(rival, port, host)) continue;
+        for (const overlapping of groups.get(at)?.listeners ?? []) {
+          if (!serves(overlapping, port, host)) continue;
           // The owner of a ListenerSet may learn the names of the Gateway's listeners, but not those of other sets.
-          if (at === parent) own.push(rival.name);
-          else if (parseParentKey(at).kind === "Gateway") own.push(`${rival.name} of the Gateway`);
+          if (at === parent) own.push(overlapping.name);
+          else if (parseParentKey(at).kind === "Gateway") own.push(`${overlapping.name} of the Gateway`);
           else others++;
         }
     const names = own.toSorted();

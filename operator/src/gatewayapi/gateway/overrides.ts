@@ -2,7 +2,7 @@
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { switchedOff } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";
-import { completed } from "../merge-settings.ts";
+import { completeFromClass } from "../merge-settings.ts";
 import { type Problem, warningOf } from "../problem.ts";
 
 /** The settings that may protect something. Annotations and labels do so through load balancers and network policies. */
@@ -47,7 +47,7 @@ export function lostProtections(before: MeshConfigSpec = {}, after: MeshConfigSp
 }
 
 function replacedProtections(own: MeshConfigSpec, ofClass: MeshConfigSpec): readonly string[] {
-  const merged = completed(own, ofClass);
+  const merged = completeFromClass(own, ofClass);
   const isInternal = own.proxy?.service?.type === "ClusterIP";
   const lost = removedFields(merged, own).filter((path) => {
     const name = path.join(".");

@@ -6,20 +6,19 @@ import type {
   RouteDefaults,
 } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
-import type { ProxyDeployment } from "../../core/ir/index.ts";
+import { concurrencyOf, defaultTargetCPUPercent, type ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
-import { keyOf, objectKey, storedKinds } from "../../core/store/index.ts";
-import { statedBy } from "../classes.ts";
-import type { Inputs } from "../inputs.ts";
-import { recallGateway } from "../memory.ts";
+import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
+import { statedConfigOf } from "../classes.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { lastGoodGateway } from "../last-known-good.ts";
 import { mergeSettings } from "../merge-settings.ts";
 import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
-import { formatKind, listed } from "../messages.ts";
-import { withGoodOwners } from "../owner-list.ts";
-import { describeProblem, type Problem, type Subject } from "../problem.ts";
+import { formatKind, formatList } from "../messages.ts";
+import { withLastValidOwners } from "../owner-list.ts";
+import { type CauseSubject, describeProblem, type Problem, warningOf } from "../problem.ts";
 import type { ClassView } from "../views.ts";
-import { unreachableTarget } from "./autoscaling.ts";
-import { ungrantedFields } from "./host-access.ts";
+import { fieldsNeedingHostAccess } from "./host-access.ts";
 import { droppedProtections } from "./overrides.ts";
 
 /** The resolved `spec.infrastructure.parametersRef` of a Gateway. */
@@ -33,7 +32,7 @@ export type GatewayParameters =
       readonly requireGuards?: boolean | undefined;
       /** The MeshConfig, with only the telemetry that a Gateway may choose. */
       readonly telemetry?: MeshConfig;
-      readonly surplus?: Surplus;
+      readonly surplus?: ClassOnlyFields;
       readonly warnings?: readonly Problem[];
       /** The MeshConfig, with what it inherits from that of the class. */
       readonly config?: MeshConfig;
@@ -47,12 +46,12 @@ export type GatewayParameters =
   | { readonly kind: "invalid"; readonly problem: Problem };
 
 /** The fields of a MeshConfig that only a class can use. */
-type Surplus = { readonly key: string; readonly fields: readonly string[] };
+type ClassOnlyFields = { readonly key: string; readonly fields: readonly string[] };
 
 /** The parameters of each Gateway that names some, by Gateway key. */
 export function createParameters(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   own: Table<Gateway>,
   classes: Table<ClassView>,
 ): Table<GatewayParameters> {
@@ -62,11 +61,11 @@ export function createParameters(
     compute: (gateway): GatewayParameters | undefined => {
       const usable = (key: string) => {
         const config = MeshConfig.get(key);
-        return config && withGoodOwners(config, () => recallGateway(inputs, gateway)?.config);
+        return config && withLastValidOwners(config, () => lastGoodGateway(inputs, gateway)?.config);
       };
       const stated = resolveParameters(gateway, inputs.settings.rootNamespace, usable, classes);
       if (stated?.kind !== "invalid") return stated;
-      const { config, stated: last = config?.spec } = recallGateway(inputs, gateway) ?? {};
+      const { config, stated: last = config?.spec } = lastGoodGateway(inputs, gateway) ?? {};
       if (config === undefined) return stated;
       // The Gateway inherits from its class's current settings, unless the two contradict each other.
       const { spec, contradiction } = mergedWith(classes.get(gateway.spec.gatewayClassName), last);
@@ -75,7 +74,7 @@ export function createParameters(
   });
 }
 
-const invalid = (message: string, subject?: Subject): GatewayParameters => ({
+const invalid = (message: string, subject?: CauseSubject): GatewayParameters => ({
   kind: "invalid",
   problem: {
     reason: GatewayReasonInvalidParameters,
@@ -107,26 +106,26 @@ function resolveParameters(
 }
 
 const mergedWith = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
-  mergeSettings({ defaults: view?.defaults, ofClass: statedBy(view)?.spec, ofGateway });
+  mergeSettings({ defaults: view?.defaults, ofClass: statedConfigOf(view)?.spec, ofGateway });
 
 /** The parameters that a valid MeshConfig gives a Gateway of this class. */
 function overriding(stated: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
   const { metadata, spec: own = {} } = stated;
-  const key = keyOf(stated);
+  const key = storeKeyOf(stated);
   const ofClass = view?.mesh;
   const { spec, contradiction } = mergedWith(view, own);
   if (contradiction !== undefined)
     return invalid(`MeshConfig ${key}: with the settings of GatewayClass ${className}, ${contradiction}; set both`);
   const parameters = parametersOf({ ...stated, spec }, own);
   const merged = mergeDeployments(deploymentOf(ofClass), parameters.deployment);
-  const ungranted = ungrantedFields(merged, metadata.namespace ?? "", ofClass);
+  const ungranted = fieldsNeedingHostAccess(merged, metadata.namespace ?? "", ofClass);
   const cause =
     (merged.network ?? "Pod") === "Pod"
       ? "the volumes, containers, patches or serviceAccount of the class"
       : `the network ${merged.network}`;
   if (ungranted.length > 0)
     return invalid(
-      `MeshConfig ${key}: with ${cause}, ${listed(ungranted)} can only be set if the MeshConfig of GatewayClass ${className} has ${metadata.namespace} in spec.hostAccess.namespaces`,
+      `MeshConfig ${key}: with ${cause}, ${formatList(ungranted)} can only be set if the MeshConfig of GatewayClass ${className} has ${metadata.namespace} in spec.hostAccess.namespaces`,
       { kind: "MeshConfig", key, trouble: "invalid" },
     );
   const fields = classFieldsOf(stated);
@@ -161,7 +160,7 @@ export function parameterWarnings(
   const own = parameters?.kind === "valid" ? parameters.deployment : undefined;
   const warnings = [
     ...(ignoredParameters(parameters, view) ?? []),
-    ...unreachableTarget(mergeDeployments(deploymentOf(view.mesh), own)),
+    ...unreachableCpuTarget(mergeDeployments(deploymentOf(view.mesh), own)),
   ];
   return warnings.length > 0 ? warnings : undefined;
 }
@@ -177,8 +176,8 @@ function ignoredParameters(
   const { surplus, requireGuards, warnings } = parameters?.kind === "valid" ? parameters : {};
   const messages = [
     surplus !== undefined &&
-      (mesh === undefined || keyOf(mesh) !== surplus.key) &&
-      `ignores ${listed(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set these fields`,
+      (mesh === undefined || storeKeyOf(mesh) !== surplus.key) &&
+      `ignores ${formatList(surplus.fields)} of MeshConfig ${surplus.key}: only a GatewayClass can set these fields`,
     requireGuards === false &&
       mesh?.spec?.requireGuards === true &&
       "ignores spec.requireGuards of its MeshConfig: the GatewayClass requires guards, and a Gateway cannot turn that off",
@@ -215,3 +214,31 @@ export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
 /** Converts quantities to text, since they may be written as numbers: `cpu: 2`. */
 const quantities = (amounts: Readonly<Record<string, string | number>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
+
+/** Kubernetes does not scale while a metric is within a tenth of its target. */
+const tolerance = 1.1;
+
+const formatCores = (cores: number): string => `${Number(cores.toFixed(2))} ${cores === 1 ? "core" : "cores"}`;
+
+/** Warns if Envoy cannot use the CPU at which its autoscaler would add a pod. */
+export function unreachableCpuTarget(deployment: ProxyDeployment): readonly Problem[] {
+  const { kind, autoscaling, resources, patches = [] } = deployment;
+  if (autoscaling === undefined || kind === "DaemonSet") return [];
+  // A patch may replace the metrics.
+  if (patches.some((patch) => patch.kind === "HorizontalPodAutoscaler")) return [];
+  const limit = parseQuantity(resources?.limits?.["cpu"] ?? "");
+  const request = parseQuantity(resources?.requests?.["cpu"] ?? "") ?? limit ?? 0;
+  const { targetCPUPercent = defaultTargetCPUPercent } = autoscaling;
+  const needed = (tolerance * request * targetCPUPercent) / 100;
+  const workers = concurrencyOf(deployment);
+  if (needed < Math.min(workers, limit ?? workers)) return [];
+  const [cause, remedy] =
+    limit !== undefined && limit <= needed
+      ? [`its CPU limit is ${formatCores(limit)}`, "raise the limit"]
+      : [
+          `its worker threads can use only ${formatCores(workers)}`,
+          `set spec.proxy.concurrency to ${Math.floor(needed) + 1}`,
+        ];
+  const message = `CPU load never adds a pod: the autoscaler waits until Envoy uses more than ${formatCores(needed)}, but ${cause}; in the MeshConfig, ${remedy}, or lower spec.proxy.autoscaling.targetCPUPercent`;
+  return [warningOf("autoscaling-target", message)];
+}

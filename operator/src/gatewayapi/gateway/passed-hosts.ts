@@ -8,7 +8,7 @@ import { anyHost, compareSpecificity, type HostShares, isHttp, isWildcard, wider
 import { parentKey } from "../listener-parents.ts";
 import type { GatewayView, ListenerSetView, ListenerView } from "../views.ts";
 
-type Placed = { readonly parent: string; readonly namespace: string; readonly listener: ListenerView };
+type ParentListener = { readonly parent: string; readonly namespace: string; readonly listener: ListenerView };
 
 const takesHosts = ({ programmable, closesHost, protocol }: ListenerView): boolean =>
   (programmable || closesHost === true) && protocol !== UDPProtocolType;
@@ -33,7 +33,7 @@ export function createPassedHosts(
     portsOf(({ hostname = anyHost }, set) => isWildcard(hostname) && set.namespace !== namespaceOf(set.gateway)),
   );
 
-  function listenersOn(gateway: string, port: number): readonly Placed[] {
+  function listenersOn(gateway: string, port: number): readonly ParentListener[] {
     const ofSets = [...(onPort.get(`${gateway} ${port}`) ?? [])].toSorted();
     return [
       { parent: parentKey("Gateway", gateway), view: gateways.get(gateway) },
@@ -45,7 +45,7 @@ export function createPassedHosts(
     );
   }
 
-  const copies = graph.join<readonly Placed[]>("passedHostsOfPort", {
+  const copies = graph.join<readonly ParentListener[]>("passedHostsOfPort", {
     keysOf: [withWildcards],
     compute: (key) => {
       const [gateway = "", port] = key.split(" ");
@@ -70,22 +70,30 @@ export function createPassedHosts(
 }
 
 /** `stated` has the listeners of a port by hostname. */
-function copiesAmong(stated: ReadonlyMap<string, Placed>, gateway: string, shares: HostShares): readonly Placed[] {
+function copiesAmong(
+  stated: ReadonlyMap<string, ParentListener>,
+  gateway: string,
+  shares: HostShares,
+): readonly ParentListener[] {
   /** The listener that gets each hostname, copies included. Undefined if the hostname is closed. */
-  const takers = new Map<string, Placed | undefined>(stated);
+  const listenerByHost = new Map<string, ParentListener | undefined>(stated);
   const widestFirst = shares.listedWithin(gateway, anyHost).toSorted((left, right) => compareSpecificity(right, left));
   return widestFirst.flatMap((host) => {
     const hostnames = [host, ...widerHostnames(host)];
     const covering = hostnames.flatMap((hostname) => stated.get(hostname) ?? []);
-    const mayUse = ({ namespace }: Placed) => shares.shareOf(gateway, namespace, host) === "all";
+    const mayUse = ({ namespace }: ParentListener) => shares.shareOf(gateway, namespace, host) === "all";
     const first = covering.find(mayUse);
     // Over HTTP, a listener that only closes its host leaves the requests to the filters of a wider one.
     const exposed = covering.some((each) => !mayUse(each)) && first?.listener.protocol === HTTPProtocolType;
-    const taker = exposed && !first.listener.programmable ? undefined : first;
-    const model = taker ?? covering.find(({ listener }) => listener.programmable) ?? covering[0];
-    if (model === undefined || taker === takers.get(hostnames.find((each) => takers.has(each)) ?? "")) return [];
-    takers.set(host, taker);
-    return { ...model, listener: withHostname(taker?.listener ?? closing(model.listener), host, gateway) };
+    const receiver = exposed && !first.listener.programmable ? undefined : first;
+    const template = receiver ?? covering.find(({ listener }) => listener.programmable) ?? covering[0];
+    if (
+      template === undefined ||
+      receiver === listenerByHost.get(hostnames.find((each) => listenerByHost.has(each)) ?? "")
+    )
+      return [];
+    listenerByHost.set(host, receiver);
+    return { ...template, listener: withHostname(receiver?.listener ?? closing(template.listener), host, gateway) };
   });
 }
 

@@ -15,7 +15,7 @@ import {
 } from "../../core/ir/index.ts";
 import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { namesDatabases } from "../databases.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";
@@ -36,9 +36,9 @@ export type ProxySources = {
   readonly ports: Table<readonly ProxyPort[]>;
 };
 
-export function createProxies(
+export function translateProxies(
   graph: Graph,
-  _inputs: Inputs,
+  _inputs: TranslationInputs,
   { own, classes, parameters, clientSettings, gateways, ports }: ProxySources,
 ): Table<Proxy> {
   return graph.map("proxies", {

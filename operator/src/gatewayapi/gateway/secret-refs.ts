@@ -12,5 +12,5 @@ export const keyOfRef = (ownNamespace: string, { namespace = ownNamespace, name 
   objectKey(namespace, name);
 
 /** The Secrets that references of a Gateway or ListenerSet name, permitted or not. */
-export const secretsOf = (ownNamespace: string, refs: readonly SecretObjectReference[]): readonly string[] =>
+export const secretKeysOf = (ownNamespace: string, refs: readonly SecretObjectReference[]): readonly string[] =>
   refs.filter(isSecret).map((ref) => keyOfRef(ownNamespace, ref));

@@ -2,12 +2,12 @@ import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { HostShares } from "../attach/index.ts";
 import { createdAt } from "../created-at.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
-import { envoysWords, listenerSuspect } from "../rejections.ts";
+import { describeRejection, listenerSuspect } from "../rejections.ts";
 import type { Authorities } from "../trust/index.ts";
-import type { Admission } from "./admissions.ts";
+import type { ListenerSetAdmission } from "./admissions.ts";
 import type { CertificateTables } from "./certificates.ts";
 import { type BackendLimits, backendsWithin } from "./backend-limits.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
@@ -30,7 +30,7 @@ export type StatedListeners = {
 
 export type StatedSources = {
   readonly own: Table<Gateway>;
-  readonly admissions: Table<Admission>;
+  readonly admissions: Table<ListenerSetAdmission>;
   readonly grants: Grants;
   readonly certificates: CertificateTables;
   readonly authorities: Authorities;
@@ -43,7 +43,7 @@ export type StatedSources = {
 /** The listeners of our Gateways, and of the ListenerSets that they admit. */
 export function createStatedListeners(
   graph: Graph,
-  { store, quarantine }: Inputs,
+  { store, quarantine }: TranslationInputs,
   {
     own,
     admissions,
@@ -78,7 +78,8 @@ export function createStatedListeners(
         gateway,
         gatewayTls: gatewayTls.get(gateway),
         shares,
-        rejectionOf: (listener: string) => envoysWords(quarantine, listenerSuspect(parent, listener), "the listener"),
+        rejectionOf: (listener: string) =>
+          describeRejection(quarantine, listenerSuspect(parent, listener), "the listener"),
       };
       const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
       const tables = { ...certificates, ...filterTables, authorities, listenerBackends };

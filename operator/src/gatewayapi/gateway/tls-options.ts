@@ -1,6 +1,6 @@
 import { type Listener, ListenerReasonUnsupportedValue } from "@gatewright/crd-types/gateway/v1";
 import { tlsCiphers, type TlsParameters, tlsVersions } from "../../core/ir/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { type AuthorityRef, bundleRefOf } from "../trust/index.ts";
 
@@ -110,5 +110,5 @@ export function foreignOptions({ tls }: Pick<Listener, "tls">): readonly Problem
   const names = Object.keys(tls?.options ?? {}).filter((name) => !name.startsWith(prefix));
   return names.length === 0
     ? []
-    : [{ reason: "no-effect", field: "tls.options", message: `ignored options: ${listed(names.toSorted())}` }];
+    : [{ reason: "no-effect", field: "tls.options", message: `ignored options: ${formatList(names.toSorted())}` }];
 }

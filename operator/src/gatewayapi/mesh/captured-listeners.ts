@@ -14,7 +14,7 @@ import {
 } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { keptSlashes } from "../gateway/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { AttachmentView, RulesView } from "../views.ts";
 import type { FilteredPorts } from "./mesh-routes.ts";
@@ -47,7 +47,7 @@ const passedOn: FilterChain = {
  */
 export function createCapturedListeners(
   graph: Graph,
-  { store }: Inputs,
+  { store }: TranslationInputs,
   { mesh, attachments, rules, routeObjects, filteredPorts, telemetry }: CaptureSources,
 ): Table<Listener> {
   const routesOf = graph.index("routesOfCapturedPorts", attachments, ({ parents }) =>
@@ -119,13 +119,16 @@ export const indexCapturedTables = (graph: Graph, attachments: Table<AttachmentV
 
 const isTcpRoute = (key: string): boolean => isForConnections(parseRouteKey(key).kind);
 
-type Filtered = { readonly filters?: readonly { readonly type: string }[]; readonly backendRefs?: readonly Filtered[] };
+type PartWithFilters = {
+  readonly filters?: readonly { readonly type: string }[];
+  readonly backendRefs?: readonly PartWithFilters[];
+};
 
 /** Whether a route lists filters that may reject requests, or is the target of such filters. */
 function canReject(route: RouteObject | undefined, view: RulesView | undefined): boolean {
   if (route?.kind !== "HTTPRoute" && route?.kind !== "GRPCRoute") return view?.tcp?.addressLists !== undefined;
   if (view?.targetedBy !== undefined) return true;
-  const rules: readonly Filtered[] = route.object.spec.rules ?? [];
+  const rules: readonly PartWithFilters[] = route.object.spec.rules ?? [];
   return [...rules, ...rules.flatMap(({ backendRefs = [] }) => backendRefs)].some(({ filters = [] }) =>
     filters.some(({ type }) => type === "ExtensionRef" || type === "ExternalAuth"),
   );

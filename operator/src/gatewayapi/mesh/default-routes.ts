@@ -1,7 +1,7 @@
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import type { Carried } from "../../core/ir/index.ts";
+import type { MtlsPayload } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { keyOf, type Store } from "../../core/store/index.ts";
+import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { targetedServices } from "../refs/index.ts";
 import type { FilterTargets } from "../filters/index.ts";
@@ -76,9 +76,9 @@ export function withDefaultRoutes(
   };
 }
 
-const keyOfRoute = ({ kind, object }: RouteObject): string => routeKey(kind, keyOf(object));
+const keyOfRoute = ({ kind, object }: RouteObject): string => routeKey(kind, storeKeyOf(object));
 
-function defaultRoute(service: string, servicePort: ServicePort, carries: Carried): RouteObject {
+function defaultRoute(service: string, servicePort: ServicePort, carries: MtlsPayload): RouteObject {
   const [namespace = "", name = ""] = service.split("/");
   const { port } = servicePort;
   const self = { group: "", kind: "Service", name, port };

@@ -4,7 +4,7 @@ import { isServiceParent } from "../attach/index.ts";
 import type { Grants } from "../refs/index.ts";
 import type { RouteObject } from "../route-objects.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
-import { serviceOf } from "./service-ports.ts";
+import { parentServiceOf } from "./service-ports.ts";
 
 /**
  * What a route may refer to. A route that attaches to a Service of another namespace may send requests to that Service
@@ -18,7 +18,7 @@ export const createNodesGrants =
     const { parentRefs = [] } = spec;
     const isOnlyInMesh = parentRefs.every(isServiceParent) && spec.useDefaultGateways !== "All";
     if (!isOnlyInMesh || meshSettingsOf(mesh)?.allowsConsumerRoutes !== true) return grants;
-    const called = new Set(parentRefs.map((ref) => serviceOf(ref, namespace)));
+    const called = new Set(parentRefs.map((ref) => parentServiceOf(ref, namespace)));
     return {
       ...grants,
       byOwner: grants,

@@ -2,7 +2,7 @@ import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { createFilterTargets, type FilterTargets } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { ServiceParents } from "../attach/index.ts";
 import { createRouteObjects, type RouteObjects } from "../route-objects.ts";
 import { createFilteredPorts, withDefaultRoutes } from "./default-routes.ts";
@@ -16,7 +16,7 @@ export type FilteredPorts = Table<readonly ServicePort[]>;
 /** All routes, with the default routes of Services, and how they attach to Services. */
 export function createMeshRoutes(
   graph: Graph,
-  inputs: Pick<Inputs, "store" | "settings">,
+  inputs: Pick<TranslationInputs, "store" | "settings">,
   mesh: Table<MeshView>,
   /** The ports with mTLS, by Service key. */
   enrolled: Table<readonly EnrolledPort[]> = graph.source("noEnrolledPorts"),

@@ -9,17 +9,24 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import { namespaceOf, type Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { whyUnwatched } from "../unwatched.ts";
 import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
-import { describeClass, listed } from "../messages.ts";
-import type { Subject } from "../problem.ts";
+import { describeClass, formatList } from "../messages.ts";
+import type { CauseSubject } from "../problem.ts";
 import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
-import { fittingPorts, isHeadless, type PortClaims, selectedPorts, serviceOf, tcpPortsOf } from "./service-ports.ts";
+import {
+  fittingPorts,
+  isHeadless,
+  parentServiceOf,
+  type PortClaims,
+  selectedPorts,
+  tcpPortsOf,
+} from "./service-ports.ts";
 
 /** The reason for routes that conflict at a port. The GEP proposes it, but the API has no constant for it yet. */
 const reasonConflicted = "Conflicted";
@@ -34,14 +41,18 @@ type ParentSources = {
 };
 
 export function createServiceParents(
-  inputs: Pick<Inputs, "store" | "settings">,
+  inputs: Pick<TranslationInputs, "store" | "settings">,
   { mesh, claims, filtered, enrolled }: ParentSources,
 ): ServiceParents {
   /**
    * Says what keeps a route from attaching to a port, as the start of a sentence that continues with "precedence".
    * Usually that is another route. A TCPRoute or TLSRoute also yields to the port's HTTPFilters, which it would bypass.
    */
-  function rivalAt(service: string, { port }: ServicePort, { kind, namespace, name }: RouteName): string | undefined {
+  function conflictAt(
+    service: string,
+    { port }: ServicePort,
+    { kind, namespace, name }: RouteName,
+  ): string | undefined {
     const claim = claims(service, port, namespace);
     if (kind === "GRPCRoute") return undefined;
     if (kind === "HTTPRoute") return claim?.kind === "GRPCRoute" ? "GRPCRoutes take" : undefined;
@@ -59,16 +70,16 @@ export function createServiceParents(
     const { kind, namespace } = route;
     const settings = meshSettingsOf(mesh);
     if (settings === undefined) return undefined;
-    const service = serviceOf(ref, namespace);
-    const answer = (accepted: DesiredCondition, listeners: readonly AttachedListener[] = []): ParentView => ({
+    const service = parentServiceOf(ref, namespace);
+    const result = (accepted: DesiredCondition, listeners: readonly AttachedListener[] = []): ParentView => ({
       parentRef: ref,
       gateway: gatewayOf(nodesConfiguration),
       parent: `Service ${service}`,
       listeners,
       accepted,
     });
-    const refuse = (reason: string, message: string, subject?: Subject) =>
-      answer(isFalse(RouteConditionAccepted, { reason, ...(subject && { subject }), message }));
+    const refuse = (reason: string, message: string, subject?: CauseSubject) =>
+      result(falseCondition(RouteConditionAccepted, { reason, ...(subject && { subject }), message }));
 
     if (kind === "UDPRoute")
       return refuse(
@@ -101,12 +112,12 @@ export function createServiceParents(
     if (selected.length === 0) return refuse(RouteReasonNoMatchingParent, noMatch(service, all, ref));
     const fitting = fittingPorts(kind, all, ref);
     if (fitting.length === 0) return refuse(RouteReasonNoMatchingParent, notDeclared(kind, service, selected));
-    const rivals = fitting.map((port) => rivalAt(service, port, route));
-    const free = fitting.filter((_, index) => rivals[index] === undefined);
+    const conflicts = fitting.map((port) => conflictAt(service, port, route));
+    const free = fitting.filter((_, index) => conflicts[index] === undefined);
     if (free.length === 0)
-      return refuse(reasonConflicted, `${rivals[0]} precedence on ${portList(fitting)} of Service ${service}`);
-    return answer(
-      isTrue(RouteConditionAccepted, RouteReasonAccepted),
+      return refuse(reasonConflicted, `${conflicts[0]} precedence on ${portList(fitting)} of Service ${service}`);
+    return result(
+      trueCondition(RouteConditionAccepted, RouteReasonAccepted),
       free.map(({ port }) => ({
         proxy: nodesConfiguration,
         listener: String(port),
@@ -124,7 +135,7 @@ const notDeclared = (kind: RouteKindName, service: string, ports: readonly Servi
   `${portList(ports)} of Service ${service} ${ports.length === 1 ? "is" : "are"} not declared as ${kind === "TLSRoute" ? "TLS: set appProtocol to tls" : "HTTP: set appProtocol to http or kubernetes.io/h2c"}`;
 
 const portList = (ports: readonly ServicePort[]): string =>
-  `port${ports.length === 1 ? "" : "s"} ${listed(ports.map(({ port }) => String(port)))}`;
+  `port${ports.length === 1 ? "" : "s"} ${formatList(ports.map(({ port }) => String(port)))}`;
 
 function noMatch(service: string, all: readonly ServicePort[], { port, sectionName }: ParentReference): string {
   const wanted = [port, sectionName && `named ${sectionName}`].filter(Boolean).join(" ");

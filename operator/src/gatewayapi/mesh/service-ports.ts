@@ -9,7 +9,7 @@ import type { RouteKindName } from "../route-objects.ts";
 import { carriesRequests, carriesTls } from "./port-protocol.ts";
 
 /** `namespace/name` of the Service that a route of namespace `local` refers to. */
-export const serviceOf = ({ namespace, name }: ParentReference, local: string): string =>
+export const parentServiceOf = ({ namespace, name }: ParentReference, local: string): string =>
   objectKey(namespace === undefined || namespace === "" ? local : namespace, name);
 
 /** The cluster IPs of a Service. Headless and ExternalName Services have none. */
@@ -56,25 +56,25 @@ export type PortClaims = (
   namespace: string,
 ) => { readonly kind: RouteKindName; readonly name?: string | undefined } | undefined;
 
-type Route = {
+type RouteWithParents = {
   readonly metadata: ObjectMeta;
   readonly spec: { readonly parentRefs?: readonly ParentReference[] };
 };
 
 export function createPortClaims(graph: Graph, { objects }: Store): PortClaims {
-  const parentsOf = (route: Route | undefined) => (route?.spec.parentRefs ?? []).filter(isServiceParent);
+  const parentsOf = (route: RouteWithParents | undefined) => (route?.spec.parentRefs ?? []).filter(isServiceParent);
   const kinds = (["GRPCRoute", "HTTPRoute", "TLSRoute", "TCPRoute"] as const).map((kind) => ({
     kind,
-    routes: graph.index<Route>(`${kind}s of Services`, objects[kind], (route) => {
+    routes: graph.index<RouteWithParents>(`${kind}s of Services`, objects[kind], (route) => {
       const { namespace = "" } = route.metadata;
-      return parentsOf(route).map((ref) => `${serviceOf(ref, namespace)} ${namespace}`);
+      return parentsOf(route).map((ref) => `${parentServiceOf(ref, namespace)} ${namespace}`);
     }),
   }));
   return (service, port, namespace) => {
     const all = tcpPortsOf(objects.Service.get(service));
     for (const { kind, routes } of kinds) {
       const selects = (ref: ParentReference) =>
-        serviceOf(ref, namespace) === service && fittingPorts(kind, all, ref).some((each) => each.port === port);
+        parentServiceOf(ref, namespace) === service && fittingPorts(kind, all, ref).some((each) => each.port === port);
       const isClaiming = (key: string) => parentsOf(objects[kind].get(key)).some(selects);
       const keys = [...(routes.get(`${service} ${namespace}`) ?? [])];
       if (!keys.some(isClaiming)) continue;
@@ -83,7 +83,7 @@ export function createPortClaims(graph: Graph, { objects }: Store): PortClaims {
       const [oldest] = keys
         .filter(isClaiming)
         .toSorted()
-        .flatMap<Route>((key) => objects[kind].get(key) ?? [])
+        .flatMap<RouteWithParents>((key) => objects[kind].get(key) ?? [])
         .toSorted((left, right) => compareText(createdAt(left), createdAt(right)));
       return { kind, name: oldest?.metadata.name };
     }

@@ -2,10 +2,10 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { MeshConditionAccepted, MeshReasonAccepted } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { resolveParameters } from "../classes.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import { createdAt } from "../created-at.ts";
-import type { Inputs } from "../inputs.ts";
-import { recall } from "../memory.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { lastKnownGood } from "../last-known-good.ts";
 import { effectivePart } from "../mesh-config.ts";
 import type { DesiredCondition } from "../views.ts";
 
@@ -18,7 +18,7 @@ export type XMeshView = {
 const defaults: MeshConfig = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: {}, spec: {} };
 
 /** The XMeshes that name us as their controller, by name. A node has one proxy, so only the oldest takes effect. */
-export function createXMeshes(graph: Graph, inputs: Inputs): Table<XMeshView> {
+export function createXMeshes(graph: Graph, inputs: TranslationInputs): Table<XMeshView> {
   const { store, settings, quarantine } = inputs;
   const { XMesh, MeshConfig: configs } = store.objects;
   const byController = graph.index("meshesOfController", XMesh, ({ spec }) => [spec.controllerName]);
@@ -31,18 +31,18 @@ export function createXMeshes(graph: Graph, inputs: Inputs): Table<XMeshView> {
       const [oldest] = own.toSorted((left, right) => compareText(ageOf(left), ageOf(right)));
       if (oldest !== name) {
         const message = `XMesh ${oldest} is older, and a controller runs only one mesh`;
-        return { accepted: isFalse(MeshConditionAccepted, { reason: "Conflicted", message }) };
+        return { accepted: falseCondition(MeshConditionAccepted, { reason: "Conflicted", message }) };
       }
       const parameters = resolveParameters(xmesh, settings.rootNamespace, configs);
       if (parameters.kind !== "invalid")
         return {
-          accepted: isTrue(MeshConditionAccepted, MeshReasonAccepted),
+          accepted: trueCondition(MeshConditionAccepted, MeshReasonAccepted),
           config: parameters.kind === "mesh" ? effectivePart(parameters.mesh, quarantine) : defaults,
         };
-      const config = recall(inputs, "XMesh", name)?.config;
+      const config = lastKnownGood(inputs, "XMesh", name)?.config;
       const message = `${parameters.problem.message}${config ? "; the mesh keeps its last valid parameters" : ""}`;
       return {
-        accepted: isFalse(MeshConditionAccepted, { ...parameters.problem, message }),
+        accepted: falseCondition(MeshConditionAccepted, { ...parameters.problem, message }),
         ...(config && { config }),
       };
     },

@@ -1,10 +1,10 @@
 import {
-  backendsOf,
   type Cluster,
   enrolledPortKey,
   type FilterChain,
   type Listener,
   nodesConfiguration,
+  routeBackendsOf,
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
@@ -14,7 +14,7 @@ import { formatBackendName } from "../backend-objects.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import type { Enrolments } from "./enrolments.ts";
 
-type Sources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
+type CallerSources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
 
 /**
  * Sets `identifiesPods` on each captured filter chain that leads to a port with mTLS, so that it finds out which pod is
@@ -25,7 +25,7 @@ export function withCallerIdentity(
   graph: Graph,
   captured: Table<Listener>,
   { ports, trust }: Enrolments,
-  { virtualHosts, clusters }: Sources,
+  { virtualHosts, clusters }: CallerSources,
 ): Table<Listener> {
   /**
    * Whether a cluster leads to a port with mTLS. This is true from the first step of the switch to mTLS, so that
@@ -40,7 +40,7 @@ export function withCallerIdentity(
 
   function clustersOf({ http, tcp }: FilterChain): readonly string[] {
     const routes = (http && virtualHosts.get(virtualHostKey(http.routeTable, anyHost))?.routes) ?? [];
-    const backends = tcp?.backends ?? routes.flatMap(backendsOf);
+    const backends = tcp?.backends ?? routes.flatMap(routeBackendsOf);
     return backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]);
   }
 

@@ -2,9 +2,9 @@ import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type EnrolledPodPort, nodesConfiguration, serverNameOf } from "../../core/ir/index.ts";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { createMatcher, type Selector, selectorKey } from "../backends/index.ts";
+import { createSelectorMatcher, type PodSelector, selectorKey } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
-import { filtersAt, type ServiceFilters } from "../filters/index.ts";
+import { filtersAtPort, type ServiceFilters } from "../filters/index.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 export type EnrolledPod = {
@@ -12,16 +12,16 @@ export type EnrolledPod = {
   /** Whether the pod uses the host's network, where packet rules cannot tell its traffic from the node's. */
   readonly isOnHost: boolean;
   /**
-   * The pod's ports with mTLS, at least one. If `rival` is set, it says why the pod's port is not served for that
+   * The pod's ports with mTLS, at least one. If `conflict` is set, it says why the pod's port is not served for that
    * Service.
    */
-  readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
+  readonly ports: readonly (EnrolledPodPort & { readonly conflict?: string })[];
 };
 
 /** The pods that Services with mTLS select, by their keys. */
 export type EnrolledPods = Table<EnrolledPod>;
 
-type Claim = { readonly enrolled: EnrolledPort; readonly targetPort: number; readonly guards: readonly string[] };
+type PortClaim = { readonly enrolled: EnrolledPort; readonly targetPort: number; readonly guards: readonly string[] };
 
 export function createEnrolledPods(
   graph: Graph,
@@ -29,14 +29,14 @@ export function createEnrolledPods(
   { ports, trust }: Enrolments,
   serviceFilters: Table<ServiceFilters>,
 ): EnrolledPods {
-  const match = createMatcher(graph, ports, selectorOf);
+  const match = createSelectorMatcher(graph, ports, selectorOf);
   const bySelector = graph.index("enrolledPortsBySelector", ports, (port) =>
     [selectorOf(port) ?? []].flat().map(selectorKey),
   );
 
   const guardsOf = ({ service, port, carries }: EnrolledPort): readonly string[] =>
     carries === "requests"
-      ? filtersAt(serviceFilters, { kind: "Service", key: service, port }).flatMap(({ key, isGuard }) =>
+      ? filtersAtPort(serviceFilters, { kind: "Service", key: service, port }).flatMap(({ key, isGuard }) =>
           isGuard ? [key] : [],
         )
       : [];
@@ -49,7 +49,7 @@ export function createEnrolledPods(
         .flatMap((selector) => [...(bySelector.get(selector) ?? [])])
         .toSorted()
         .flatMap((port) => ports.get(port) ?? [])
-        .flatMap((enrolled): readonly Claim[] => {
+        .flatMap((enrolled): readonly PortClaim[] => {
           const targetPort = numberOf(enrolled.targetPort, pod);
           return targetPort === undefined ? [] : [{ enrolled, targetPort, guards: guardsOf(enrolled) }];
         });
@@ -61,14 +61,14 @@ export function createEnrolledPods(
         ports: claims.map((claim) => {
           const { enrolled, targetPort } = claim;
           const sharing = claims.filter((other) => other.targetPort === targetPort);
-          const rival =
-            accountOf(pod) === undefined ? `Pod ${key} is static, so it has no identity` : rivalOf(claim, sharing);
+          const conflict =
+            accountOf(pod) === undefined ? `Pod ${key} is static, so it has no identity` : conflictOf(claim, sharing);
           return {
             service: enrolled.service,
             port: enrolled.port,
             targetPort,
             refusesPlaintext: enrolled.refusesPlaintext && enrolled.step === "enforced",
-            ...(rival === undefined ? { serverName: serverNameOf(enrolled, enrolled.carries) } : { rival }),
+            ...(conflict === undefined ? { serverName: serverNameOf(enrolled, enrolled.carries) } : { conflict }),
             ...(isReady && pod.metadata.deletionTimestamp === undefined && { isReady }),
           };
         }),
@@ -87,7 +87,7 @@ export const accountOf = ({ spec }: Pod): string | undefined => spec?.serviceAcc
 export const addressesOf = ({ status }: Pod): readonly string[] =>
   status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP ? [status.podIP] : []);
 
-const selectorOf = ({ service, labels }: EnrolledPort): Selector | undefined =>
+const selectorOf = ({ service, labels }: EnrolledPort): PodSelector | undefined =>
   Object.keys(labels).length === 0 ? undefined : { namespace: namespaceOf(service), labels };
 
 const numberOf = (targetPort: number | string, { spec }: Pod): number | undefined =>
@@ -100,7 +100,7 @@ const numberOf = (targetPort: number | string, { spec }: Pod): number | undefine
  * the Service with the weakest checks. So the oldest policy gets the port, and all Services of that policy need the
  * same guards.
  */
-function rivalOf({ enrolled, guards }: Claim, sharing: readonly Claim[]): string | undefined {
+function conflictOf({ enrolled, guards }: PortClaim, sharing: readonly PortClaim[]): string | undefined {
   const [oldest = enrolled] = sharing
     .map((each) => each.enrolled)
     .toSorted((left, right) => compareText(left.createdAt, right.createdAt) || compareText(left.policy, right.policy));

@@ -7,9 +7,9 @@ import { describeBackend, parseBackendName } from "../backend-objects.ts";
 import { asService } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { EnrolledPort, Enrolment } from "../enrolment.ts";
-import { meshNotRunning } from "../envoys.ts";
-import { targetsOf } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import { meshNotRunning } from "../envoy-conditions.ts";
+import { backendTargetsOf } from "../filters/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { carriesRequests, isHeadless, type MeshView, tcpPortsOf } from "../mesh/index.ts";
 import { callersOf, createMtlsPolicies } from "../policies/index.ts";
 import type { Problem } from "../problem.ts";
@@ -29,13 +29,13 @@ export type Enrolments = {
   readonly trust: Table<MeshTrust>;
 };
 
-export function createEnrolments(graph: Graph, inputs: Inputs, mesh: Table<MeshView>): Enrolments {
+export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: Table<MeshView>): Enrolments {
   const { store, enrolmentSteps: steps } = inputs;
   const { HTTPFilter } = store.objects;
   const { policies, services, winnerAt } = createMtlsPolicies(graph, store);
   const meshTrust = createMeshTrust(graph, inputs, mesh);
   const filteredByName = graph.index("portsNamedByFilters", HTTPFilter, (filter) =>
-    targetsOf(filter).flatMap(({ service, port }) => (port === undefined ? [] : `${service}|${port}`)),
+    backendTargetsOf(filter).flatMap(({ service, port }) => (port === undefined ? [] : `${service}|${port}`)),
   );
 
   function enrolmentOf(service: string, object: Service, servicePort: ServicePort): Enrolment | undefined {

@@ -1,15 +1,15 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table, sumOf } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
-import type { Inputs } from "../inputs.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 /** What each node needs for mTLS, by its name. Empty while no port uses mTLS. */
 export function createMeshNodes(
   graph: Graph,
-  { store: { objects }, settings }: Inputs,
+  { store: { objects }, settings }: TranslationInputs,
   { ports, trust }: Enrolments,
   enrolledPods: EnrolledPods,
 ): Table<MeshNode> {
@@ -47,8 +47,8 @@ export function createMeshNodes(
 
   function nodePodsOf(pod: Pod, trustDomain: string): readonly NodePod[] {
     const { metadata, status: { containerStatuses = [] } = {} } = pod;
-    const { uid = keyOf(pod), namespace = "" } = metadata;
-    const own = enrolledPods.get(keyOf(pod))?.ports.map(({ rival: _rival, ...port }) => port);
+    const { uid = storeKeyOf(pod), namespace = "" } = metadata;
+    const own = enrolledPods.get(storeKeyOf(pod))?.ports.map(({ conflict: _conflict, ...port }) => port);
     const account = accountOf(pod);
     const restarts = sumOf(containerStatuses, ({ restartCount }) => restartCount);
     return addressesOf(pod).map((address) => ({

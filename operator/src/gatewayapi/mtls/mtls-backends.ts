@@ -18,7 +18,13 @@ import {
   serviceId,
 } from "../../core/ir/index.ts";
 import { describeBackend, formatBackendName, parseBackendName } from "../backend-objects.ts";
-import { type BackendReader, type BackendView, type Bypasses, overMtls, parseBackendKey } from "../backends/index.ts";
+import {
+  type BackendBypasses,
+  type BackendReader,
+  type BackendView,
+  mtlsCluster,
+  parseBackendKey,
+} from "../backends/index.ts";
 import { type EnrolledPort, isFilteredByReceiver } from "../enrolment.ts";
 import type { Enrolments } from "./enrolments.ts";
 
@@ -37,7 +43,7 @@ export const withMtls =
     const anyNode = nodeId(meshTrust.trustDomain, "");
     return {
       ...view,
-      ...(enrolled.step !== "receiving" && { cluster: calling(view.cluster, enrolled, meshTrust) }),
+      ...(enrolled.step !== "receiving" && { cluster: callerCluster(view.cluster, enrolled, meshTrust) }),
       enrolled: {
         policy: enrolled.policy,
         plain: view.cluster,
@@ -51,7 +57,7 @@ export const withMtls =
  * Exempts a ServiceImport that is called with mTLS from the check for bypassed guards: the receiver runs the guards of
  * the Service with the import's name.
  */
-export const withReceivedImports = (bypasses: Bypasses, { portsOf }: Enrolments): Bypasses => ({
+export const withReceivedImports = (bypasses: BackendBypasses, { portsOf }: Enrolments): BackendBypasses => ({
   ...bypasses,
   ofImport: (key, portName) => {
     const enrolled = portsOf.get(formatBackendName({ kind: "ServiceImport", key }));
@@ -83,14 +89,14 @@ const refused = ({ service, port, policy }: EnrolledPort, why = ""): BackendView
  * The cluster that calls a port's receivers with mTLS. It has no backend TLS or PROXY protocol: those are for the pod,
  * so the receiver adds them.
  */
-function calling(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
+function callerCluster(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
   const { tls: _tls, proxyProtocol: _proxyProtocol, ...rest } = plain;
   const { port, carries } = enrolled;
   // A ServiceImport stands for the Services with its name.
   const { key: service } = parseBackendName(enrolled.service);
   return {
     ...rest,
-    name: overMtls(plain.name),
+    name: mtlsCluster(plain.name),
     mtls: {
       ...trust,
       serverName: serverNameOf({ service, port }, carries),

@@ -20,13 +20,13 @@ import {
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { type BackendReader, connectTimeoutMs, formatBackendKey, toPod } from "../backends/index.ts";
+import { type BackendReader, connectTimeoutMs, formatBackendKey, podCluster } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
-import { filtersAt, type ServiceFilters } from "../filters/index.ts";
+import { filtersAtPort, type ServiceFilters } from "../filters/index.ts";
 import { keptSlashes } from "../gateway/index.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { everybodyIn } from "../policies/index.ts";
-import { carrying, type ReceivedRule, receivedRule } from "../routes/index.ts";
+import { receivedRule, type ReceivedRule, withBackendCredentials } from "../routes/index.ts";
 import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
@@ -39,7 +39,7 @@ export type Receivers = {
   readonly clusters: Table<Cluster>;
 };
 
-type Sources = {
+type ReceiverSources = {
   readonly enrolments: Enrolments;
   readonly enrolledPods: EnrolledPods;
   readonly mesh: Table<MeshView>;
@@ -48,7 +48,7 @@ type Sources = {
   readonly telemetry?: Table<Telemetry> | undefined;
 };
 
-type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readonly rule?: ReceivedRule };
+type PortReceiver = { readonly chain: FilterChain; readonly cluster: Cluster; readonly rule?: ReceivedRule };
 
 /**
  * Replaces the default connect timeout for requests. The pod is on the receiver's node, so it accepts a connection at
@@ -56,17 +56,17 @@ type Receiver = { readonly chain: FilterChain; readonly cluster: Cluster; readon
  */
 const onNodeConnectTimeoutMs = 1_500;
 
-export function createReceivers(graph: Graph, { objects }: Store, sources: Sources): Receivers {
+export function createReceivers(graph: Graph, { objects }: Store, sources: ReceiverSources): Receivers {
   const { enrolments, enrolledPods, mesh, readBackend, serviceFilters, telemetry } = sources;
   const { ports, trust } = enrolments;
   // A numeric `targetPort` gets its filter chain even before there is a pod. For a named one, the pods give the
   // numbers.
   const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
-    typeof targetPort === "number" && !isImported ? [keyOf({ service, port, targetPort })] : [],
+    typeof targetPort === "number" && !isImported ? [receivedPortKey({ service, port, targetPort })] : [],
   );
-  const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(keyOf));
-  const rivalled = graph.index("rivalledReceivers", enrolledPods, (pod) =>
-    pod.ports.filter(({ rival }) => rival !== undefined).map(keyOf),
+  const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(receivedPortKey));
+  const conflicting = graph.index("rivalledReceivers", enrolledPods, (pod) =>
+    pod.ports.filter(({ conflict }) => conflict !== undefined).map(receivedPortKey),
   );
 
   /**
@@ -74,13 +74,13 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
    * serves them, and a kubelet could give one the address of any other pod.
    */
   const unservedPodsOf = (received: ReceivedPort): readonly string[] =>
-    [...(rivalled.get(keyOf(received)) ?? [])]
+    [...(conflicting.get(receivedPortKey(received)) ?? [])]
       .flatMap((key) => objects.Pod.get(key) ?? [])
       .flatMap((pod) => (accountOf(pod) === undefined ? [] : addressesOf(pod)))
       .filter((address) => isIP(address) !== 0)
       .toSorted();
 
-  function receiverOf(enrolled: EnrolledPort, targetPort: number, meshTrust: MeshTrust): Receiver | undefined {
+  function receiverOf(enrolled: EnrolledPort, targetPort: number, meshTrust: MeshTrust): PortReceiver | undefined {
     const { service, port, carries, callers } = enrolled;
     const backend = { kind: "Service", key: service, port } as const;
     const view = readBackend(formatBackendKey(backend, carries === "requests" ? "http" : "tcp"));
@@ -91,16 +91,19 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
     const mtls = { ...meshTrust, serviceId: serviceId(meshTrust.trustDomain, service) };
     const bare: Cluster = {
       ...rest,
-      name: toPod(plain.name, targetPort),
+      name: podCluster(plain.name, targetPort),
       endpoints: { kind: "pod", port: targetPort },
     };
     if (carries === "connections") {
       const tcp = { backends: [{ cluster: bare.name, weight: 1 }], failingWeight: 0 };
       return { cluster: bare, chain: { name, serverNames: [], mtls: { ...mtls, callers }, tcp } };
     }
-    const owners = filtersAt(serviceFilters, backend);
+    const owners = filtersAtPort(serviceFilters, backend);
     const isDefault = bare.connectTimeoutMs === connectTimeoutMs && bare.tls === undefined;
-    const cluster = carrying(isDefault ? { ...bare, connectTimeoutMs: onNodeConnectTimeoutMs } : bare, owners);
+    const cluster = withBackendCredentials(
+      isDefault ? { ...bare, connectTimeoutMs: onNodeConnectTimeoutMs } : bare,
+      owners,
+    );
     const { trustDomain } = meshTrust;
     // The handshake accepts whole trust domains, including those of listed SPIFFE IDs. The route table then checks the
     // caller, so that an edit applies to open connections.
@@ -115,7 +118,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
     };
   }
 
-  const receivers = graph.join<Receiver>("receivers", {
+  const receivers = graph.join<PortReceiver>("receivers", {
     keysOf: [stated, found],
     compute: (key) => {
       const [targetPort, port = ""] = key.split(" ");
@@ -125,7 +128,11 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
   });
 
   /** Derives a table with one part of each receiver, such as its cluster, under the key that `keyOfPart` gives. */
-  function partsOf<V>(name: string, keyOfPart: (each: Receiver) => string, partOf: (each: Receiver) => V | undefined) {
+  function deriveParts<V>(
+    name: string,
+    keyOfPart: (each: PortReceiver) => string,
+    partOf: (each: PortReceiver) => V | undefined,
+  ) {
     const keys = graph.index(`${name}Keys`, receivers, (each) => [keyOfPart(each)]);
     return graph.map(name, {
       from: keys,
@@ -136,8 +143,8 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
     });
   }
 
-  const chainName = ({ chain }: Receiver) => chain.name;
-  const chains = partsOf("receivingChains", chainName, ({ chain }) => chain);
+  const chainName = ({ chain }: PortReceiver) => chain.name;
+  const chains = deriveParts("receivingChains", chainName, ({ chain }) => chain);
   const allChains = graph.index("allReceivingChains", chains, () => [receiverKey]);
   // The node learns its pods from this listener, so it exists as soon as any port uses mTLS.
   const needed = graph.index("receiverKey", trust, () => [receiverKey]);
@@ -157,8 +164,8 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
           receives: { trustDomain: trust.get(nodesConfiguration)?.trustDomain ?? "" },
         }),
     }),
-    rules: partsOf("receivedRules", chainName, ({ rule }) => rule),
-    clusters: partsOf(
+    rules: deriveParts("receivedRules", chainName, ({ rule }) => rule),
+    clusters: deriveParts(
       "receivingClusters",
       ({ cluster }) => cluster.name,
       ({ cluster }) => cluster,
@@ -168,4 +175,4 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Sourc
 
 const closing: FilterChain = { name: closingChain, serverNames: [], tcp: { backends: [], failingWeight: 0 } };
 
-const keyOf = (received: ReceivedPort): string => `${received.targetPort} ${enrolledPortKey(received)}`;
+const receivedPortKey = (received: ReceivedPort): string => `${received.targetPort} ${enrolledPortKey(received)}`;

@@ -12,7 +12,7 @@ const integer = (format: string): AttributeValue => ({ kind: "integer", format }
 const request = (header: string) => `%REQ(${header})%`;
 
 /** A format string for the scheme and host of the request, as the client has sent it. */
-export const origin = `${request("X-FORWARDED-PROTO")}://${request("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
+export const originFormat = `${request("X-FORWARDED-PROTO")}://${request("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
 
 const authority = `("x-envoy-original-host" in request.headers ? request.headers["x-envoy-original-host"] : request.host)`;
 const host = String.raw`${authority}.contains(":") ? re.extract(${authority}, r"^\[?(.*?)\]?(?::\d*)?$", r"\1") : ${authority}`;
@@ -51,7 +51,7 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["tls.client.subject", text("%DOWNSTREAM_PEER_SUBJECT%")],
   // Always empty, because clients do not send the fragment.
   ["url.fragment", text("")],
-  ["url.full", text(`${origin}%PATH(WQ:ORIG_OR_PATH)%`)],
+  ["url.full", text(`${originFormat}%PATH(WQ:ORIG_OR_PATH)%`)],
   ["url.path", text("%PATH(NQ:ORIG_OR_PATH)%")],
   ["url.query", text("%QUERY_PARAMS%")],
   ["url.scheme", text(request("X-FORWARDED-PROTO"))],
@@ -69,7 +69,11 @@ const usualKeys =
 export const usualAttributes = [...knownAttributes].filter(([key]) => usualKeys.includes(key));
 
 /** The value of a span's attribute. Undefined if Envoy does not know the attribute. */
-export function valueOf({ headerName, literalValue, attributeKey = "" }: Attribute): AttributeValue | undefined {
+export function attributeValueOf({
+  headerName,
+  literalValue,
+  attributeKey = "",
+}: Attribute): AttributeValue | undefined {
   if (literalValue !== undefined) return text(literalValue.replaceAll("%", "%%"));
   const [, direction, header = headerName] = /^http\.(request|response)\.header\.(.+)$/.exec(attributeKey) ?? [];
   if (header === undefined) return knownAttributes.get(attributeKey);

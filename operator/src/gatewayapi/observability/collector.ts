@@ -1,7 +1,7 @@
 import type { TracingProvider } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Collector } from "../../core/ir/index.ts";
 import { tokenClusterOf } from "../../filters/index.ts";
-import type { Resolve } from "../backends/index.ts";
+import type { ResolveBackend } from "../backends/index.ts";
 import { serverAt } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 
@@ -11,7 +11,7 @@ export type ResolvedCollector = { readonly collector?: Collector; readonly probl
 export function resolveCollector(
   { backendRef, headers = [] }: TracingProvider,
   field: string,
-  resolve: Resolve,
+  resolve: ResolveBackend,
 ): ResolvedCollector {
   const bad = headers.findIndex(({ name, value }) => !isMetadata(name, value));
   if (bad >= 0) {

@@ -8,12 +8,18 @@
 // scrape. Regular expressions move names into labels. For clusters, regexes would cost too much, so cluster names have
 // `_` for each dot, which Envoy's built-in rule needs. The operator reports expiring certificates, because Prometheus
 // cannot reach an Envoy in the host's network.
-import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { configurationTraits, type GatewayKey, type Telemetry } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { keyOf, storedKinds } from "../../core/store/index.ts";
-import { type BackendReader, type Resolve, resolverFor, formatBackendKey, presenting } from "../backends/index.ts";
+import { type Store, storedKinds, storeKeyOf } from "../../core/store/index.ts";
+import {
+  type BackendReader,
+  formatBackendKey,
+  type ResolveBackend,
+  resolverFor,
+  withClientCertificate,
+} from "../backends/index.ts";
 import {
   accessLogOf,
   type BackendLimits,
@@ -21,16 +27,15 @@ import {
   type GatewayParameters,
   loggedRequestsOf,
 } from "../gateway/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { MeshView } from "../mesh/index.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
+import { isInFolder } from "../proxy-settings.ts";
 import type { Grants } from "../refs/index.ts";
 import { routePrefixes } from "../route-prefixes.ts";
 import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
-import { missingLogVolume } from "./log-volume.ts";
-import { unknownLoggedRoutes } from "./logged-routes.ts";
 import { createPolicyChoice } from "./policies.ts";
 import { translateTracing } from "./tracing.ts";
 
@@ -44,12 +49,16 @@ export type TelemetrySources = {
   readonly clientCertificates: Table<string>;
 };
 
-type Stating = MeshConfig | XTelemetryPolicy;
+type TelemetryOwner = MeshConfig | XTelemetryPolicy;
 
-type Noted = { readonly problem?: Problem | undefined; readonly warnings?: readonly Problem[] };
+type Diagnostics = { readonly problem?: Problem | undefined; readonly warnings?: readonly Problem[] };
 
 /** The telemetry of each Gateway by its key, and that of the mesh under `nodesConfiguration`. */
-export function createTelemetry(graph: Graph, inputs: Inputs, sources: TelemetrySources): Table<TelemetryView> {
+export function createTelemetry(
+  graph: Graph,
+  inputs: TranslationInputs,
+  sources: TelemetrySources,
+): Table<TelemetryView> {
   const { backendLimits, classes, mesh, parameters } = sources;
   const policyOf = createPolicyChoice(graph, inputs.store.objects.XTelemetryPolicy);
   return graph.map("telemetry", {
@@ -72,22 +81,22 @@ function translate(
   key: string,
   configs: readonly MeshConfig[],
   policy: XTelemetryPolicy | undefined,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   sources: TelemetrySources,
 ): TelemetryView {
   const { settings } = inputs;
   const gateway = configurationTraits(key).parentKind === "Gateway" ? key : undefined;
   const backends: string[] = [];
   const problems: { object: string; problem: Problem }[] = [];
-  const resolverOf = (object: Stating) => collectorResolver(key, object, sources, backends);
-  function noting<T extends Noted>(object: Stating, result: T): T {
+  const resolverOf = (object: TelemetryOwner) => collectorResolver(key, object, sources, backends);
+  function recordProblems<T extends Diagnostics>(object: TelemetryOwner, result: T): T {
     for (const problem of [result.problem ?? [], result.warnings ?? []].flat())
-      problems.push({ object: `${object.kind} ${keyOf(object)}`, problem });
+      problems.push({ object: `${object.kind} ${storeKeyOf(object)}`, problem });
     return result;
   }
 
   function tracingOf() {
-    if (policy && noting(policy, { problem: unreadProblem(policy, "Invalid") }).problem) return undefined;
+    if (policy && recordProblems(policy, { problem: unreadProblem(policy, "Invalid") }).problem) return undefined;
     const stated = [
       ...(policy ? [{ object: policy, config: policy.spec.tracing, field: "spec.tracing" }] : []),
       ...configs.map((object) => ({
@@ -98,7 +107,7 @@ function translate(
     ].find(({ config }) => config?.mode === "Enabled" || config?.mode === "Disabled");
     if (stated?.config === undefined) return undefined;
     const { object, config, field } = stated;
-    return noting(object, translateTracing(config, field, gateway, resolverOf(object))).tracing;
+    return recordProblems(object, translateTracing(config, field, gateway, resolverOf(object))).tracing;
   }
 
   function logOf(serviceName = gateway ?? "mesh") {
@@ -110,7 +119,7 @@ function translate(
     const stated = object?.spec?.telemetry?.accessLog?.collector;
     if (!log || !object || !stated || settings.accessLogPath !== undefined) return log;
     const field = "spec.telemetry.accessLog.collector";
-    const { collector } = noting(object, resolveCollector(stated, field, resolverOf(object)));
+    const { collector } = recordProblems(object, resolveCollector(stated, field, resolverOf(object)));
     return { ...log, ...(collector && { collector, serviceName }) };
   }
 
@@ -118,14 +127,14 @@ function translate(
     const log = accessLogOf(layout, settings);
     if (!log || !object) return log;
     const { path, origin } = accessLogOf(object, settings) ?? log;
-    const { problem } = noting(object, { problem: missingLogVolume(key, path, object, inputs) });
+    const { problem } = recordProblems(object, { problem: missingLogVolume(key, path, object, inputs) });
     // If Envoy rejects a file, that is the fault of the MeshConfig that names it.
     return { ...log, path: problem === undefined ? path : "stdout", ...(path !== "stdout" && origin && { origin }) };
   }
 
   const tracing = tracingOf();
   const accessLog = logOf(tracing?.serviceName);
-  for (const config of configs) noting(config, { warnings: unknownLoggedRoutes(config, inputs.store) });
+  for (const config of configs) recordProblems(config, { warnings: unknownLoggedRoutes(config, inputs.store) });
   return {
     ...(tracing && { tracing: { ...tracing, ...untracedRoutesOf(configs) } }),
     ...(accessLog && {
@@ -136,7 +145,7 @@ function translate(
       },
     }),
     ...metricsOf(configs, inputs),
-    ...(policy && { policy: keyOf(policy) }),
+    ...(policy && { policy: storeKeyOf(policy) }),
     problems,
     backends,
   };
@@ -163,7 +172,7 @@ function untracedRoutesOf(configs: readonly MeshConfig[]) {
 const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
   ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};
 
-function metricsOf(configs: readonly MeshConfig[], { settings }: Inputs): Telemetry {
+function metricsOf(configs: readonly MeshConfig[], { settings }: TranslationInputs): Telemetry {
   const counts = switchOf(configs, "routeMetrics");
   const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
   const hasDetails = switchOf(configs, "failureDetails");
@@ -180,17 +189,71 @@ function metricsOf(configs: readonly MeshConfig[], { settings }: Inputs): Teleme
  */
 function collectorResolver(
   key: string,
-  { kind, metadata: { namespace = "" } }: Stating,
+  { kind, metadata: { namespace = "" } }: TelemetryOwner,
   { grants, readBackend, backendLimits, clientCertificates }: TelemetrySources,
   used: string[],
-): Resolve {
+): ResolveBackend {
   return (ref, purpose, transport) => {
     const { get } = backendsWithin({ get: readBackend }, backendLimits.get(key));
     const resolve = resolverFor({ group: storedKinds[kind].group, kind, namespace }, grants, get);
     const resolved = resolve(ref, purpose, transport);
     if (resolved.kind === "unresolved") return resolved;
     used.push(formatBackendKey(resolved.backend, transport));
-    const name = presenting(resolved.cluster.name, clientCertificates.get(key));
+    const name = withClientCertificate(resolved.cluster.name, clientCertificates.get(key));
     return { ...resolved, cluster: { ...resolved.cluster, name } };
   };
+}
+
+/**
+ * Warns if the log's file is on a volume that some Envoys of the Gateway or mesh lack; the caller then logs to the
+ * standard output. Otherwise those Envoys would reject the file, and all Gateways of the class would lose it until the
+ * MeshConfig changes.
+ */
+function missingLogVolume(
+  key: string,
+  path: string,
+  { spec }: MeshConfig,
+  { placements }: TranslationInputs,
+): Problem | undefined {
+  const mounts = (spec?.proxy?.volumeMounts ?? []).filter(({ mountPath }) => isInFolder(path, mountPath));
+  if (mounts.length === 0) return undefined;
+  if (!configurationTraits(key).hasVolumes)
+    return warning("the mesh has no volumes, so it logs to the standard output");
+  const mounted = placements.get(key)?.mountPaths;
+  return mounted === undefined || mounts.every(({ mountPath }) => mounted.includes(mountPath))
+    ? undefined
+    : warning(`requests are logged to the standard output until all Envoys of Gateway ${key} have the volume`);
+}
+
+const warning = (message: string): Problem => ({
+  reason: "NoEffect",
+  field: "spec.telemetry.accessLog.path",
+  isWarning: true,
+  message,
+});
+
+/** Warns of each route or rule that `telemetry` names, but that does not exist. */
+function unknownLoggedRoutes({ metadata, spec }: MeshConfig, { objects }: Store): readonly Problem[] {
+  const { accessLog, untracedRoutes } = spec?.telemetry ?? {};
+  const lists = {
+    "accessLog.only.routes": accessLog?.only?.routes,
+    "accessLog.exceptRoutes": accessLog?.exceptRoutes,
+    untracedRoutes,
+  };
+  function lackOf({ kind, name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
+    const key = `${namespace}/${name}`;
+    const routes = (kind ? [kind] : (["HTTPRoute", "GRPCRoute"] as const)).flatMap(
+      (each) => objects[each].get(key) ?? [],
+    );
+    if (routes.length === 0) return `there is no ${kind ?? "route"} ${key}`;
+    const rules = routes.flatMap((route) => route.spec.rules?.map((rule, index) => rule.name ?? String(index)) ?? []);
+    return sectionName === undefined || rules.includes(sectionName) ? undefined : `${key} has no rule ${sectionName}`;
+  }
+  return Object.entries(lists).flatMap(([field, routes = []]) =>
+    routes.flatMap((route, index) => {
+      const lack = lackOf(route);
+      const fieldPath = `spec.telemetry.${field}[${index}]`;
+      return lack === undefined ? [] : warningOf("unknown-logged-route", `has no effect: ${lack}`, fieldPath);
+    }),
+  );
 }

@@ -1,9 +1,9 @@
 import type { Attribute, TracingConfig } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Fraction } from "@gatewright/crd-types/gateway/v1";
 import type { Tracing } from "../../core/ir/index.ts";
-import type { Resolve } from "../backends/index.ts";
+import type { ResolveBackend } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { type AttributeValue, knownAttributes, origin, usualAttributes, valueOf } from "./attributes.ts";
+import { type AttributeValue, attributeValueOf, knownAttributes, originFormat, usualAttributes } from "./attributes.ts";
 import { resolveCollector } from "./collector.ts";
 
 /** The result of translating the settings for tracing. If it has a `problem`, there is no tracing. */
@@ -23,12 +23,12 @@ export function translateTracing(
   config: TracingConfig,
   field: string,
   gateway: string | undefined,
-  resolve: Resolve,
+  resolve: ResolveBackend,
 ): TranslatedTracing {
   const { mode, provider, attributes = [], parentBasedSampling } = config;
   if (mode !== "Enabled" || provider === undefined) return {};
   const warnings = attributes.flatMap((attribute, index) =>
-    valueOf(attribute) ? [] : [unknownAttribute(`${field}.attributes[${index}]`)],
+    attributeValueOf(attribute) ? [] : [unknownAttribute(`${field}.attributes[${index}]`)],
   );
   const { collector, problem } = resolveCollector(provider, `${field}.provider`, resolve);
   if (collector === undefined) return { ...(problem && { problem }) };
@@ -55,14 +55,14 @@ function attributesOf(
 ): Pick<Tracing, "attributes" | "integers" | "routeAttributes"> {
   const own = {
     // This replaces Envoy's own attribute, which would include the query.
-    "http.url": `${origin}%PATH(NQ:ORIG_OR_PATH):256%`,
+    "http.url": `${originFormat}%PATH(NQ:ORIG_OR_PATH):256%`,
     "gatewright.route": "%ROUTE_NAME%",
     ...(gateway !== undefined && { "gatewright.gateway": gateway }),
   };
   const values = new Map<string, AttributeValue>(usualAttributes);
   for (const [name, format] of Object.entries(own)) values.set(name, { kind: "text", format });
   for (const attribute of stated) {
-    const value = valueOf(attribute);
+    const value = attributeValueOf(attribute);
     if (value !== undefined) values.set(attribute.name, value);
   }
   const namesOf = (kind: AttributeValue["kind"]) =>

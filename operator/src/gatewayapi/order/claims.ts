@@ -8,7 +8,7 @@ import { claimKeysOf, refuseAll, traitsOf } from "../../filters/index.ts";
 import { unusableFilter } from "../problem.ts";
 
 /** The replacement for a guard that gets no claims. */
-export function refusingFor<F extends RequestFilter>(guard: F): F {
+export function refusalInPlaceOf<F extends RequestFilter>(guard: F): F {
   const key = keyOfOrigin(guard.origin);
   const cause = unusableFilter(key, `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it`);
   return { ...guard, ...refuseAll, causes: [cause] };
@@ -32,5 +32,5 @@ export const givesClaims = (login: RequestFilter, guard: RequestFilter): boolean
  * Whether `guard` knows the claims of every request that gets past these filters. That also holds if one of them
  * refuses all requests.
  */
-export const settlesClaims = (filters: readonly RequestFilter[], guard: RequestFilter): boolean =>
+export const providesClaimsFor = (filters: readonly RequestFilter[], guard: RequestFilter): boolean =>
   filters.some((filter) => givesClaims(filter, guard) || filter.filter === refuseAll.filter);

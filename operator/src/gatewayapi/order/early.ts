@@ -1,10 +1,10 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
   authenticates,
-  headersOf,
+  headerUseOf,
   isLoginServer,
-  type MetadataEntry,
   metadataCopiedBy,
+  type MetadataEntry,
   metadataReadBy,
   setsMetadata,
   traitsOf,
@@ -40,11 +40,11 @@ function canShareSlot(filter: RequestFilter): boolean {
  */
 function firstLateReader(filters: readonly RequestFilter[]): number {
   const lookups = filters.filter((filter) => traitsOf(filter).provides === "country");
-  const names = lookups.flatMap((filter) => headersOf(filter)?.writes ?? []);
+  const names = lookups.flatMap((filter) => headerUseOf(filter)?.writes ?? []);
   const isLate = (entry: MetadataEntry) => filters.some((each) => !canShareSlot(each) && setsMetadata(each, entry));
   const at = filters.findIndex(
     (filter) =>
-      names.some((name) => headersOf(filter)?.reads(name)) ||
+      names.some((name) => headerUseOf(filter)?.reads(name)) ||
       [...metadataReadBy(filter), ...metadataCopiedBy(filter)].some(isLate),
   );
   return at === -1 ? Infinity : at;

@@ -1,5 +1,5 @@
 // A client must never be able to forge a header that an authentication filter sets: docs/reference/filter-laws.md
-import type { Filters, RequestFilter } from "../../core/ir/index.ts";
+import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
 
 /**
@@ -14,7 +14,7 @@ const namesOf = (login: RequestFilter): readonly string[] => identityHeadersOf(l
  * A header that `guard` checks, and that `login` sets but none of the `earlier` filters does. If the guard runs before
  * `login`, it sees the client's value.
  */
-export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earlier: Filters): string | undefined {
+export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earlier: FilterList): string | undefined {
   const { comparedHeaders } = traitsOf(guard);
   return (
     comparedHeaders &&
@@ -31,7 +31,7 @@ export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earl
 export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
 
 /** The guards among `earlier` that have checked the client's value of a header that `login`, the next filter, sets. */
-const misledBefore = (login: RequestFilter, earlier: Filters): Filters =>
+const misledBefore = (login: RequestFilter, earlier: FilterList): FilterList =>
   earlier.filter((guard) => !guard.isRepeated && isRepeatable(guard) && forgeableHeader(guard, login, earlier));
 
 /**
@@ -39,11 +39,11 @@ const misledBefore = (login: RequestFilter, earlier: Filters): Filters =>
  * list, and so to another owner. Such a guard runs a second time, so that a forged header admits nobody. This repeats
  * each such guard that `isOwn` accepts, after the last authentication filter of the list that sets one of its headers.
  */
-export function withSecondVerdicts(
-  list: Filters,
-  before: Filters,
+export function withRepeatedChecks(
+  list: FilterList,
+  before: FilterList,
   isOwn: (guard: RequestFilter) => boolean = () => true,
-): Filters {
+): FilterList {
   if (![...before, ...list].some((filter) => traitsOf(filter).comparedHeaders)) return list;
   const misled = list.map((login, at) => misledBefore(login, [...before, ...list.slice(0, at)]).filter(isOwn));
   return list.flatMap((filter, at) => [

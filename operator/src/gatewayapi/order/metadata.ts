@@ -1,6 +1,6 @@
 // A guard that checks metadata or filter state needs the filter that writes it to run first. Otherwise a policy that
 // denies by it would admit everybody.
-import type { Filters, RequestFilter } from "../../core/ir/index.ts";
+import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import {
   claimKeysOf,
   claimsNamespace,
@@ -12,11 +12,11 @@ import {
 } from "../../filters/index.ts";
 
 /** The entries that `guard` checks, and that none of the `earlier` filters writes. */
-export const missingMetadata = (guard: RequestFilter, earlier: Filters): readonly MetadataEntry[] =>
+export const missingMetadata = (guard: RequestFilter, earlier: FilterList): readonly MetadataEntry[] =>
   metadataReadBy(guard).filter((entry) => !earlier.some((each) => setsMetadata(each, entry)));
 
 /** An entry that `guard` would lack if it ran after the `earlier` filters, but before `writer`. */
-export const awaitedMetadata = (guard: RequestFilter, writer: RequestFilter, earlier: Filters) =>
+export const awaitedMetadata = (guard: RequestFilter, writer: RequestFilter, earlier: FilterList) =>
   missingMetadata(guard, earlier).find((entry) => setsMetadata(writer, entry));
 
 /** The entries that `reader` copies into the request, and that `writer` writes. Claims are among them. */

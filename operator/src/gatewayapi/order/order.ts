@@ -2,7 +2,7 @@
 // default for classes without named defaults, because an upgrade to `AsWritten` would change what their guards see.
 // With `AsWritten`, a list that cannot run is refused instead of reordered: the Gateway API forbids moving a listener's
 // filters, and a reordered list would no longer say what happens.
-import type { Filters, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
+import type { FilterList, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
 import {
   authenticates,
   countsByIdentity,
@@ -16,22 +16,22 @@ import {
   traitsOf,
 } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
-import { givesClaims, refusingFor, settlesClaims } from "./claims.ts";
+import { givesClaims, providesClaimsFor, refusalInPlaceOf } from "./claims.ts";
 import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
 import { holdsRequests } from "./swaps.ts";
 import { forgeableHeader } from "./identity.ts";
 import { awaitedMetadata } from "./metadata.ts";
 
-type Test = (filter: RequestFilter) => boolean;
+type FilterTest = (filter: RequestFilter) => boolean;
 
 /** The filters of one listener, rule or backend. */
 export type FilterLists = {
   /** For a listener of a ListenerSet: the filters that target its Gateway, which may have another owner. */
-  readonly inherited?: Filters;
+  readonly inherited?: FilterList;
   /** The filters that are attached to their targets, and so have no written order. */
-  readonly targeting?: Filters;
+  readonly targeting?: FilterList;
   /** The filters that the object lists. */
-  readonly written?: Filters;
+  readonly written?: FilterList;
 };
 
 export type OrderContext = {
@@ -39,7 +39,7 @@ export type OrderContext = {
   readonly place: "listener" | "rule" | "backend";
   readonly settings: Pick<ClassFilters, "order" | "isAsWritten"> | undefined;
   /** The filters that each request has passed before it gets here. */
-  readonly before?: Filters;
+  readonly before?: FilterList;
 };
 
 /**
@@ -47,18 +47,18 @@ export type OrderContext = {
  * needs. With `ordering: AsWritten`, the written filters keep their order wherever Envoy can run them that way. The
  * caller rejects a list for which `obstaclesIn` finds that this is not enough.
  */
-export function orderFilters(lists: FilterLists, { place, settings, before = [] }: OrderContext): Filters {
+export function orderFilters(lists: FilterLists, { place: level, settings, before = [] }: OrderContext): FilterList {
   const { inherited = [], targeting = [] } = lists;
   const { order = [], isAsWritten = false } = settings ?? {};
-  const written = place === "listener" ? (lists.written ?? []) : notingLogins(lists.written ?? []);
-  const inPhases = (filters: Filters) => (isAsWritten ? byPhase(filters) : filters);
-  const ofTargets = inPhases((place === "backend" ? byRank : byRankOfTargets)(targeting, order));
-  const unlisted = isAsWritten && place !== "listener" ? notingLogins(ofTargets) : ofTargets;
+  const written = level === "listener" ? (lists.written ?? []) : recordLaterLogins(lists.written ?? []);
+  const inPhases = (filters: FilterList) => (isAsWritten ? byPhase(filters) : filters);
+  const ofTargets = inPhases((level === "backend" ? byRank : byRankOfTargets)(targeting, order));
+  const unlisted = isAsWritten && level !== "listener" ? recordLaterLogins(ofTargets) : ofTargets;
   const ranked = [
     ...unlisted,
-    ...(isAsWritten || place === "listener" ? written : (place === "rule" ? byRankOfRule : byRank)(written, order)),
+    ...(isAsWritten || level === "listener" ? written : (level === "rule" ? byRankOfRule : byRank)(written, order)),
   ];
-  const stays: Test = (filter) => isAsWritten && written.includes(filter);
+  const stays: FilterTest = (filter) => isAsWritten && written.includes(filter);
   const first = afterTheirInputs(
     inPhases(byRankOfTargets(inherited, order)),
     before,
@@ -66,16 +66,16 @@ export function orderFilters(lists: FilterLists, { place, settings, before = [] 
     () => false,
   );
   const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), stays);
-  const all = byNeeds([...first, ...own], stays);
+  const all = orderByNeeds([...first, ...own], stays);
   // CORS has its own entry at the start of Envoy's chain, directly after the listener's filters.
-  return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
+  return level === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
 
 /**
  * Records in each rate limit the authentication filters that are written after it, since it must count their failed
  * attempts.
  */
-const notingLogins = (filters: Filters): Filters =>
+const recordLaterLogins = (filters: FilterList): FilterList =>
   filters.map((filter, index) => {
     const logins = isRateLimit(traitsOf(filter)) ? filters.slice(index + 1).filter(authenticates) : [];
     return logins.length === 0 ? filter : { ...filter, precedes: logins.map((login) => login.filter) };
@@ -88,7 +88,12 @@ function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, cou
 }
 
 /** Moves guards after the filters of their list that provide the metadata, headers or claims that they check. */
-function afterTheirInputs(filters: Filters, before: Filters, isUnlisted: Test, stays: Test): Filters {
+function afterTheirInputs(
+  filters: FilterList,
+  before: FilterList,
+  isUnlisted: FilterTest,
+  stays: FilterTest,
+): FilterList {
   const withMetadata = afterWriters(
     filters,
     before,
@@ -101,11 +106,11 @@ function afterTheirInputs(filters: Filters, before: Filters, isUnlisted: Test, s
 
 /** Moves each guard that `moves` after the last filter of its list from which it `awaits` something. */
 function afterWriters(
-  filters: Filters,
-  before: Filters,
-  moves: Test,
-  awaits: (guard: RequestFilter, writer: RequestFilter, earlier: Filters) => unknown,
-): Filters {
+  filters: FilterList,
+  before: FilterList,
+  moves: FilterTest,
+  awaits: (guard: RequestFilter, writer: RequestFilter, earlier: FilterList) => unknown,
+): FilterList {
   return filters.filter(moves).reduce((list, guard) => {
     const at = list.indexOf(guard);
     const end = list.findLastIndex(
@@ -122,24 +127,24 @@ function afterWriters(
  */
 export function afterTheirClaims<F extends RequestFilter>(
   filters: readonly F[],
-  before: Filters,
-  stays: Test = () => false,
+  before: FilterList,
+  stays: FilterTest = () => false,
 ): readonly F[] {
   const isGuard = (filter: RequestFilter) => decidesByClaims(traitsOf(filter));
-  const waiting = filters.filter((filter) => isGuard(filter) && !settlesClaims(before, filter));
+  const waiting = filters.filter((filter) => isGuard(filter) && !providesClaimsFor(before, filter));
   if (waiting.length === 0) return filters;
   const loginOf = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
   const opens = (guard: F) => waiting.includes(guard) && loginOf(guard) < 0 && traitsOf(guard).opensWithoutClaims;
-  const closed = filters.map((each) => (opens(each) ? refusingFor(each) : each));
+  const closed = filters.map((each) => (opens(each) ? refusalInPlaceOf(each) : each));
   return movedToEnd(closed, (each) => isGuard(each) && !stays(each), Math.max(...waiting.map(loginOf)) + 1);
 }
 
 /** Moves the filters that need authentication or the whole body to a position where they get it. */
-export const byNeeds = (filters: Filters, stays: Test = () => false): Filters =>
+export const orderByNeeds = (filters: FilterList, stays: FilterTest = () => false): FilterList =>
   withBodyFirst(afterTheirLogins(filters, stays), stays);
 
 /** Moves the limits that count by client identity after all authentication filters. */
-const afterTheirLogins = (filters: Filters, stays: Test): Filters =>
+const afterTheirLogins = (filters: FilterList, stays: FilterTest): FilterList =>
   movedToEnd(
     filters,
     (filter) => countsByIdentity(traitsOf(filter)) && !stays(filter),
@@ -147,7 +152,7 @@ const afterTheirLogins = (filters: Filters, stays: Test): Filters =>
   );
 
 /** Moves the filters that need the whole body ahead of all others that may pause a request. */
-function withBodyFirst(filters: Filters, stays: Test): Filters {
+function withBodyFirst(filters: FilterList, stays: FilterTest): FilterList {
   const needsBody = (filter: RequestFilter) => needs(traitsOf(filter), "wholeBody");
   const start = filters.findIndex((filter) => (stays(filter) ? holdsRequests : mayWait)(filter) && !needsBody(filter));
   if (start === -1) return filters;
@@ -165,10 +170,10 @@ export function withLimitsAfterRouting(host: VirtualHost, settingsOf: () => Orde
   return { ...host, filters: limitsLast(filters) };
 }
 
-const isGlobalLimit: Test = (filter) => traitsOf(filter).limit === "global";
+const isGlobalLimit: FilterTest = (filter) => traitsOf(filter).limit === "global";
 
 /** The fixed order of a listener's filters on the hosts where a request can change its route. */
-export function limitsLast(filters: Filters): Filters {
+export function limitsLast(filters: FilterList): FilterList {
   const counting = limitsBeforeLogin(filters);
   return movedToEnd(filters, (filter) => isGlobalLimit(filter) && !counting.includes(filter));
 }

@@ -1,6 +1,6 @@
 // The fixed order, for filters that have no written order, and for all filters of rules in a class with
 // `ordering: Fixed`. Stored objects rely on each detail of it, so test/golden/filter-order records it.
-import type { Filters, RequestFilter } from "../../core/ir/index.ts";
+import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../../filters/index.ts";
 
@@ -8,11 +8,11 @@ import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../.
  * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. A
  * rate limit stays before the authentication filters that are written after it.
  */
-export function byRank(filters: Filters, order: readonly string[]): Filters {
-  const placeOf = ({ filter }: RequestFilter) => (order.includes(filter) ? order.indexOf(filter) : order.length);
+export function byRank(filters: FilterList, order: readonly string[]): FilterList {
+  const positionOf = ({ filter }: RequestFilter) => (order.includes(filter) ? order.indexOf(filter) : order.length);
   const sorted = filters.toSorted(
     (left, right) =>
-      rankOf(left) - rankOf(right) || placeOf(left) - placeOf(right) || compareText(left.filter, right.filter),
+      rankOf(left) - rankOf(right) || positionOf(left) - positionOf(right) || compareText(left.filter, right.filter),
   );
   return sorted.filter(({ precedes }) => precedes !== undefined).reduce(beforeItsLogins, sorted);
 }
@@ -26,16 +26,16 @@ function rankOf(filter: RequestFilter): number {
   return isLoginServer(filter) ? 2 : 3;
 }
 
-function beforeItsLogins(filters: Filters, limit: RequestFilter): Filters {
-  const place = filters.findIndex((filter) => filter === limit || limit.precedes?.includes(filter.filter));
-  return filters.filter((filter) => filter !== limit).toSpliced(place, 0, limit);
+function beforeItsLogins(filters: FilterList, limit: RequestFilter): FilterList {
+  const position = filters.findIndex((filter) => filter === limit || limit.precedes?.includes(filter.filter));
+  return filters.filter((filter) => filter !== limit).toSpliced(position, 0, limit);
 }
 
 /**
  * Sorts the filters that target a Gateway or a listener. Error pages and CORS come first, because they also apply to
  * the responses of guards. Filters that change messages come last.
  */
-export const byRankOfTargets = (filters: Filters, order: readonly string[]): Filters =>
+export const byRankOfTargets = (filters: FilterList, order: readonly string[]): FilterList =>
   byRank(filters, order).toSorted((left, right) => groupOf(left) - groupOf(right));
 
 function groupOf(filter: RequestFilter): number {
@@ -48,7 +48,8 @@ function groupOf(filter: RequestFilter): number {
  * Sorts targeting filters into their four phases: checks by address, authentication, checks by identity, and changes.
  * Those that concern the responses of guards, or that select the route again, stay ahead of all.
  */
-export const byPhase = (ranked: Filters): Filters => ranked.toSorted((left, right) => phaseOf(left) - phaseOf(right));
+export const byPhase = (ranked: FilterList): FilterList =>
+  ranked.toSorted((left, right) => phaseOf(left) - phaseOf(right));
 
 function phaseOf(filter: RequestFilter): number {
   const traits = traitsOf(filter);
@@ -62,7 +63,7 @@ function phaseOf(filter: RequestFilter): number {
  * Sorts the filters of a rule. Error pages come first, the last one outermost. The authentication filters that call a
  * server follow in their written order, with the rate limits that are written before them, but after the GeoIP lookup.
  */
-export function byRankOfRule(filters: Filters, order: readonly string[]): Filters {
+export function byRankOfRule(filters: FilterList, order: readonly string[]): FilterList {
   const last = filters.findLastIndex(isLoginServer);
   const pages = filters.filter((filter) => traitsOf(filter).replacesResponses).toReversed();
   const lookups = last === -1 ? [] : filters.filter((filter) => traitsOf(filter).provides === "country");

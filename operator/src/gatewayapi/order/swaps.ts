@@ -1,27 +1,31 @@
 // Describes the effect when two filters run in the opposite of their written order.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
+  type FilterTraits,
   formatEntry,
-  headersOf,
+  headerUseOf,
   isEnvoyFilter,
   isRateLimit,
   keepsPath,
   mayWait,
   needs,
   restrictsAccess,
-  type Traits,
   traitsOf,
   vouchesForHeaders,
 } from "../../filters/index.ts";
 import type { WrittenFilter } from "../views.ts";
-import { givesClaims, settlesClaims } from "./claims.ts";
+import { givesClaims, providesClaimsFor } from "./claims.ts";
 import { awaitedMetadata, copiedFrom } from "./metadata.ts";
 
-type Named = { readonly title: string; readonly filter: RequestFilter; readonly traits: Traits };
+type NamedEntry = { readonly title: string; readonly filter: RequestFilter; readonly traits: FilterTraits };
 
-const named = ({ title }: WrittenFilter, filter: RequestFilter): Named => ({ title, filter, traits: traitsOf(filter) });
-const writesOf = (filter: RequestFilter): readonly string[] => headersOf(filter)?.writes ?? [];
-const reads = (filter: RequestFilter, header: string): boolean => headersOf(filter)?.reads(header) === true;
+const named = ({ title }: WrittenFilter, filter: RequestFilter): NamedEntry => ({
+  title,
+  filter,
+  traits: traitsOf(filter),
+});
+const writesOf = (filter: RequestFilter): readonly string[] => headerUseOf(filter)?.writes ?? [];
+const reads = (filter: RequestFilter, header: string): boolean => headerUseOf(filter)?.reads(header) === true;
 
 /** Whether part of a body may be missed while the filter pauses the request. A local rate limit decides at once. */
 export function holdsRequests(filter: RequestFilter): boolean {
@@ -30,7 +34,7 @@ export function holdsRequests(filter: RequestFilter): boolean {
 }
 
 /** Why `second` must run before `first`, if it must. `earlier` are the filters that run before both. */
-export function needOf(first: WrittenFilter, second: WrittenFilter, earlier: readonly RequestFilter[]) {
+export function orderNeedOf(first: WrittenFilter, second: WrittenFilter, earlier: readonly RequestFilter[]) {
   if (first.filter === undefined || second.filter === undefined) return undefined;
   const [one, other] = [named(first, first.filter), named(second, second.filter)];
   if (needs(other.traits, "wholeBody") && !needs(one.traits, "wholeBody") && holdsRequests(one.filter))
@@ -43,11 +47,11 @@ export function needOf(first: WrittenFilter, second: WrittenFilter, earlier: rea
   return identityNeedOf(one, other, earlier) ?? headerNeedOf(one, other, earlier);
 }
 
-function identityNeedOf(reader: Named, login: Named, earlier: readonly RequestFilter[]): string | undefined {
+function identityNeedOf(reader: NamedEntry, login: NamedEntry, earlier: readonly RequestFilter[]): string | undefined {
   const { title, filter, traits } = reader;
-  if (needs(traits, "claims") && givesClaims(login.filter, filter) && !settlesClaims(earlier, filter))
+  if (needs(traits, "claims") && givesClaims(login.filter, filter) && !providesClaimsFor(earlier, filter))
     return `${title} needs the claims that ${login.title} verifies`;
-  const givesClient = (each: Traits) =>
+  const givesClient = (each: FilterTraits) =>
     needs(traits, "client") ? each.provides === "client" : needs(traits, "identity") && each.authenticates === true;
   return givesClient(login.traits) && !earlier.map(traitsOf).some(givesClient)
     ? `${title} counts requests by the client that ${login.title} identifies`
@@ -59,7 +63,7 @@ function identityNeedOf(reader: Named, login: Named, earlier: readonly RequestFi
  * two exemptions: a script may prepare credentials for authentication, and one authentication filter may precede
  * another.
  */
-function headerNeedOf(reader: Named, writer: Named, earlier: readonly RequestFilter[]): string | undefined {
+function headerNeedOf(reader: NamedEntry, writer: NamedEntry, earlier: readonly RequestFilter[]): string | undefined {
   const { isGuard, authenticates, changesMessages } = reader.traits;
   if (!isGuard || changesMessages || !vouchesForHeaders(writer.traits)) return undefined;
   if (authenticates && writer.traits.authenticates) return undefined;
@@ -68,24 +72,25 @@ function headerNeedOf(reader: Named, writer: Named, earlier: readonly RequestFil
   return header && `${reader.title} reads ${header}, which a client can forge until ${writer.title} has set it`;
 }
 
-const mayAnswer = ({ isGuard, restricts, limitsBody }: Traits): boolean =>
+const mayRespond = ({ isGuard, restricts, limitsBody }: FilterTraits): boolean =>
   (isGuard ?? restricts ?? limitsBody) === true;
 
 /** What changes if `second` runs before `first`. Undefined if no client, backend or server can observe a difference. */
-export function effectOf(first: WrittenFilter, second: WrittenFilter): string | undefined {
+export function swapEffectOf(first: WrittenFilter, second: WrittenFilter): string | undefined {
   if (second.does === "cors" || (second.filter && traitsOf(second.filter).isCors))
-    return first.filter && mayAnswer(traitsOf(first.filter)) ? `preflight requests skip ${first.title}` : undefined;
+    return first.filter && mayRespond(traitsOf(first.filter)) ? `preflight requests skip ${first.title}` : undefined;
   if (second.filter === undefined) return undefined;
   const other = named(second, second.filter);
   if (first.filter === undefined || traitsOf(first.filter).storesResponses) return effectOnForwarding(first, other);
   const one = named(first, first.filter);
-  return effectOnAnswers(one, other) ?? effectOnHeaders(one, other) ?? effectOnBodies(one, other);
+  return effectOnResponses(one, other) ?? effectOnHeaders(one, other) ?? effectOnBodies(one, other);
 }
 
 /** The effect on what Envoy does after all filters: it changes the request, or responds in place of the backend. */
-function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: Named) {
+function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: NamedEntry) {
   if (does === "cors") return undefined;
-  if (does !== "change") return mayAnswer(traits) ? `it can refuse requests that ${title} would respond to` : undefined;
+  if (does !== "change")
+    return mayRespond(traits) ? `it can refuse requests that ${title} would respond to` : undefined;
   const seesAll = traits.changesAnyHeader === true;
   const isRules = restrictsAccess(traits) && traits.isInstant && !traits.authenticates;
   const seesUrl = seesAll || isRules || (filter.servers !== undefined && traits.limit === undefined);
@@ -95,13 +100,13 @@ function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filt
   return lost && `${title} overrides its change of ${lost}`;
 }
 
-function effectOnAnswers(first: Named, second: Named): string | undefined {
+function effectOnResponses(first: NamedEntry, second: NamedEntry): string | undefined {
   const { title, traits } = first;
   if (second.traits.replacesResponses && traits.replacesResponses) return `its pages replace those of ${title}`;
-  if (second.traits.replacesResponses && mayAnswer(traits)) return `it also replaces the errors of ${title}`;
-  if (!mayAnswer(second.traits)) return undefined;
+  if (second.traits.replacesResponses && mayRespond(traits)) return `it also replaces the errors of ${title}`;
+  if (!mayRespond(second.traits)) return undefined;
   if (traits.replacesResponses) return `${title} does not replace its errors`;
-  if (!mayAnswer(traits)) return undefined;
+  if (!mayRespond(traits)) return undefined;
   if (isRateLimit(second.traits)) return `the limit also counts the requests that ${title} refuses`;
   if (isRateLimit(traits)) return `the limit does not count the requests that ${second.title} refuses`;
   return second.filter.servers === undefined
@@ -109,28 +114,28 @@ function effectOnAnswers(first: Named, second: Named): string | undefined {
     : `its server also gets the requests that ${title} refuses, and may respond to them`;
 }
 
-function effectOnHeaders(first: Named, second: Named): string | undefined {
-  const uses = ({ filter, traits }: Named, header: string) =>
+function effectOnHeaders(first: NamedEntry, second: NamedEntry): string | undefined {
+  const uses = ({ filter, traits }: NamedEntry, header: string) =>
     traits.changesAnyHeader ?? (reads(filter, header) || writesOf(filter).includes(header));
   const missed = writesOf(first.filter).find((header) => uses(second, header));
   if (missed !== undefined) return `it sees ${missed} as the client sent it`;
   const changed = writesOf(second.filter).find((header) => uses(first, header));
   if (changed !== undefined) return `${first.title} sees ${changed} as ${second.title} leaves it`;
   // We do not know which names a script or metadata uses, so we assume that a guard may depend on them.
-  const informs = (writer: Named, { filter, traits }: Named) =>
+  const informs = (writer: NamedEntry, { filter, traits }: NamedEntry) =>
     (writer.traits.changesAnyHeader &&
       writer.traits.changesMessages &&
       (traits.writesMetadata ?? traits.changesMessages)) ??
     (writer.traits.writesMetadata && traits.isGuard && !traits.authenticates && isEnvoyFilter(filter));
-  const tells = (writer: Named, reader: Named) =>
+  const reports = (writer: NamedEntry, reader: NamedEntry) =>
     copiedFrom(writer.filter, reader.filter).length > 0 || informs(writer, reader);
-  if (tells(first, second)) return `it does not see what ${first.title} sets`;
-  return tells(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
+  if (reports(first, second)) return `it does not see what ${first.title} sets`;
+  return reports(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
 }
 
-function effectOnBodies(first: Named, second: Named): string | undefined {
-  const changes = ({ traits }: Named) => traits.changesMessages === true && traits.isInstant !== true;
-  const uses = (each: Named) => changes(each) || (each.traits.readsBody ?? each.traits.limitsBody) === true;
+function effectOnBodies(first: NamedEntry, second: NamedEntry): string | undefined {
+  const changes = ({ traits }: NamedEntry) => traits.changesMessages === true && traits.isInstant !== true;
+  const uses = (each: NamedEntry) => changes(each) || (each.traits.readsBody ?? each.traits.limitsBody) === true;
   if (changes(first) && uses(second)) return `it sees the body before ${first.title} has changed it`;
   return changes(second) && uses(first) ? `${first.title} sees the body as ${second.title} has changed it` : undefined;
 }

@@ -1,9 +1,9 @@
 // Compares the written order of a list with its running order.
-import type { Filters, RequestFilter } from "../../core/ir/index.ts";
+import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
-import type { Remark } from "../problem.ts";
+import type { FieldNote } from "../problem.ts";
 import type { WrittenFilter } from "../views.ts";
-import { effectOf, needOf } from "./swaps.ts";
+import { orderNeedOf, swapEffectOf } from "./swaps.ts";
 
 /** The list entry that describes a filter. */
 export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter => ({
@@ -19,31 +19,31 @@ const identityOf = ({ origin, config }: RequestFilter): unknown => origin ?? con
  * The position of an entry among the `running` filters. An entry that is not among them runs before or after all of
  * them.
  */
-function turnOf({ filter, does }: WrittenFilter, running: Filters): number {
+function positionOf({ filter, does }: WrittenFilter, running: FilterList): number {
   if (filter === undefined) return does === "cors" ? -1 : Infinity;
   const turn = running.findIndex((each) => identityOf(each) === identityOf(filter));
   return traitsOf(filter).storesResponses ? Infinity : turn;
 }
 
 /** Every pair of entries in written order, with the reason why they must run in the opposite order, if there is one. */
-function pairsOf(written: readonly WrittenFilter[], running: Filters) {
-  const turns = written.map((each) => turnOf(each, running));
+function pairsOf(written: readonly WrittenFilter[], running: FilterList) {
+  const positions = written.map((each) => positionOf(each, running));
   const own = new Set(written.flatMap(({ filter }) => (filter ? [identityOf(filter)] : [])));
   const unlisted = running.filter((each) => !own.has(identityOf(each)));
   return written.flatMap((second, end) =>
     written.slice(0, end).map((first, start) => ({
       first,
       second,
-      isSwapped: (turns[end] ?? 0) < (turns[start] ?? 0),
-      need: needOf(first, second, [...unlisted, ...written.slice(0, start).flatMap(({ filter }) => filter ?? [])]),
+      isSwapped: (positions[end] ?? 0) < (positions[start] ?? 0),
+      need: orderNeedOf(first, second, [...unlisted, ...written.slice(0, start).flatMap(({ filter }) => filter ?? [])]),
     })),
   );
 }
 
 /** Describes each swap that can change a response, at the later of its two filters. */
-export const swapsIn = (written: readonly WrittenFilter[], running: Filters): readonly Remark[] =>
+export const swapsIn = (written: readonly WrittenFilter[], running: FilterList): readonly FieldNote[] =>
   pairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
-    const effect = isSwapped ? effectOf(first, second) : undefined;
+    const effect = isSwapped ? swapEffectOf(first, second) : undefined;
     const why = isSwapped && need !== undefined ? `because ${need}` : effect && `so ${effect}`;
     const message = `${second.title} runs before ${first.title}, which is written first, ${why}`;
     return why === undefined ? [] : { field: second.field, message };
@@ -53,13 +53,13 @@ export const swapsIn = (written: readonly WrittenFilter[], running: Filters): re
  * Says which filters must move before a list can run as it is written. A swap without observable effect is allowed,
  * except on a listener, where the Gateway API forbids any reordering.
  */
-export function obstaclesIn(written: readonly WrittenFilter[], running: Filters, isOfListener = false) {
-  const remarks = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): Remark | [] => {
-    const effect = isSwapped ? effectOf(first, second) : undefined;
-    const isForbidden = isSwapped && isOfListener && turnOf(first, running) < Infinity;
+export function obstaclesIn(written: readonly WrittenFilter[], running: FilterList, isOfListener = false) {
+  const notes = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): FieldNote | [] => {
+    const effect = isSwapped ? swapEffectOf(first, second) : undefined;
+    const isForbidden = isSwapped && isOfListener && positionOf(first, running) < Infinity;
     const why = need ?? (effect ? `it can only run first, so ${effect}` : isForbidden && "it can only run first");
     return why ? { field: second.field, message: `move ${second.title} before ${first.title}: ${why}` } : [];
   });
-  // Keep only the first remark about each filter: the move that it suggests also resolves the others.
-  return remarks.filter(({ field }, index) => remarks.findIndex((each) => each.field === field) === index);
+  // Keep only the first message about each filter: the move that it suggests also resolves the others.
+  return notes.filter(({ field }, index) => notes.findIndex((each) => each.field === field) === index);
 }

@@ -12,18 +12,18 @@ import {
 import type { UpstreamTls } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { verdict } from "../conditions.ts";
+import { conditionFor } from "../conditions.ts";
 import { describeProblems, joinProblems, type Problem } from "../problem.ts";
 import {
   type Authorities,
+  authorityKey,
   type AuthorityProblem,
   type AuthorityRef,
-  type Trust,
-  authorityKey,
   bundleRefOf,
+  type ResolvedTrust,
 } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
-import { createPrecedence, missingTargets, type PolicyTargets, serviceOf, statedTargets } from "./targets.ts";
+import { backendOfTarget, createPrecedence, missingTargets, type PolicyTargets, statedTargets } from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
 import { parseBackendTlsOptions } from "./tls-options.ts";
 
@@ -70,9 +70,9 @@ export function createBackendTls(
       const problem = unusable ?? own.problem ?? conflictOf(key, targets) ?? lost;
       return {
         tls: own.tls && parameters ? { ...own.tls, parameters } : own.tls,
-        conditions: [verdict(PolicyConditionAccepted, problem, [...missing, ...warnings]), resolvedRefs(trust)],
+        conditions: [conditionFor(PolicyConditionAccepted, problem, [...missing, ...warnings]), resolvedRefs(trust)],
         ...(missing.length > 0 && { unreached: missing }),
-        services: [...new Set(targets.map(({ target }) => serviceOf(target)))],
+        services: [...new Set(targets.map(({ target }) => backendOfTarget(target)))],
       };
     },
   });
@@ -119,18 +119,18 @@ export function authorityRefsIn(
 /** Gives either TLS settings, or why there is no usable CA. */
 export function translateValidation(
   validation: BackendTLSPolicyValidation,
-  trust: Trust,
+  trust: ResolvedTrust,
   at: string,
 ): { readonly tls?: UpstreamTls; readonly problem?: Problem } {
   const authorities = authoritiesOf(validation, trust);
   return authorities === undefined
-    ? { problem: distrust(validation, trust, at) }
+    ? { problem: whyNoAuthority(validation, trust, at) }
     : { tls: { serverName: validation.hostname, authorities, subjectAltNames: subjectAltNamesOf(validation) } };
 }
 
 function authoritiesOf(
   { wellKnownCACertificates }: BackendTLSPolicyValidation,
-  { bundle, problems }: Trust,
+  { bundle, problems }: ResolvedTrust,
 ): UpstreamTls["authorities"] | undefined {
   if (bundle !== "") return { kind: "bundle", pem: bundle };
   // A policy whose references are all invalid does not fall back to the system's CAs.
@@ -138,7 +138,11 @@ function authoritiesOf(
 }
 
 /** Why a policy has no usable CA. */
-function distrust({ wellKnownCACertificates }: BackendTLSPolicyValidation, { problems }: Trust, at: string): Problem {
+function whyNoAuthority(
+  { wellKnownCACertificates }: BackendTLSPolicyValidation,
+  { problems }: ResolvedTrust,
+  at: string,
+): Problem {
   if (problems.length === 0 && wellKnownCACertificates !== undefined)
     return {
       reason: PolicyReasonInvalid,
@@ -161,12 +165,12 @@ const reasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
 };
 
 /** A policy's condition `ResolvedRefs`. `others` are problems with references other than those to CAs. */
-export function resolvedRefs({ problems, warnings }: Trust, others: readonly Problem[] = []): DesiredCondition {
+export function resolvedRefs({ problems, warnings }: ResolvedTrust, others: readonly Problem[] = []): DesiredCondition {
   const problem = joinProblems([
     ...problems.map(({ kind, ...rest }) => ({ reason: reasons[kind], ...rest })),
     ...others,
   ]);
-  return verdict(BackendTLSPolicyConditionResolvedRefs, problem, warnings);
+  return conditionFor(BackendTLSPolicyConditionResolvedRefs, problem, warnings);
 }
 
 /** The names that a backend's certificate must have. If `subjectAltNames` is set, the hostname is used only for SNI. */

@@ -5,12 +5,12 @@ import type { RetryBudget, SessionPersistence } from "../../core/ir/index.ts";
 import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
-import { verdict } from "../conditions.ts";
+import { conditionFor } from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { unreadProblem } from "../unread.ts";
 import type { DesiredCondition } from "../views.ts";
 import { parseSession } from "./session.ts";
-import { createPrecedence, missingTargets, type PolicyTargets, serviceOf, statedTargets } from "./targets.ts";
+import { backendOfTarget, createPrecedence, missingTargets, type PolicyTargets, statedTargets } from "./targets.ts";
 
 export type BackendTrafficView = {
   readonly accepted: DesiredCondition;
@@ -42,8 +42,8 @@ export function createBackendTraffic(graph: Graph, store: Store, backends: Polic
     from: policies,
     compute: (policy, key): BackendTrafficView => {
       const targets = statedTargets(policy);
-      const services = targets.map(({ target }) => serviceOf(target));
-      const missing = [...missingTargets(backends, policy), ...strangeTargets(policy, targets)];
+      const services = targets.map(({ target }) => backendOfTarget(target));
+      const missing = [...missingTargets(backends, policy), ...unsupportedTargets(policy, targets)];
       const traffic = translateTraffic(policy, "");
       const problem =
         ("reason" in traffic ? traffic : undefined) ??
@@ -51,7 +51,11 @@ export function createBackendTraffic(graph: Graph, store: Store, backends: Polic
         (missing.length === policy.spec.targetRefs.length ? joinProblems(missing) : undefined);
       const overridden = policy.spec.sessionPersistence === undefined ? [] : services.flatMap(overriddenAt);
       return {
-        accepted: verdict(PolicyConditionAccepted, problem, [...missing, ...overridden, ...ignoredInterval(policy)]),
+        accepted: conditionFor(PolicyConditionAccepted, problem, [
+          ...missing,
+          ...overridden,
+          ...ignoredInterval(policy),
+        ]),
         services,
       };
     },
@@ -77,7 +81,7 @@ function ignoredInterval({ spec }: XBackendTrafficPolicy): readonly Problem[] {
   return interval === "10s" ? [] : [{ reason: "no-effect", field: "spec.retryConstraint.budget.interval", message }];
 }
 
-const strangeTargets = ({ spec }: XBackendTrafficPolicy, known: readonly { readonly field: string }[]) =>
+const unsupportedTargets = ({ spec }: XBackendTrafficPolicy, known: readonly { readonly field: string }[]) =>
   spec.targetRefs.flatMap(({ group, kind }, index): readonly Problem[] => {
     const field = `spec.targetRefs[${index}]`;
     const message = `${kind} of group "${group}" is not a backend kind: use Service of "", ServiceImport of multicluster.x-k8s.io, or XBackend of gateway.networking.x-k8s.io`;

@@ -3,7 +3,7 @@ import type { Caller, ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { accountId, type CallerMatch, gatewayId } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { createPrecedence, serviceOf, statedTargets } from "./targets.ts";
+import { backendOfTarget, createPrecedence, statedTargets } from "./targets.ts";
 
 export type MtlsPolicies = {
   /** The ServicePolicies that set `mtls`. */
@@ -26,7 +26,7 @@ export function createMtlsPolicies(graph: Graph, { objects }: Store): MtlsPolici
   return {
     policies,
     services: graph.index("servicesWithMtls", policies, (policy) =>
-      statedTargets(policy).map(({ target }) => serviceOf(target)),
+      statedTargets(policy).map(({ target }) => backendOfTarget(target)),
     ),
     winnerAt: createPrecedence(graph, policies).winnerAt,
   };

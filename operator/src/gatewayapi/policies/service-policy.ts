@@ -2,17 +2,17 @@ import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { PolicyConditionAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { verdict } from "../conditions.ts";
+import { conditionFor } from "../conditions.ts";
 import { joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import type { BackendTls } from "./backend-tls.ts";
 import { unusedClusterIp } from "./cluster-ip.ts";
 import {
+  backendOfTarget,
   createPrecedence,
   missingTargets,
   type PolicyTargets,
-  portOf,
-  serviceOf,
+  portOfTarget,
   type StatedTarget,
   statedTargets,
 } from "./targets.ts";
@@ -60,11 +60,13 @@ export function createServicePolicies(
         conflictOf(key, targets) ??
         (missing.length === targets.length ? joinProblems(missing) : undefined);
       const unverified = policy.spec.unverifiedTLS === undefined ? [] : targets.map(({ target }) => target);
-      const verified = unverified.filter((target) => policyFor(serviceOf(target), portOf(target)) !== undefined);
-      const services = [...new Set(targets.map(({ target }) => serviceOf(target)))];
+      const verified = unverified.filter(
+        (target) => policyFor(backendOfTarget(target), portOfTarget(target)) !== undefined,
+      );
+      const services = [...new Set(targets.map(({ target }) => backendOfTarget(target)))];
       const byClusterIp = policy.spec.routeTo === "ClusterIP" ? services : [];
       return {
-        accepted: verdict(PolicyConditionAccepted, problem, [
+        accepted: conditionFor(PolicyConditionAccepted, problem, [
           ...missing,
           ...verified.map(overridden),
           ...targets.flatMap((each) => unusedForUdp(each, backends)),
@@ -95,21 +97,21 @@ export function createServicePolicies(
 const overridden = (target: string): Problem => ({
   reason: "no-effect",
   field: "spec.unverifiedTLS",
-  message: `has no effect on ${describeBackend(serviceOf(target))}, which has a BackendTLSPolicy`,
+  message: `has no effect on ${describeBackend(backendOfTarget(target))}, which has a BackendTLSPolicy`,
 });
 
 function unusedForUdp({ target, field }: StatedTarget, backends: PolicyTargets): readonly Problem[] {
-  const [service, portName] = [serviceOf(target), portOf(target)];
+  const [service, portName] = [backendOfTarget(target), portOfTarget(target)];
   const ports = (backends.serviceOf(service)?.spec?.ports ?? []).filter(
     ({ name }) => portName === "" || name === portName,
   );
   const udp = ports.find(({ protocol }) => protocol === "UDP");
   if (udp === undefined) return [];
-  const wayOut = ports.every(({ protocol }) => protocol === "UDP") ? "" : "; name the other ports in sectionName";
+  const remedy = ports.every(({ protocol }) => protocol === "UDP") ? "" : "; name the other ports in sectionName";
   return [
     warningOf(
       "unused-for-udp",
-      `the policy has no effect on UDP port ${udp.port} of ${describeBackend(service)}${wayOut}`,
+      `the policy has no effect on UDP port ${udp.port} of ${describeBackend(service)}${remedy}`,
       field,
     ),
   ];

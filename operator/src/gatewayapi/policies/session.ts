@@ -1,19 +1,19 @@
 import { createHash } from "node:crypto";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { SessionPersistence } from "../../core/ir/index.ts";
-import { isFraming, isToken, parseDurationMs } from "../../core/lib/index.ts";
+import { isFramingHeader, isToken, parseDurationMs } from "../../core/lib/index.ts";
 import type { Problem } from "../problem.ts";
 
 /** Makes the problem for a field, whose path is relative to `sessionPersistence`. */
 type Reject = (field: string, message: string) => Problem;
 
-type Stated = NonNullable<HTTPRouteRule["sessionPersistence"]>;
+type StatedSession = NonNullable<HTTPRouteRule["sessionPersistence"]>;
 
 /**
  * Reads `sessionPersistence`. `owner` identifies the rule or backend, so that each gets a different default cookie
  * name. `at` is the path of the field. https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
-export function parseSession(stated: Stated, owner: string, at: string): SessionPersistence | Problem {
+export function parseSession(stated: StatedSession, owner: string, at: string): SessionPersistence | Problem {
   const reject: Reject = (field, message) => ({ reason: "UnsupportedValue", field: at + field, message });
   const { type = "Cookie" } = stated;
   if (type === "Header") return sessionByHeader(stated, reject);
@@ -21,16 +21,16 @@ export function parseSession(stated: Stated, owner: string, at: string): Session
   return reject(".type", `${JSON.stringify(type)} is not supported`);
 }
 
-function sessionByHeader({ header, absoluteTimeout }: Stated, reject: Reject): SessionPersistence | Problem {
+function sessionByHeader({ header, absoluteTimeout }: StatedSession, reject: Reject): SessionPersistence | Problem {
   const name = header?.name ?? "";
-  if (!isToken(name) || isFraming(name) || reservedHeaders.has(name.toLowerCase()))
+  if (!isToken(name) || isFramingHeader(name) || reservedHeaders.has(name.toLowerCase()))
     return reject(".header.name", `${JSON.stringify(name)} is not a header that can be set`);
   if (absoluteTimeout !== undefined) return reject(".absoluteTimeout", "is supported for permanent cookies only");
   return { kind: "session", carrier: "header", name: name.toLowerCase() };
 }
 
 function sessionByCookie(
-  { cookie = {}, absoluteTimeout }: Stated,
+  { cookie = {}, absoluteTimeout }: StatedSession,
   owner: string,
   reject: Reject,
 ): SessionPersistence | Problem {

@@ -17,15 +17,15 @@ import { joinProblems, type Problem } from "../problem.ts";
 
 const targetKey = (service: string, portName: string): string => `${service}|${portName}`;
 
-export const serviceOf = (target: string): string => target.slice(0, target.indexOf("|"));
+export const backendOfTarget = (target: string): string => target.slice(0, target.indexOf("|"));
 
-export const portOf = (target: string): string => target.slice(target.indexOf("|") + 1);
+export const portOfTarget = (target: string): string => target.slice(target.indexOf("|") + 1);
 
 const formatTarget = (target: string): string => target.replace("|", " ").trimEnd();
 
-type Policy = BackendTLSPolicy | ServicePolicy | XBackendTrafficPolicy;
+type BackendPolicy = BackendTLSPolicy | ServicePolicy | XBackendTrafficPolicy;
 
-export type BackendPolicyKind = Policy["kind"];
+export type BackendPolicyKind = BackendPolicy["kind"];
 
 /** What policies need to know of backends, by their names. */
 export type PolicyTargets = {
@@ -38,7 +38,7 @@ export type PolicyTargets = {
 export type StatedTarget = { readonly target: string; readonly field: string };
 
 /** The backends that a policy targets. Targets that are not backends are ignored. */
-export function statedTargets({ kind, metadata: { namespace = "" }, spec }: Policy): readonly StatedTarget[] {
+export function statedTargets({ kind, metadata: { namespace = "" }, spec }: BackendPolicy): readonly StatedTarget[] {
   const refs: readonly { group?: string; kind?: string; name: string; sectionName?: string }[] = spec.targetRefs;
   return refs.flatMap(({ sectionName = "", ...ref }, index) => {
     const isCore = ref.group === "core" && kind === "ServicePolicy";
@@ -49,12 +49,12 @@ export function statedTargets({ kind, metadata: { namespace = "" }, spec }: Poli
   });
 }
 
-const targetsOf = (policy: Policy): readonly string[] => statedTargets(policy).map(({ target }) => target);
+const targetsOf = (policy: BackendPolicy): readonly string[] => statedTargets(policy).map(({ target }) => target);
 
 /** The targets to which a policy cannot attach. */
-export const missingTargets = (backends: PolicyTargets, policy: Policy): readonly Problem[] =>
+export const missingTargets = (backends: PolicyTargets, policy: BackendPolicy): readonly Problem[] =>
   statedTargets(policy).flatMap(({ target, field }) => {
-    const [name, port] = [serviceOf(target), portOf(target)];
+    const [name, port] = [backendOfTarget(target), portOfTarget(target)];
     const refusal = backends.refusalOf(name, policy.kind);
     if (refusal !== undefined) return { reason: PolicyReasonInvalid, field, message: refusal };
     const reason = PolicyReasonTargetNotFound;
@@ -65,14 +65,14 @@ export const missingTargets = (backends: PolicyTargets, policy: Policy): readonl
       : { reason, field, message: `${describeBackend(name)} has no port named ${port}` };
   });
 
-export type Precedence = {
+export type PolicyPrecedence = {
   /** The key of the policy that applies to a port. A policy for the port wins, then the oldest. */
   readonly winnerAt: (service: string, portName: string) => string | undefined;
   readonly conflictOf: (key: string, targets: readonly StatedTarget[]) => Problem | undefined;
 };
 
 /** Decides among the policies of one kind. */
-export function createPrecedence(graph: Graph, policies: Table<Policy>): Precedence {
+export function createPrecedence(graph: Graph, policies: Table<BackendPolicy>): PolicyPrecedence {
   const byTarget = graph.index(`${policies.name}ByTarget`, policies, targetsOf);
 
   const winnerOf = (target: string) => oldestOf(policies, byTarget.get(target));

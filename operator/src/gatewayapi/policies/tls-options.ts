@@ -1,6 +1,6 @@
 import { type BackendTLSPolicy, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import { tlsCiphers, type TlsParameters, tlsVersions } from "../../core/ir/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
 /** The options of a BackendTLSPolicy, with their values. A listener has options of the same names. */
@@ -19,7 +19,7 @@ export type BackendTlsOptions = {
 
 export function parseBackendTlsOptions({ spec: { options = {} } }: BackendTLSPolicy): BackendTlsOptions {
   const ignored = Object.keys(options).filter((name) => !Object.hasOwn(known, name));
-  const message = `ignored options: ${listed(ignored.toSorted())}`;
+  const message = `ignored options: ${formatList(ignored.toSorted())}`;
   const warnings = ignored.length === 0 ? [] : [{ reason: "no-effect", field: "spec.options", message }];
   const invalid = (name: string, why: string) => ({
     problem: { reason: PolicyReasonInvalid, field: `spec.options["${name}"]`, message: why },

@@ -1,8 +1,8 @@
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import type { Graph } from "../../core/lib/index.ts";
 import { objectKey, type Store, unreadFieldsOf } from "../../core/store/index.ts";
-import type { Settings } from "../inputs.ts";
-import type { Problem, Subject } from "../problem.ts";
+import type { TranslationSettings } from "../inputs.ts";
+import type { CauseSubject, Problem } from "../problem.ts";
 import { whyUnwatched } from "../unwatched.ts";
 
 /** The referrer's group, kind and namespace. */
@@ -35,7 +35,7 @@ const bucketOf = ({ group, kind, namespace }: GrantFrom, target: string): string
  * Indexes ReferenceGrants by referrer and target namespace, so that a changed grant recomputes only the referrers that
  * it names. https://gateway-api.sigs.k8s.io/geps/gep-709/
  */
-export function createGrants(graph: Graph, store: Store, settings?: Settings): Grants {
+export function createGrants(graph: Graph, store: Store, settings?: TranslationSettings): Grants {
   const grants = store.objects.ReferenceGrant;
   // A field that we cannot read may narrow a grant, so such a grant permits nothing.
   const byTrusted = graph.index("grantsByTrusted", grants, (grant) =>
@@ -72,7 +72,7 @@ export function grantProblem(grants: Grants, from: GrantFrom, to: GrantTo): (Pro
   };
 }
 
-type NotGranted = { readonly reason: "RefNotPermitted"; readonly subject: Subject };
+type NotGranted = { readonly reason: "RefNotPermitted"; readonly subject: CauseSubject };
 
 const reaches = ({ spec }: ReferenceGrant, { group, kind, name }: GrantTo): boolean =>
   spec.to.some(

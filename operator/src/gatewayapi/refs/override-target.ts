@@ -1,7 +1,7 @@
 import type { RouteSettings } from "../../modules/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
-import type { Inputs } from "../inputs.ts";
-import { absent, type Problem } from "../problem.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { missingObject, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "./grants.ts";
 
 type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
@@ -25,7 +25,11 @@ export const isSameOverride = (left: RouteSettings, right: RouteSettings): boole
   left.config === right.config && left.filterName === right.filterName;
 
 /** Why an override of the TrafficExtension `key` has failed its trial; undefined if it has not failed. */
-export function overrideFailure(key: string, override: RouteSettings, { modules }: Inputs): Problem | undefined {
+export function overrideFailure(
+  key: string,
+  override: RouteSettings,
+  { modules }: TranslationInputs,
+): Problem | undefined {
   const withheld = [...(modules?.get(key)?.values() ?? [])].flatMap((state) => state.withheld ?? []);
   return withheld.find((each) => each.failure && isSameOverride(each, override))?.failure;
 }
@@ -34,13 +38,13 @@ export function overrideFailure(key: string, override: RouteSettings, { modules 
 export function overrideProblem(
   key: string,
   from: Overrider,
-  { store, modules }: Inputs,
+  { store, modules }: TranslationInputs,
   grants: Grants,
 ): Problem | undefined {
   const forbidden = overrideGrantProblem(key, from, grants);
   if (forbidden !== undefined) return forbidden;
   const spec = store.objects[kind].get(key)?.spec;
-  if (spec === undefined) return { reason: "RefNotFound", ...absent(kind, key) };
+  if (spec === undefined) return { reason: "RefNotFound", ...missingObject(kind, key) };
   if (spec.dynamicModule === undefined || spec.dynamicModule.type === "NETWORK")
     return { reason: "Invalid", message: `${kind} ${key} has no dynamic module of type HTTP` };
   const states = [...(modules?.get(key)?.values() ?? [])];

@@ -1,6 +1,6 @@
-export { dependsOnClass, disallowancesOf, routeWhere, rulesWhere } from "./hosts/allowance.ts";
-export { createRouteClusters, presentingTarget } from "./guards/client-certificate.ts";
-export { clusterNamesOf, serversAskedBy } from "./forwarding/clusters-of.ts";
+export { dependsOnClass, disallowancesOf, routeForClass, rulesForClass } from "./hosts/allowance.ts";
+export { createRouteClusters, targetWithCertificate } from "./guards/client-certificate.ts";
+export { clusterNamesOf, serversCalledBy } from "./forwarding/clusters-of.ts";
 export { translateExternalAuth } from "./rule-filters/external-auth.ts";
 export {
   backendKeysOf,
@@ -10,19 +10,19 @@ export {
   type References,
   type Unresolved,
 } from "./references.ts";
-export { createLiveTables, createRouteTables, type RouteTables } from "./hosts/tables.ts";
+export { createLiveTables, createRouteTables, type TranslatedRouteTables } from "./hosts/tables.ts";
 export { lostPathsOf } from "./hosts/own-paths.ts";
 export { createRules } from "./rules/translated-rules.ts";
-export { createVirtualHosts, hostKeysOf, indexRoutesOfHost, misdirected } from "./hosts/virtual-hosts.ts";
-export { comparePrecedence, decidingCriterion, type Standing } from "./matches/precedence.ts";
+export { createVirtualHosts, hostKeysOf, indexRoutesOfHost, misdirectedRoute } from "./hosts/virtual-hosts.ts";
+export { comparePrecedence, decidingCriterion, type PrecedenceKey } from "./matches/precedence.ts";
 export {
-  createRemarkableFilters,
-  type RemarkableFilters,
-  remarkableFiltersOf,
-  remarksAt,
-} from "./hosts/listener-remarks.ts";
+  createRuleAffectingFilters,
+  type RuleAffectingFilters,
+  ruleAffectingFiltersOf,
+  warningsAtParent,
+} from "./hosts/listener-warnings.ts";
 export { createFailover, type Failover, indexStandbys } from "./forwarding/failover.ts";
-export { carrying, withForwarded, withOwnCredentials } from "./forwarding/forwarded.ts";
+export { withBackendCredentials, withForwarded, withOwnCredentials } from "./forwarding/forwarded.ts";
 export { type ReceivedRule, receivedRule } from "./hosts/received-rule.ts";
 export { inRunningOrder, withRuleFilters } from "./running-order.ts";
 export { withUsersForExtensions } from "./guards/service-logins.ts";
@@ -43,5 +43,5 @@ export type { ExtensionGuard, RuleAccess } from "./guards/route-access.ts";
 export { mergedStandIns, standInsOf } from "./rules/stand-ins.ts";
 export { causeAt, closedAction, closedStatus, closeRoute } from "./close.ts";
 export { identitiesOf, replacesHeader } from "./guards/identity-headers.ts";
-export { withFittedExceptions } from "./guards/exceptions.ts";
+export { withHostExceptions } from "./guards/exceptions.ts";
 export { createFastTables } from "./hosts/fast-tables.ts";

@@ -18,24 +18,24 @@ import { objectKey } from "../../core/store/index.ts";
 import { gateOf, traitsOf } from "../../filters/index.ts";
 import {
   backendKeyOf,
+  type BackendPurpose,
   type BackendTransport,
   type BackendView,
+  clusterForNamespace,
   clusterVariant,
   describeKind,
   formatBackendKey,
-  type Forwarded,
+  type ForwardingClusters,
   parseVariant,
   type Picker,
-  type Purpose,
   resolverFor,
   type Unresolved,
-  usedBy,
 } from "../backends/index.ts";
-import { absent, describeProblems, unusableFilter } from "../problem.ts";
+import { describeProblems, missingObject, unusableFilter } from "../problem.ts";
 import {
   type FilterNeed,
-  filtersAt,
-  needOf,
+  filterNeedOf,
+  filtersAtPort,
   requestFilterOf,
   type RuleSetting,
   type ServiceFilter,
@@ -83,7 +83,7 @@ export type References = {
   /** `transport` is the backend's protocol, if it differs from that of the referrer's requests. */
   readonly backend: (
     ref: BackendObjectReference,
-    purpose: Purpose,
+    purpose: BackendPurpose,
     transport?: BackendTransport,
   ) => FoundBackend | Unresolved;
   readonly filter: (ref: LocalObjectReference) => FoundFilter | Unresolved;
@@ -93,7 +93,7 @@ export type References = {
   readonly cluster: (name: string) => Cluster | undefined;
 };
 
-type Tables = {
+type ReferenceTables = {
   readonly grants: Grants;
   readonly backends: Pick<Table<BackendView>, "get">;
   readonly filters: Table<FilterView>;
@@ -106,7 +106,7 @@ const unresolved = (reason: string, message: string): Unresolved => ({ kind: "un
 /** Resolves the references of one object, whose kind is `ownerKind`. */
 export function createReferences(
   namespace: string,
-  { grants, backends, filters, serviceFilters }: Tables,
+  { grants, backends, filters, serviceFilters }: ReferenceTables,
   ownerKind: RouteKindName | ListenerParentKind = "HTTPRoute",
   usual: BackendTransport = isListenerParent(ownerKind) ? "http" : transportsOf[ownerKind][0],
 ): References {
@@ -125,7 +125,8 @@ export function createReferences(
 
   function resolveFilter(key: string): FoundFilter | Unresolved {
     const filter = filters.get(key);
-    if (filter === undefined) return { kind: "unresolved", reason: "FilterNotFound", ...absent("HTTPFilter", key) };
+    if (filter === undefined)
+      return { kind: "unresolved", reason: "FilterNotFound", ...missingObject("HTTPFilter", key) };
     if (filter.kind === "invalid")
       return {
         kind: "unresolved",
@@ -137,7 +138,7 @@ export function createReferences(
       return { kind: "setting", origin, ...builtIn, ...(except && { gate: gateOf({ origin, except }, builtIn.form) }) };
     }
     const [denied] = filter.servers?.flatMap(({ backend }) => noteServer(backend)) ?? [];
-    const need = needOf(key, filter);
+    const need = filterNeedOf(key, filter);
     return (
       denied ?? {
         kind: "extension",
@@ -151,7 +152,7 @@ export function createReferences(
   function forwarding(
     found: FoundBackend,
     attached: readonly ServiceFilter[],
-    { cluster, failover }: Partial<Forwarded> = {},
+    { cluster, failover }: Partial<ForwardingClusters> = {},
   ): FoundBackend | Unresolved {
     for (const each of [cluster, failover?.cluster, failover?.forSessions, ...(failover?.standbys ?? [])])
       if (each !== undefined) clusters.set(each.name, each);
@@ -160,9 +161,9 @@ export function createReferences(
     return (
       denied ?? {
         ...found,
-        ...(cluster && { cluster: usedBy(cluster, namespace) }),
-        ...(failover && { failover: usedBy(failover.cluster, namespace) }),
-        ...(failover?.forSessions && { forSessions: usedBy(failover.forSessions, namespace) }),
+        ...(cluster && { cluster: clusterForNamespace(cluster, namespace) }),
+        ...(failover && { failover: clusterForNamespace(failover.cluster, namespace) }),
+        ...(failover?.forSessions && { forSessions: clusterForNamespace(failover.forSessions, namespace) }),
         ...(attached.length > 0 && { filters: attached }),
       }
     );
@@ -179,7 +180,7 @@ export function createReferences(
       if (purpose === "connections")
         return forwarding({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
       if (purpose !== "requests") return found;
-      const attached = filtersAt(serviceFilters, backend);
+      const attached = filtersAtPort(serviceFilters, backend);
       if (enrolled?.receiver === undefined) return forwarding(found, attached, forwarded);
       const { policy } = enrolled;
       if (enrolled.receiver === "exporter") return forwarding({ ...found, receiver: { policy } }, attached, forwarded);
@@ -241,9 +242,9 @@ export const backendsCalledBy = ({ requestMirror, externalAuth }: CallingFilter)
   ...(externalAuth === undefined ? [] : [{ ref: externalAuth.backendRef, transport: transportOfAuth(externalAuth) }]),
 ];
 
-type Filtering = { readonly filters?: readonly (CallingFilter & Pick<HTTPRouteFilter, "extensionRef">)[] };
+type CallingFilters = { readonly filters?: readonly (CallingFilter & Pick<HTTPRouteFilter, "extensionRef">)[] };
 
-type BackendRule = Filtering & { readonly backendRefs?: readonly (BackendObjectReference & Filtering)[] };
+type BackendRule = CallingFilters & { readonly backendRefs?: readonly (BackendObjectReference & CallingFilters)[] };
 
 /** Keys of the backends that a route refers to, permitted or not, each once. */
 export function backendKeysOf(

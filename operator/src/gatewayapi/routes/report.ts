@@ -1,5 +1,5 @@
 import type { WarningRule } from "../../core/ir/index.ts";
-import type { Problem, RouteRemark } from "../problem.ts";
+import type { Problem, RouteWarning } from "../problem.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 import type { WrittenList } from "../views.ts";
@@ -14,17 +14,17 @@ export type RuleProblems = {
    */
   readonly unresolved: readonly Problem[];
   /** Settings that have no effect. The rule is still served. */
-  readonly remarks: readonly RouteRemark[];
+  readonly remarks: readonly RouteWarning[];
 };
 
 /** Collects problems while the rule is translated. */
 export type RuleReport = RuleProblems & {
   /** The path of a rule's field in its object. */
-  readonly place: (field: string) => string;
+  readonly fieldPath: (field: string) => string;
   /** `field` is relative to the rule: `filters[0].requestRedirect.path`. A rejected part translates to undefined. */
   readonly refuse: (field: string, message: string, reason?: RejectionReason) => undefined;
   readonly unresolve: (field: string, problem: Problem) => Problem;
-  readonly remark: (field: string, message: string, rule?: WarningRule) => void;
+  readonly warn: (field: string, message: string, rule?: WarningRule) => void;
   /** The lists of filters whose order may matter. Whether it does depends on the class. */
   readonly lists: readonly WrittenList[];
   readonly list: (list: WrittenList) => void;
@@ -36,24 +36,24 @@ export type RejectionReason = "UnsupportedValue" | "IncompatibleFilters";
 export function createRuleReport(index: number, unread: readonly UnreadField[] = []): RuleReport {
   const invalid = [...asProblems(unread)];
   const unresolved: Problem[] = [];
-  const remarks: RouteRemark[] = [];
+  const remarks: RouteWarning[] = [];
   const lists: WrittenList[] = [];
-  const place = (field: string) => (field === "" ? `spec.rules[${index}]` : `spec.rules[${index}].${field}`);
+  const fieldPath = (field: string) => (field === "" ? `spec.rules[${index}]` : `spec.rules[${index}].${field}`);
   return {
     invalid,
     unresolved,
     remarks,
     lists,
-    place,
+    fieldPath,
     list: (list) => lists.push(list),
     refuse: (field, message, reason = "UnsupportedValue") =>
-      void invalid.push({ reason, field: place(field), message }),
+      void invalid.push({ reason, field: fieldPath(field), message }),
     unresolve: (field, { reason, subject, message }) => {
-      const problem = { reason, field: place(field), ...(subject && { subject }), message };
+      const problem = { reason, field: fieldPath(field), ...(subject && { subject }), message };
       unresolved.push(problem);
       return problem;
     },
-    remark: (field, message, rule) => remarks.push({ field: place(field), message, ...(rule && { rule }) }),
+    warn: (field, message, rule) => remarks.push({ field: fieldPath(field), message, ...(rule && { rule }) }),
   };
 }
 

@@ -1,7 +1,6 @@
 import {
-  backendsOf,
-  checksOf,
-  type Filters,
+  type FilterList,
+  type FilterPath,
   filtersBefore,
   filtersOfRoute,
   filtersOfRule,
@@ -9,19 +8,20 @@ import {
   mapBackends,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
   type RouteExtension,
-  seenFrom,
-  type Way,
+  serviceChecksOf,
   withLists,
+  withRuleExceptions,
 } from "../../core/ir/index.ts";
-import { decidesByClaims, isLoginServer, isOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
-import { type FilterLists, orderFilters, settlesClaims, withSecondVerdicts } from "../order/index.ts";
+import { decidesByClaims, isFilterOf, isLoginServer, sessionPersistence, traitsOf } from "../../filters/index.ts";
+import { type FilterLists, orderFilters, providesClaimsFor, withRepeatedChecks } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
 
 const isExtension = (filter: RequestFilter): filter is RouteExtension =>
   filter.origin !== undefined && !isLoginServer(filter) && !traitsOf(filter).replacesResponses;
 
-export const isSession = (filter: RequestFilter): boolean => isOf(sessionPersistence, filter);
+export const isSession = (filter: RequestFilter): boolean => isFilterOf(sessionPersistence, filter);
 
 /**
  * Replaces the filters of a rule. Released programs read them from two fields of the route. So `filters` gets those up
@@ -30,8 +30,8 @@ export const isSession = (filter: RequestFilter): boolean => isOf(sessionPersist
  */
 export function withRuleFilters<R extends object>(
   rule: R,
-  all: Filters,
-  session: Filters = [],
+  all: FilterList,
+  session: FilterList = [],
 ): R & Pick<Route, "filters" | "extensions"> {
   const end = all.findLastIndex((filter) => !isExtension(filter)) + 1;
   const filters = [...all.slice(0, end), ...session];
@@ -43,9 +43,13 @@ export function withRuleFilters<R extends object>(
  * twice. `ofListener` runs before them.
  * `settingsOf` is called only if there is something to order, so that an edit of a class recomputes few hosts.
  */
-export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: () => ClassFilters | undefined): Route {
+export function inRunningOrder(
+  route: Route,
+  ofListener: FilterList,
+  settingsOf: () => ClassFilters | undefined,
+): Route {
   if (filtersOfRoute(route).length === 0) return route;
-  const inOrder = (place: "rule" | "backend", lists: FilterLists, before: Filters) =>
+  const inOrder = (place: "rule" | "backend", lists: FilterLists, before: FilterList) =>
     orderFilters(lists, { place, settings: Object.values(lists).flat().length > 1 ? settingsOf() : undefined, before });
   const {
     session = [],
@@ -56,26 +60,26 @@ export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: ()
   );
   const stated = [...targeting, ...written];
   // The rule's filters run for every backend, so they can rely only on authentication that every Service has.
-  const checks = backendsOf(route).map(checksOf);
-  const isCommon = (guard: RequestFilter) => checks.every((own) => settlesClaims(own, guard));
+  const checks = routeBackendsOf(route).map(serviceChecksOf);
+  const isCommon = (guard: RequestFilter) => checks.every((own) => providesClaimsFor(own, guard));
   const ofServices = stated.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? checks.flat() : [];
   const ofRule = inOrder("rule", { targeting, written }, [...ofListener, ...ofServices]);
   const ordered = withRuleFilters(route, ofRule, session);
   const rule = filtersOfRule(ordered);
-  const listener = ofListener.map((filter) => seenFrom(route.origin, filter));
-  const repeated = withSecondVerdicts(rule, listener);
+  const listener = ofListener.map((filter) => withRuleExceptions(route.origin, filter));
+  const repeated = withRepeatedChecks(rule, listener);
   return mapBackends(repeated.length === rule.length ? ordered : withRuleFilters(ordered, repeated), (backend) => {
     if (backend.filters === undefined) return backend;
     const lists = listsOfBackend(backend.filters);
     const beforeRef = filtersBefore({ ...lists, listener, rule: stated }, "backendRef");
-    const way = {
+    const path = {
       listener,
       serviceChecks: inOrder("backend", { targeting: lists.serviceChecks }, listener),
       rule,
       backendRef: inOrder("backend", { written: lists.backendRef }, beforeRef),
       serviceChanges: inOrder("backend", { targeting: lists.serviceChanges }, []),
     };
-    return withLists(backend, withRepeatedGuards(way));
+    return withLists(backend, withRepeatedGuards(path));
   });
 }
 
@@ -84,13 +88,13 @@ export function inRunningOrder(route: Route, ofListener: Filters, settingsOf: ()
  * filter that sets its header. A Service's guard is the exception: the rule's list serves all backends, so that guard
  * is repeated among the Service's own last filters.
  */
-function withRepeatedGuards(way: Way): Omit<Way, "listener" | "rule"> {
-  const { listener, serviceChecks, rule, backendRef, serviceChanges } = way;
+function withRepeatedGuards(path: FilterPath): Omit<FilterPath, "listener" | "rule"> {
+  const { listener, serviceChecks, rule, backendRef, serviceChanges } = path;
   const isOfService = (guard: RequestFilter) => serviceChecks.includes(guard);
-  const ofService = withSecondVerdicts([...rule, ...backendRef], filtersBefore(way, "rule"), isOfService);
+  const ofService = withRepeatedChecks([...rule, ...backendRef], filtersBefore(path, "rule"), isOfService);
   return {
-    serviceChecks: withSecondVerdicts(serviceChecks, listener),
-    backendRef: withSecondVerdicts(backendRef, filtersBefore(way, "backendRef"), (guard) => !isOfService(guard)),
+    serviceChecks: withRepeatedChecks(serviceChecks, listener),
+    backendRef: withRepeatedChecks(backendRef, filtersBefore(path, "backendRef"), (guard) => !isOfService(guard)),
     serviceChanges: [...ofService.filter(({ isRepeated }) => isRepeated), ...serviceChanges],
   };
 }

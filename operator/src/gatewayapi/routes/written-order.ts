@@ -1,10 +1,16 @@
 // What the written order of a rule's filters means in a class: docs/reference/filter-laws.md
-import { filtersOfRule, isStandIn, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { headerModifier, isOf, keptHeaders } from "../../filters/index.ts";
+import {
+  filtersOfRule,
+  isSubstituteResponse,
+  type RequestFilter,
+  type Route,
+  type VirtualHost,
+} from "../../core/ir/index.ts";
+import { headerModifier, isFilterOf, keptHeaders } from "../../filters/index.ts";
 import { withProblems } from "../conditions.ts";
-import { listed } from "../messages.ts";
-import { effectOf, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
-import { describeProblems, type Problem, type Remark } from "../problem.ts";
+import { formatList } from "../messages.ts";
+import { obstaclesIn, orderFilters, swapEffectOf, swapsIn, writtenAs } from "../order/index.ts";
+import { describeProblems, type FieldNote, type Problem } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { isSession, withRuleFilters } from "./running-order.ts";
 import { closeRoute } from "./close.ts";
@@ -13,15 +19,15 @@ const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] 
   entries.flatMap(({ filter }) => filter ?? []);
 
 const runningOrderOf = (
-  { place, targeting, entries }: WrittenList,
+  { place: level, targeting, entries }: WrittenList,
   settings: Parameters<typeof orderFilters>[1]["settings"],
-) => orderFilters({ targeting, written: filtersIn(entries) }, { place, settings });
+) => orderFilters({ targeting, written: filtersIn(entries) }, { place: level, settings });
 
 /** The entry of a rule's RequestHeaderModifier, if a later filter depends on it. It then becomes a filter itself. */
-const earlyModifierIn = ({ place, entries }: WrittenList): WrittenFilter | undefined =>
+const earlyModifierIn = ({ place: level, entries }: WrittenList): WrittenFilter | undefined =>
   entries.find(
     (entry, index) =>
-      place === "rule" && entry.isModifier && entries.slice(index + 1).some((later) => effectOf(entry, later)),
+      level === "rule" && entry.isModifier && entries.slice(index + 1).some((later) => swapEffectOf(entry, later)),
   );
 
 /** How a class with `ordering: AsWritten` runs the lists of a rule and its backendRefs. */
@@ -49,7 +55,7 @@ export function withModifierAt(index: number, { requestHeaders, ...route }: Rout
   return withRuleFilters(route, written, all.filter(isSession));
 }
 
-const asProblem = (remark: Remark): Problem => ({ reason: "IncompatibleFilters", ...remark });
+const asProblem = (note: FieldNote): Problem => ({ reason: "IncompatibleFilters", ...note });
 
 /** Why a class with these settings rejects the order of some rules. */
 export const misordersOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
@@ -59,7 +65,7 @@ export const misordersIn = ({ order }: RuleView, settings: ClassFilters | undefi
   (settings?.isAsWritten && order?.obstacles.map(asProblem)) ?? [];
 
 /** The reorderings by which a class with the fixed order can change the responses of these rules. */
-export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Remark[] =>
+export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly FieldNote[] =>
   settings?.isAsWritten
     ? []
     : rules.flatMap(
@@ -75,11 +81,11 @@ export function withMisorders(view: RulesView, problems: readonly Problem[]): Ru
     problems.some(({ field }) => field?.startsWith(`spec.rules[${index}]`)),
   );
   const isInvalid = ({ routes }: RuleView) =>
-    accepted.kind !== "ok" && routes.every(({ route }) => isStandIn(route.action));
+    accepted.kind !== "ok" && routes.every(({ route }) => isSubstituteResponse(route.action));
   const isAll = rules.every((rule, index) => dropped.includes(index) || isInvalid(rule));
   // The API requires a PartiallyInvalid message to start with these words.
   const which = isAll ? "" : `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.join(", ")}: `;
-  const message = listed(
+  const message = formatList(
     [which + describeProblems(problems), ...(accepted.kind === "ok" ? [] : [accepted.message])],
     "; ",
   );
@@ -98,11 +104,11 @@ export function overtakingIn(route: Route) {
   const filters = filtersOfRule(route);
   if (!filters.some(({ isEarly }) => isEarly)) return [];
   const written = filters
-    .filter((each) => !isOf(keptHeaders, each) && !isSession(each) && !each.isTargeting && !each.isRepeated)
+    .filter((each) => !isFilterOf(keptHeaders, each) && !isSession(each) && !each.isTargeting && !each.isRepeated)
     .map((each) => writtenAs(each, ""));
   return written.flatMap((second, end) =>
     written.slice(0, second.filter?.isEarly ? end : 0).flatMap((first) => {
-      const effect = first.filter?.isEarly ? undefined : effectOf(first, second);
+      const effect = first.filter?.isEarly ? undefined : swapEffectOf(first, second);
       return effect === undefined ? [] : { first, second, effect };
     }),
   );

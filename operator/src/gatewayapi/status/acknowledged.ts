@@ -2,20 +2,20 @@ import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { isFields, listOf } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { ruleOfWarning, unknownAcknowledgements } from "../acknowledgements.ts";
-import { messageIn, saying } from "../conditions.ts";
+import { formatWording, withMessage } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
 
 /** A status, or one of its entries that have conditions of their own. */
-type Holder = DesiredStatus["status"];
+type ConditionHolder = DesiredStatus["status"];
 
 const lists = ["listeners", "parents", "ancestors"];
 
 const isCondition = (value: unknown): value is DesiredCondition => isFields(value) && "message" in value;
-const conditionsIn = (holder: Holder) => listOf(holder["conditions"]).filter(isCondition);
-const entriesIn = (holder: Holder, list: string) => listOf(holder[list]).filter(isFields);
+const conditionsIn = (holder: ConditionHolder) => listOf(holder["conditions"]).filter(isCondition);
+const entriesIn = (holder: ConditionHolder, list: string) => listOf(holder[list]).filter(isFields);
 
-const hasWording = (holder: Holder): boolean =>
+const hasWording = (holder: ConditionHolder): boolean =>
   conditionsIn(holder).some(({ wording }) => wording) || lists.some((list) => entriesIn(holder, list).some(hasWording));
 
 /** Gives the messages of a status their final text, without the warnings that its object acknowledges. */
@@ -32,25 +32,28 @@ export function withAcknowledgements(desired: DesiredStatus, { objects }: Store)
     return warnings.filter((warning) => !isAcknowledged(warning));
   }
 
-  function settle(stated: DesiredCondition, added: readonly Problem[]): DesiredCondition {
+  function finalize(stated: DesiredCondition, added: readonly Problem[]): DesiredCondition {
     const isAccepted = stated.type === "Accepted" && stated.status === "True";
-    const { wording, ...condition } = isAccepted ? saying(stated, added) : stated;
+    const { wording, ...condition } = isAccepted ? withMessage(stated, added) : stated;
     if (wording === undefined || names.length === 0) return condition;
     const parts = wording.parts.map((part) => (typeof part === "string" ? part : remaining(part)));
-    return { ...condition, message: messageIn({ ...wording, parts }) };
+    return { ...condition, message: formatWording({ ...wording, parts }) };
   }
 
-  const settled = (holder: Holder, added: readonly Problem[]): Holder => ({
+  const finalized = (holder: ConditionHolder, added: readonly Problem[]): ConditionHolder => ({
     ...holder,
-    ...("conditions" in holder && { conditions: conditionsIn(holder).map((each) => settle(each, added)) }),
+    ...("conditions" in holder && { conditions: conditionsIn(holder).map((each) => finalize(each, added)) }),
     ...Object.fromEntries(
       lists
         .filter((list) => list in holder)
-        .map((list) => [list, entriesIn(holder, list).map((each) => settled(each, list === "listeners" ? [] : added))]),
+        .map((list) => [
+          list,
+          entriesIn(holder, list).map((each) => finalized(each, list === "listeners" ? [] : added)),
+        ]),
     ),
   });
 
-  const status = settled(desired.status, unknown);
+  const status = finalized(desired.status, unknown);
   if (names.length === 0) return { ...desired, status };
   const problems = (desired.problems ?? []).filter(({ message }) => !silenced.has(message));
   return { ...desired, status, ...((desired.problems ?? unknown[0]) && { problems: [...problems, ...unknown] }) };

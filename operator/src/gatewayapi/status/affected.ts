@@ -7,17 +7,17 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
-import { isTrue } from "../conditions.ts";
+import { trueCondition } from "../conditions.ts";
 import { type FilterTargets, parentTargetsOf } from "../filters/index.ts";
 import type { ProxyState } from "../inputs.ts";
 import type { ParentKey } from "../listener-parents.ts";
-import { cutMessage, listed } from "../messages.ts";
+import { cutMessage, formatList } from "../messages.ts";
 import type { DesiredCondition, RulesView } from "../views.ts";
 
 const affected = "gatewright.dev/HTTPFilterAffected";
 
 const conditionOf = (type: string, sentences: readonly string[]): readonly DesiredCondition[] =>
-  sentences.length === 0 ? [] : [isTrue(type, "Targeted", listed([...new Set(sentences)], "; "))];
+  sentences.length === 0 ? [] : [trueCondition(type, "Targeted", formatList([...new Set(sentences)], "; "))];
 
 /** A route also gets the condition without the domain prefix, because an earlier release wrote it that way. */
 export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targetedBy">): readonly DesiredCondition[] {
@@ -54,13 +54,13 @@ export function createAffectedParents(
   filters: Table<HTTPFilter>,
   selecting: FilterTargets["selectingParent"] | undefined,
 ): (parent: ParentKey, listener?: string) => readonly DesiredCondition[] {
-  const placeOf = (parent: string, listener = "") => `${parent}|${listener}`;
+  const keyOfTarget = (parent: string, listener = "") => `${parent}|${listener}`;
   const naming = graph.index("filtersAffectingParent", filters, (filter) =>
-    parentTargetsOf(filter).map(({ parent, listener }) => placeOf(parent, listener)),
+    parentTargetsOf(filter).map(({ parent, listener }) => keyOfTarget(parent, listener)),
   );
   return (parent, listener) => {
     const selected = listener === undefined ? (selecting?.get(parent) ?? []).map(({ filter }) => filter) : [];
-    const all = [...(naming.get(placeOf(parent, listener)) ?? []), ...selected].toSorted(compareText);
+    const all = [...(naming.get(keyOfTarget(parent, listener)) ?? []), ...selected].toSorted(compareText);
     return conditionOf(
       affected,
       all.map((filter) => `HTTPFilter ${filter} targets it`),

@@ -3,7 +3,7 @@ import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { configurationTraits, originAt } from "../../core/ir/index.ts";
 import { fieldOf, listOf } from "../../core/lib/index.ts";
 import { observedAt } from "../conditions.ts";
-import type { Settings } from "../inputs.ts";
+import type { TranslationSettings } from "../inputs.ts";
 import type { DesiredCondition } from "../views.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import { parseBackendName } from "../backend-objects.ts";
@@ -22,7 +22,7 @@ const lists = { ancestors: { ref: "ancestorRef", max: 16 }, parents: { ref: "par
 export function ancestorsStatus(
   { metadata: { generation = 0 }, status }: { readonly metadata: ObjectMeta; readonly status?: object },
   ancestors: readonly { readonly gateway: string; readonly conditions: readonly DesiredCondition[] }[],
-  { controllerName }: Settings,
+  { controllerName }: TranslationSettings,
   services: readonly string[] = [],
   list: keyof typeof lists = "ancestors",
 ): { readonly [List in keyof typeof lists]?: readonly object[] } {

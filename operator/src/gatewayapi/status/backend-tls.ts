@@ -1,16 +1,16 @@
 import { nodesConfiguration, producerPortOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { backendOfCluster, definitionOf, onlyPort, parseBackendKey } from "../backends/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parseRouteKey, type RouteKindName } from "../route-objects.ts";
-import { serversAskedBy } from "../routes/index.ts";
+import { serversCalledBy } from "../routes/index.ts";
 import type { DesiredStatus, ListenerView, ParentView } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import { deriveStatuses } from "./derive.ts";
 import type { StatusSources } from "./sources.ts";
 
-export type Ancestors = {
+export type AncestorFinder = {
   /**
    * The Gateways that connect to these Services through a listener filter or a route that a policy applies to. This
    * list and those below are sorted by key.
@@ -29,7 +29,7 @@ export function createAncestors(
   graph: Graph,
   { attachments, listenerGroups, backendsOfRoute, telemetry }: StatusSources,
   primariesOf: (standby: string) => readonly string[] = () => [],
-): Ancestors {
+): AncestorFinder {
   const routesOf = graph.index("routesOfService", backendsOfRoute, (keys) => [
     ...new Set(keys.flatMap(securedService)),
   ]);
@@ -42,7 +42,7 @@ export function createAncestors(
       : [],
   );
 
-  const askersOf = graph.index("askersOfService", listenerGroups, ({ listeners }) => [
+  const callersOf = graph.index("askersOfService", listenerGroups, ({ listeners }) => [
     ...new Set(listeners.flatMap(askedBy)),
   ]);
 
@@ -65,7 +65,7 @@ export function createAncestors(
 
   const byListeners = (services: readonly string[]) =>
     services.flatMap((service) => [
-      ...[...(askersOf.get(service) ?? [])].flatMap((parent) => listenerGroups.get(parent)?.gateway ?? []),
+      ...[...(callersOf.get(service) ?? [])].flatMap((parent) => listenerGroups.get(parent)?.gateway ?? []),
       ...(exportersOf.get(service) ?? []),
     ]);
 
@@ -78,7 +78,7 @@ export function createAncestors(
         ?.parents.some(({ listeners }) => listeners.some(({ routeTable }) => isTarget(producerPortOf(routeTable)))),
     );
     const sends = (route: string, parent: ParentView) =>
-      isServed(parent) &&
+      isServedAtParent(parent) &&
       hasRequests(parseRouteKey(route).kind) &&
       (backendsOfRoute.get(route) ?? [])
         .map(parseBackendKey)
@@ -103,7 +103,7 @@ export function createAncestors(
  * Whether a route gets traffic through this parent. Attachment alone does not say so, since routes also attach to
  * listeners that serve nothing.
  */
-export const isServed = ({ listeners }: ParentView): boolean => listeners.some(({ hosts }) => hosts.length > 0);
+export const isServedAtParent = ({ listeners }: ParentView): boolean => listeners.some(({ hosts }) => hosts.length > 0);
 
 const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)].toSorted();
 
@@ -111,7 +111,7 @@ const hasRequests = (kind: RouteKindName): boolean => kind === "HTTPRoute" || ki
 
 /** The Services that a listener's filters call. */
 const askedBy = ({ filters = [] }: ListenerView): readonly string[] =>
-  serversAskedBy(filters)
+  serversCalledBy(filters)
     .flatMap((cluster) => backendOfCluster(cluster) ?? [])
     .map(formatBackendName);
 
@@ -129,9 +129,9 @@ function securedService(key: string): readonly string[] {
 /** The statuses of the BackendTLSPolicies that affect objects of ours. */
 export const createPolicyStatuses = (
   graph: Graph,
-  { store, settings }: Inputs,
+  { store, settings }: TranslationInputs,
   { tlsPolicies }: StatusSources,
-  { connecting }: Ancestors,
+  { connecting }: AncestorFinder,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "BackendTLSPolicy", {
     from: store.objects.BackendTLSPolicy,

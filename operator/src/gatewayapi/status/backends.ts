@@ -3,21 +3,21 @@ import type { Graph } from "../../core/lib/index.ts";
 import type { BackendKind, StoredKinds } from "../../core/store/index.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import { definitionOf } from "../backends/index.ts";
-import { problemsIn } from "../conditions.ts";
+import { problemsOfConditions } from "../conditions.ts";
 import { deniedNames } from "../gateway/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { DesiredCondition } from "../views.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
-import type { Ancestors } from "./backend-tls.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
 import { deriveStatuses } from "./derive.ts";
 import type { StatusSources } from "./sources.ts";
 
 /** The statuses of backends and of XBackendTrafficPolicies, by kind. They have an entry for each Gateway. */
 export function createBackendStatuses(
   graph: Graph,
-  { store: { objects }, settings }: Inputs,
+  { store: { objects }, settings }: TranslationInputs,
   { backendReports, backendTraffic, backendLimits }: StatusSources,
-  { reaching }: Ancestors,
+  { reaching }: AncestorFinder,
 ) {
   /** Undefined if none of our Gateways reaches the object, since it may then be meant for another controller. */
   function statusAtGateways(
@@ -31,7 +31,7 @@ export function createBackendStatuses(
     const status = ancestorsStatus(object, ancestors, settings, inMesh(backends, reaching), list);
     if (status[list] === undefined && !settings.isOnlyController) return undefined;
     const conditions = new Set([...conditionsAt(), ...ancestors.flatMap((each) => each.conditions)]);
-    return { generation: object.metadata.generation ?? 0, status, problems: problemsIn([...conditions]) };
+    return { generation: object.metadata.generation ?? 0, status, problems: problemsOfConditions([...conditions]) };
   }
 
   const ofBackends = [...(backendReports ?? [])].map(([kind, report]) => {

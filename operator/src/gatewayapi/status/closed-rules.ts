@@ -5,7 +5,7 @@ import {
   causesOf,
   filtersOfRoute,
   gatewayOf,
-  isStandIn,
+  isSubstituteResponse,
   keyOfOrigin,
   type Route,
   type VirtualHost,
@@ -51,7 +51,7 @@ function closedRulesOf({ proxy, routeTable }: VirtualHost, route: Route): readon
       cause: { ...cause, field: at.rule },
       status: 500,
       isOfFilter: true as const,
-      ...(isStandIn(action) && { isClosedAnyway: true as const }),
+      ...(isSubstituteResponse(action) && { isClosedAnyway: true as const }),
     })),
   ];
 }

@@ -1,8 +1,8 @@
 // Tells a Gateway's owner, and `doctor`, which namespaces cost most. Shares are rounded, so that few edits change the status.
 import { compareText, formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import type { NamespaceCost } from "../budgets/index.ts";
-import { isTrue } from "../conditions.ts";
-import { listed } from "../messages.ts";
+import { trueCondition } from "../conditions.ts";
+import { formatList } from "../messages.ts";
 import type { DesiredCondition } from "../views.ts";
 
 const percentOf = ({ bytes, budget }: NamespaceCost): number => 10 * Math.floor((10 * bytes) / budget.bytes);
@@ -34,6 +34,10 @@ export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>
       if (first === undefined) return undefined;
       const reason = first.excesses.size > 0 ? "OverBudget" : "WithinBudget";
       const budget = `${first.budget.isEnforced ? "" : "unenforced "}budget of ${formatMebibytes(first.budget.bytes)}`;
-      return isTrue("CostlyNamespaces", reason, `use of each namespace's ${budget}: ${listed(all.map(describe))}`);
+      return trueCondition(
+        "CostlyNamespaces",
+        reason,
+        `use of each namespace's ${budget}: ${formatList(all.map(describe))}`,
+      );
     },
   });

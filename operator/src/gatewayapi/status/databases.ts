@@ -6,9 +6,9 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import { type DatabaseKind, type Table } from "../../core/lib/index.ts";
 import { databaseKey } from "../../modules/index.ts";
-import { isFalse, isTrue } from "../conditions.ts";
+import { falseCondition, trueCondition } from "../conditions.ts";
 import { databaseField, databasesNamedBy } from "../databases.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { describeClass } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition } from "../views.ts";
@@ -21,7 +21,7 @@ export function databaseConditions(
   kinds: readonly DatabaseKind[],
   classNames: readonly string[],
   classes: Table<ClassView>,
-  states: Inputs["databases"],
+  states: TranslationInputs["databases"],
 ): readonly DesiredCondition[] {
   const uses = classNames.toSorted().flatMap((className) =>
     databasesNamedBy(classes.get(className)?.mesh)
@@ -46,7 +46,7 @@ export function databaseConditions(
   const message = `the sha256 begins with: ${[...new Set(hashes)].join(", ")}`;
   return [
     problem
-      ? isFalse(HTTPFilterConditionDatabasesFresh, problem)
-      : isTrue(HTTPFilterConditionDatabasesFresh, HTTPFilterReasonFetched, message),
+      ? falseCondition(HTTPFilterConditionDatabasesFresh, problem)
+      : trueCondition(HTTPFilterConditionDatabasesFresh, HTTPFilterReasonFetched, message),
   ];
 }

@@ -1,5 +1,5 @@
 import type { Graph, MapOptions, Table } from "../../core/lib/index.ts";
-import { observedAt, problemsIn } from "../conditions.ts";
+import { observedAt, problemsOfConditions } from "../conditions.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
 
 type StatusOptions<From> = MapOptions<Omit<DesiredStatus, "kind" | "key">, From>;
@@ -20,7 +20,7 @@ export function deriveStatuses<From>(
 }
 
 /** A status with conditions, and `more` fields. */
-export function statusOf(
+export function statusWithConditions(
   object: { readonly metadata: { readonly generation?: number } } | undefined,
   conditions: readonly DesiredCondition[],
   more: object = {},
@@ -29,6 +29,6 @@ export function statusOf(
   return {
     generation,
     status: { conditions: observedAt(generation, conditions), ...more },
-    problems: problemsIn(conditions),
+    problems: problemsOfConditions(conditions),
   };
 }

@@ -1,5 +1,5 @@
 // The conditions that report faults of Envoys: docs/reference/statuses.md#envoys. They are absent while all is well.
-import { isTrue } from "../conditions.ts";
+import { trueCondition } from "../conditions.ts";
 import type { EnvoyFault, EnvoyFaults } from "../inputs.ts";
 import type { DesiredCondition } from "../views.ts";
 
@@ -8,7 +8,7 @@ export type StuckReason = "ImagePullFailed" | "ContainerFailed" | "Unschedulable
 
 function conditionOf(type: string, fault: EnvoyFault | undefined): readonly DesiredCondition[] {
   if (fault === undefined) return [];
-  const condition = isTrue(type, fault.reason, fault.message);
+  const condition = trueCondition(type, fault.reason, fault.message);
   return [{ ...condition, warnings: [{ reason: fault.reason, message: condition.message }] }];
 }
 
@@ -17,10 +17,10 @@ export const envoyConditions = ({ behind, stuck }: EnvoyFaults = {}): readonly D
   ...conditionOf("RolloutStuck", stuck),
 ];
 
-type Stored = { readonly type: string; readonly reason: string; readonly message: string };
+type StoredFault = { readonly type: string; readonly reason: string; readonly message: string };
 
 /** Reads the faults back from the conditions of a stored status. */
-export function envoyFaultsIn(conditions: readonly Stored[] = []): EnvoyFaults {
+export function envoyFaultsIn(conditions: readonly StoredFault[] = []): EnvoyFaults {
   const [behind, stuck] = ["EnvoysBehind", "RolloutStuck"].map((wanted) => {
     const found = conditions.find(({ type }) => type === wanted);
     return found && { reason: found.reason, message: found.message };

@@ -3,13 +3,13 @@ import { gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 
 /** `about` is the key of the object whose status reports the finding. */
-type Finding = { readonly about: string };
+type HostFinding = { readonly about: string };
 
 /**
  * Returns a function that gives the findings about one object, host by host in the order of their keys. A caller that
  * stops at the first host depends on no other.
  */
-export function indexFindings<F extends Finding>(
+export function indexFindings<F extends HostFinding>(
   graph: Graph,
   name: string,
   hosts: Table<VirtualHost>,

@@ -8,16 +8,16 @@ import {
   GatewayReasonPending,
   GatewayReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
-import { isTrue, observedAt, problemsIn, repeats, withWarnings } from "../conditions.ts";
+import { observedAt, problemsOfConditions, summaryCondition, trueCondition, withWarnings } from "../conditions.ts";
 import { type AddressOutcome, addressOutcome, isServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, GatewayView } from "../views.ts";
 import { envoyConditions } from "./envoy-faults.ts";
-import { type ListenerSurroundings, noAddress, pendingWords, refusedPorts, reportListeners } from "./listener.ts";
+import { type ListenerStatusContext, noAddress, pendingMessage, refusedPorts, reportListeners } from "./listener.ts";
 import type { ProxyPort } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
 
 /** The inputs of a Gateway's status from outside the Gateway. */
-export type GatewaySurroundings = ListenerSurroundings & {
+export type GatewayStatusContext = ListenerStatusContext & {
   /** The condition that names the namespaces whose routes cost most. */
   readonly costly?: DesiredCondition | undefined;
   /** How many ListenerSets are accepted. */
@@ -38,39 +38,39 @@ const maxConditions = 8;
 export function gatewayStatus(
   view: GatewayView,
   { spec }: Gateway,
-  around: GatewaySurroundings,
+  context: GatewayStatusContext,
 ): Pick<DesiredStatus, "status" | "problems"> {
-  const hasPlace = view.served || view.waits === true;
-  const outcome: AddressOutcome = hasPlace ? addressOutcome(spec, around.placement) : { addresses: [] };
+  const hasPlacement = view.served || view.waits === true;
+  const outcome: AddressOutcome = hasPlacement ? addressOutcome(spec, context.placement) : { addresses: [] };
   const conditions = [
     ...view.conditions.map((each) =>
       each.type === GatewayConditionAccepted
-        ? withWarnings(each, [...unusedPorts(spec, around), ...(around.warnings ?? [])])
+        ? withWarnings(each, [...unusedPorts(spec, context), ...(context.warnings ?? [])])
         : each,
     ),
-    programmedCondition(view, around, outcome),
+    programmedCondition(view, context, outcome),
     ...(outcome.condition === undefined ? [] : [outcome.condition]),
-    ...envoyConditions(around.state),
-    ...(around.affected?.() ?? []),
+    ...envoyConditions(context.state),
+    ...(context.affected?.() ?? []),
   ];
-  if (around.costly && conditions.length < maxConditions) conditions.push(around.costly);
-  const listeners = reportListeners(view.listeners, view.generation, around);
+  if (context.costly && conditions.length < maxConditions) conditions.push(context.costly);
+  const listeners = reportListeners(view.listeners, view.generation, context);
   const status = {
     addresses: outcome.addresses
       .slice(0, maxAddresses)
-      .map(({ routability, ...address }) => (around.hasRoutability ? { ...address, routability } : address)),
+      .map(({ routability, ...address }) => (context.hasRoutability ? { ...address, routability } : address)),
     conditions: observedAt(view.generation, conditions),
     listeners: listeners.entries,
-    attachedListenerSets: around.attachedListenerSets,
+    attachedListenerSets: context.attachedListenerSets,
   };
-  return { status, problems: [...problemsIn(conditions), ...listeners.problems] };
+  return { status, problems: [...problemsOfConditions(conditions), ...listeners.problems] };
 }
 
 /**
  * Reports entries of `perPort` whose port has no listener. With a mistyped port, the intended listener would accept
  * clients without a certificate.
  */
-const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewaySurroundings): readonly Problem[] =>
+const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewayStatusContext): readonly Problem[] =>
   (tls?.frontend?.perPort ?? []).flatMap(({ port }, index) =>
     listeners.some((each) => each.port === port) || ports().some((each) => each.port === port)
       ? []
@@ -88,10 +88,10 @@ const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewaySurr
  */
 function programmedCondition(
   { conditions, listeners, served }: GatewayView,
-  { placement, state, refusal }: GatewaySurroundings,
+  { placement, state, refusal }: GatewayStatusContext,
   { addresses, problem }: AddressOutcome,
 ): DesiredCondition {
-  const isNot = (reason: string, message: string) => repeats(GatewayConditionProgrammed, reason, message);
+  const isNot = (reason: string, message: string) => summaryCondition(GatewayConditionProgrammed, reason, message);
   const accepted = conditions.find(({ type }) => type === GatewayConditionAccepted);
   if (!served || accepted?.status !== "True") return isNot(GatewayReasonInvalid, accepted?.message ?? "");
   const serving = listeners.filter(isServing);
@@ -112,6 +112,6 @@ function programmedCondition(
       GatewayReasonAddressNotAssigned,
       state?.kind === "pending" ? `${noAddress}; ${state.message}` : noAddress,
     );
-  if (state?.kind !== "ready") return isNot(GatewayReasonPending, pendingWords(state));
-  return isTrue(GatewayConditionProgrammed, GatewayReasonProgrammed);
+  if (state?.kind !== "ready") return isNot(GatewayReasonPending, pendingMessage(state));
+  return trueCondition(GatewayConditionProgrammed, GatewayReasonProgrammed);
 }

@@ -6,33 +6,33 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRouteFilter, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { Graph } from "../../core/lib/index.ts";
-import { keyOf, objectKey } from "../../core/store/index.ts";
-import { absentEnvoys } from "../envoys.ts";
+import { objectKey, storeKeyOf } from "../../core/store/index.ts";
+import { whyNoEnvoyRuns } from "../envoy-conditions.ts";
 import { connectionRoleOf, type FilterTarget, type FilterTargets, routeTargetsOf } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey, routeKey } from "../route-objects.ts";
-import { type Ancestors, isServed } from "./backend-tls.ts";
-import type { RouteReach } from "./route-targets.ts";
+import { type AncestorFinder, isServedAtParent } from "./backend-tls.ts";
+import type { RouteEffects } from "./route-targets.ts";
 import { isHttp } from "../attach/index.ts";
 import { describeBackend } from "../backend-objects.ts";
 import { asService } from "../backends/index.ts";
 import type { StatusSources } from "./sources.ts";
 
-type Sources = StatusSources & { readonly targets: FilterTargets; readonly routes: RouteReach };
+type GuardGapSources = StatusSources & { readonly targets: FilterTargets; readonly routes: RouteEffects };
 
 /** Says why a guard is not in effect: at any Gateway or, if `gateway` is given, at that one. A gap is a warning unless it only waits for Envoys. */
-export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly Gap[];
+export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly GuardGap[];
 
 /** `isPartial` is set if the guard is in effect on other targets. */
-export type Gap = Problem & { readonly isPartial?: true };
+export type GuardGap = Problem & { readonly isPartial?: true };
 
 export function createGuardGaps(
   graph: Graph,
-  inputs: Inputs,
-  sources: Sources,
-  { sending }: Pick<Ancestors, "sending">,
+  inputs: TranslationInputs,
+  sources: GuardGapSources,
+  { sending }: Pick<AncestorFinder, "sending">,
 ): GapsOf {
   const usersOf = createUsers(graph, inputs, sources);
 
@@ -40,7 +40,7 @@ export function createGuardGaps(
   function gapAt(gateways: Iterable<string>, withoutAny: string): Problem | undefined {
     let gap: Problem = { reason: "not-in-effect", message: withoutAny, isWarning: true };
     for (const gateway of gateways) {
-      const absence = absentEnvoys(inputs, gateway);
+      const absence = whyNoEnvoyRuns(inputs, gateway);
       if (absence === undefined) return undefined;
       gap = { reason: "Pending", message: absence };
     }
@@ -77,15 +77,16 @@ export function createGuardGaps(
       return { field, idle: `${kind} ${key} is not served` };
     });
     const all = [...named, ...selectors];
-    const served = all.length === 0 ? [] : sources.routes.placesOf(keyOf(guard)).filter((place) => place.isServed);
+    const served =
+      all.length === 0 ? [] : sources.routes.placesOf(storeKeyOf(guard)).filter((attachment) => attachment.isServed);
     return all.map(({ field, idle }) => ({
-      gateways: served.flatMap((place) => (place.field === field ? place.gateway : [])),
+      gateways: served.flatMap((attachment) => (attachment.field === field ? attachment.gateway : [])),
       idle,
     }));
   }
 
   return (guard, only) => {
-    const places = [
+    const locations = [
       ...routesOf(guard),
       ...sources.targets.backendsOf(guard).map((target) => ({
         gateways: sendersTo(target),
@@ -96,24 +97,29 @@ export function createGuardGaps(
         idle: `${listener === undefined ? "" : `listener ${listener} of `}${parent} serves no requests`,
       })),
     ];
-    if (places.length === 0)
-      return [gapAt(usersOf.filter(keyOf(guard)), "no served route or listener refers to it") ?? []].flat();
+    if (locations.length === 0)
+      return [gapAt(usersOf.filter(storeKeyOf(guard)), "no served route or listener refers to it") ?? []].flat();
     if (only === undefined) {
-      const gaps = places.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []);
-      return gaps.length === places.length ? gaps : gaps.map((gap) => ({ ...gap, isPartial: true }));
+      const gaps = locations.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []);
+      return gaps.length === locations.length ? gaps : gaps.map((gap) => ({ ...gap, isPartial: true }));
     }
-    const isThere = places.some(({ gateways }) => gateways.includes(only));
+    const isThere = locations.some(({ gateways }) => gateways.includes(only));
     return [gapAt(isThere ? [only] : [], "no request passes through it here") ?? []].flat();
   };
 }
 
-type Filtered = { readonly filters?: readonly Pick<HTTPRouteFilter, "extensionRef">[] };
-type Named = { readonly metadata: { readonly namespace?: string } };
-type Route = Named & {
-  readonly spec: { readonly rules?: readonly (Filtered & { readonly backendRefs?: readonly Filtered[] })[] };
+type WithFilterRefs = { readonly filters?: readonly Pick<HTTPRouteFilter, "extensionRef">[] };
+type NamespacedObject = { readonly metadata: { readonly namespace?: string } };
+type RouteWithFilterRefs = NamespacedObject & {
+  readonly spec: {
+    readonly rules?: readonly (WithFilterRefs & { readonly backendRefs?: readonly WithFilterRefs[] })[];
+  };
 };
 
-const filtersIn = ({ metadata: { namespace = "" } }: Named, parts: readonly Filtered[]): readonly string[] =>
+const filtersIn = (
+  { metadata: { namespace = "" } }: NamespacedObject,
+  parts: readonly WithFilterRefs[],
+): readonly string[] =>
   parts
     .flatMap(({ filters = [] }) => filters)
     .flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? [objectKey(namespace, ref.name)] : []));
@@ -123,10 +129,14 @@ const filtersOfListener = (
   { filters }: Gateway["spec"]["listeners"][number] | ListenerSet["spec"]["listeners"][number],
 ) => filtersIn(parent, [{ filters: filters?.requests ?? [] }]);
 
-function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments, listenerGroups }: Sources) {
+function createUsers(
+  graph: Graph,
+  { store: { objects } }: TranslationInputs,
+  { attachments, listenerGroups }: GuardGapSources,
+) {
   const routes = (["HTTPRoute", "GRPCRoute"] as const).map((kind) => ({
     kind,
-    users: graph.index<Route>(`${kind}s of filters`, objects[kind], (route) =>
+    users: graph.index<RouteWithFilterRefs>(`${kind}s of filters`, objects[kind], (route) =>
       filtersIn(
         route,
         (route.spec.rules ?? []).flatMap((rule) => [rule, ...(rule.backendRefs ?? [])]),
@@ -160,7 +170,7 @@ function createUsers(graph: Graph, { store: { objects } }: Inputs, { attachments
       for (const { kind, users } of routes)
         for (const key of users.get(filter) ?? [])
           for (const parent of attachments.get(routeKey(kind, key))?.parents ?? [])
-            if (isServed(parent)) yield parent.gateway;
+            if (isServedAtParent(parent)) yield parent.gateway;
       for (const { kind, users } of parents)
         for (const key of users.get(filter) ?? []) {
           const [parent, group] = [objects[kind].get(key), listenerGroups.get(parentKey(kind, key))];

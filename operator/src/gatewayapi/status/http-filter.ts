@@ -1,23 +1,31 @@
 import {
   type HTTPFilter,
   HTTPFilterConditionAccepted,
+  HTTPFilterConditionKeysFresh,
   HTTPFilterReasonAccepted,
+  HTTPFilterReasonConflicted,
+  HTTPFilterReasonFetched,
+  HTTPFilterReasonFetchFailed,
+  HTTPFilterReasonKeysUnavailable,
   HTTPFilterReasonTargetNotFound,
 } from "@gatewright/crd-types/config/v1";
-import { nodesConfiguration } from "../../core/ir/index.ts";
+import { nodesConfiguration, providerStateKey, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { isRefilledByEdits, opaqueWarningsOf, remainingRemoval, traitsOfName } from "../../filters/index.ts";
+import { fallbackRemoval, isRefilledByEdits, opaqueWarningsOf, traitsOfName } from "../../filters/index.ts";
 import { asService } from "../backends/index.ts";
-import { isFalse, isTrue, observedAt, problemsIn, saying } from "../conditions.ts";
+import { falseCondition, observedAt, problemsOfConditions, trueCondition, withMessage } from "../conditions.ts";
+import { databaseField } from "../databases.ts";
+import { captureFailed, withEnvoyConditions } from "../envoy-conditions.ts";
 import {
-  allowedBy,
   carriesConnections,
   classFiltersOf,
   conflictProblem,
   createFilterTargets,
-  disallowance,
+  describeKeys,
   failsClosed,
   filterNameOf,
+  filterNeedOf,
+  filtersAllowedBy,
   type FilterTarget,
   formWarnings,
   isMeantAsCredential,
@@ -25,48 +33,47 @@ import {
   isMeantToRestrict,
   misplacement,
   missingTarget,
-  needOf,
-  notAllowed,
+  notAllowedProblem,
   type ParentTarget,
+  providersOf,
   routeTargetsOf,
-  strangeTargets,
+  unsupportedTargets,
+  whyNotAllowed,
   withOpenRequests,
 } from "../filters/index.ts";
-import { databaseField } from "../databases.ts";
-import { stopConditions } from "../script-stops.ts";
-import { listed } from "../messages.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
+import { formatList } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem, warningOf } from "../problem.ts";
+import { parseRouteKey } from "../route-objects.ts";
+import { lostPathsOf } from "../routes/index.ts";
+import { stopConditions } from "../script-stops.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
-import type { Warnings } from "../warnings/index.ts";
+import type { WarningFinder } from "../warnings/index.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
-import type { Ancestors } from "./backend-tls.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
 import { databaseConditions } from "./databases.ts";
 import { deriveStatuses } from "./derive.ts";
-import { keysConditions } from "./keys.ts";
-import { createDoubtedGuards } from "./doubted-guards.ts";
+import { createAssumptionWarnings } from "./guard-assumptions.ts";
+import { indexFindings } from "./findings.ts";
+import { createGuardGaps, type GuardGap } from "./guard-gaps.ts";
 import type { LostExceptions } from "./lost-exceptions.ts";
-import { createLostPaths } from "./lost-paths.ts";
 import type { MemoryWarnings } from "./memory-limit.ts";
 import { createMeshGaps } from "./mesh-gaps.ts";
 import { createOrderGaps } from "./order-gaps.ts";
-import { createReach, type Reach } from "./parent-targets.ts";
-import type { Inputs } from "../inputs.ts";
-import { appliedBy, captureFailed } from "../envoys.ts";
-import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
-import { createGuardGaps, type Gap } from "./guard-gaps.ts";
-import { parseRouteKey } from "../route-objects.ts";
-import { createRouteReach, type RoutePlace } from "./route-targets.ts";
+import { createParentEffects, type ParentEffect } from "./parent-targets.ts";
+import { createRouteEffects, type TargetedRouteParent } from "./route-targets.ts";
 import { sharedSecrets } from "./shared-secrets.ts";
 import { createSkips } from "./skipped-guards.ts";
 import type { StatusSources } from "./sources.ts";
 
 /** All that an HTTPFilter names and selects. */
-type Targets = {
+type ResolvedTargets = {
   readonly backends: readonly FilterTarget[];
   readonly parents: readonly ParentTarget[];
   /** One for each of `parents`. */
-  readonly reaches: readonly Reach[];
-  readonly places: readonly RoutePlace[];
+  readonly reaches: readonly ParentEffect[];
+  readonly places: readonly TargetedRouteParent[];
   /** The problems of the targets that cannot be used. */
   readonly lost: readonly Problem[];
 };
@@ -74,45 +81,45 @@ type Targets = {
 /** The status of an HTTPFilter: its own condition, and one for each Gateway that it targets, or that serves its routes or Services. */
 export function createFilterStatuses(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   sources: StatusSources & {
-    readonly warnings: Warnings;
+    readonly warnings: WarningFinder;
     readonly lostExceptionsOf: LostExceptions;
     readonly memory: MemoryWarnings;
   },
-  { requesting, sending }: Ancestors,
+  { requesting, sending }: AncestorFinder,
 ): Table<DesiredStatus> {
   const { classes, classFilters, filters, serviceFilters, virtualHosts } = sources;
   const targets = sources.filterTargets ?? createFilterTargets(graph, inputs.store);
-  const routes = createRouteReach(graph, inputs, sources);
-  const reachOf = createReach(graph, inputs, sources.listenerGroups);
+  const routes = createRouteEffects(graph, inputs, sources);
+  const reachOf = createParentEffects(graph, inputs, sources.listenerGroups);
   const gapsOf = createGuardGaps(graph, inputs, { ...sources, targets, routes }, { sending });
   const meshGapsOf = createMeshGaps(inputs, sources, { sending });
   const skipsOf = createSkips(graph, inputs, sources);
   const inEffect = graph.index("classesInEffect", classes, ({ isInEffect }) => (isInEffect ? ["any"] : []));
 
   const lostPathsAt = createLostPaths(graph, virtualHosts);
-  const doubtsOf = createDoubtedGuards(graph, sources);
+  const assumptionWarningsOf = createAssumptionWarnings(graph, sources);
   const orderGapsAt = createOrderGaps(graph, virtualHosts, classFilters);
 
   /** Reports a filter that no class allows. While there is no GatewayClass at all, it reports nothing. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
-    const need = needOf(key, view);
+    const need = filterNeedOf(key, view);
     const names = need ? [...(inEffect.get("any") ?? [])] : [];
     if (need === undefined || names.length === 0) return undefined;
     const all = [
       ...names.map((name) => classFiltersOf(name, classes.get(name)?.mesh, inputs.settings.rootNamespace)),
       classFilters.get(nodesConfiguration) ?? [],
     ].flat();
-    const allows = (what: FilterNeed) => all.some((each) => disallowance(what, each) === undefined);
+    const allows = (what: FilterNeed) => all.some((each) => whyNotAllowed(what, each) === undefined);
     const { databases = [], ...named } = need;
     if (!allows(named))
       return traitsOfName(view.filter).runsCode
-        ? { ...notAllowed(key, luaNotAllowed), field: "spec.lua" }
-        : { ...notAllowed(key, notAllowedWords(view.filter)), field: "spec.filter" };
+        ? { ...notAllowedProblem(key, luaNotAllowed), field: "spec.lua" }
+        : { ...notAllowedProblem(key, notAllowedMessage(view.filter)), field: "spec.filter" };
     if (allows(need)) return undefined;
     const message = `no GatewayClass has its database; set ${databases.map(databaseField).join(" and ")} in the MeshConfig of a class`;
-    return notAllowed(key, message);
+    return notAllowedProblem(key, message);
   }
 
   const conflictAt = (key: string, filter: HTTPFilter, target: FilterTarget): readonly Problem[] => {
@@ -124,11 +131,11 @@ export function createFilterStatuses(
     return [running.some((each) => each.key === key) ? problem : withOpenRequests(filter, problem)];
   };
 
-  function targetsOf(key: string, filter: HTTPFilter): Targets {
+  function targetsOf(key: string, filter: HTTPFilter): ResolvedTargets {
     const [backends, parents] = [targets.backendsOf(filter), targets.parentsOf(filter)];
     const reaches = parents.map((target) => reachOf(key, target));
     const lost = [
-      ...strangeTargets(filter),
+      ...unsupportedTargets(filter),
       ...backends.flatMap((target) => missingTarget(target, asService(inputs.store, target.service)) ?? []),
       ...reaches.flatMap((reach) => (reach.kind === "lost" && !reach.closes ? [reach.problem] : [])),
       ...routes.lostOf(filter),
@@ -140,7 +147,7 @@ export function createFilterStatuses(
     return { backends, parents, reaches, places: routes.placesOf(key), lost: [...lost, ...unfit] };
   }
 
-  function problemOf(key: string, filter: HTTPFilter, view: FilterView, all: Targets): Problem | undefined {
+  function problemOf(key: string, filter: HTTPFilter, view: FilterView, all: ResolvedTargets): Problem | undefined {
     const { backends, lost } = all;
     if (view.kind === "invalid") {
       const open = describeProblems([...lost, ...idleSelectors(filter, all)]);
@@ -157,7 +164,7 @@ export function createFilterStatuses(
   }
 
   /** The filter's own condition. A rejection here applies to all Gateways. */
-  function conditionOf(key: string, filter: HTTPFilter, view: FilterView, all: Targets): DesiredCondition {
+  function conditionOf(key: string, filter: HTTPFilter, view: FilterView, all: ResolvedTargets): DesiredCondition {
     const { backends, reaches, lost } = all;
     const gaps = reaches.flatMap((reach) =>
       reach.kind === "attached" && isMeantToGuard(filter.spec) ? (reach.gap ?? []) : [],
@@ -165,7 +172,7 @@ export function createFilterStatuses(
     const ofOrder = orderGapsAt(key);
     const problem = problemOf(key, filter, view, all) ?? ofOrder.find(({ isWarning }) => !isWarning);
     return problem === undefined
-      ? isTrue(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [
+      ? trueCondition(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [
           ...lost,
           ...idleSelectors(filter, all),
           ...gaps,
@@ -174,7 +181,7 @@ export function createFilterStatuses(
           ...sharedSecrets(filter, backends, requesting, sources.grants),
           ...lostPathsAt(key),
           ...sources.lostExceptionsOf(filter),
-          ...doubtsOf(key, filter.spec),
+          ...assumptionWarningsOf(key, filter.spec),
           ...ofOrder,
           ...sources.warnings.ofFilter(filter),
           ...(sources.inFlight?.warningsOf(`HTTPFilter ${key}`) ?? []),
@@ -182,20 +189,20 @@ export function createFilterStatuses(
           ...opaqueWarnings(view),
           ...formWarnings(filter.spec),
         ])
-      : isFalse(HTTPFilterConditionAccepted, problem);
+      : falseCondition(HTTPFilterConditionAccepted, problem);
   }
 
   function disallowedAt(gateway: string, key: string, view: FilterView): Problem | undefined {
-    const need = needOf(key, view);
-    return need && disallowance(need, classFilters.get(gateway));
+    const need = filterNeedOf(key, view);
+    return need && whyNotAllowed(need, classFilters.get(gateway));
   }
 
   function ofDatabases(key: string, view: FilterView): readonly DesiredCondition[] {
-    const { databases } = needOf(key, view) ?? {};
+    const { databases } = filterNeedOf(key, view) ?? {};
     return databases ? databaseConditions(databases, [...(inEffect.get("any") ?? [])], classes, inputs.databases) : [];
   }
 
-  const gapsIn = ({ status }: DesiredCondition, filter: HTTPFilter, gateway?: string): readonly Gap[] =>
+  const gapsIn = ({ status }: DesiredCondition, filter: HTTPFilter, gateway?: string): readonly GuardGap[] =>
     status === "True" && isMeantToGuard(filter.spec) ? gapsOf(filter, gateway) : [];
 
   function compute(filter: HTTPFilter, key: string) {
@@ -213,8 +220,8 @@ export function createFilterStatuses(
     ]);
     const ancestors = [...problems.keys()].toSorted().map((gateway) => {
       const rejection = own.status === "True" ? problems.get(gateway) : undefined;
-      const conditions = [rejection === undefined ? own : isFalse(HTTPFilterConditionAccepted, rejection)];
-      return { gateway, conditions: appliedBy(gateway, conditions, inputs) };
+      const conditions = [rejection === undefined ? own : falseCondition(HTTPFilterConditionAccepted, rejection)];
+      return { gateway, conditions: withEnvoyConditions(gateway, conditions, inputs) };
     });
     const atGateways = ancestors.flatMap(({ conditions }) => conditions);
     // If the filter has ancestors, and none of them accepts it, its overall condition is that of the first ancestor.
@@ -232,7 +239,9 @@ export function createFilterStatuses(
       gateway,
       conditions: conditions.map((each) => (each === own ? withGaps(each, gapsIn(each, filter, gateway)) : each)),
     }));
-    const ofMesh = [...new Set([...inMesh(services, requesting), ...places.flatMap((place) => place.service ?? [])])];
+    const ofMesh = [
+      ...new Set([...inMesh(services, requesting), ...places.flatMap((attachment) => attachment.service ?? [])]),
+    ];
     const generation = filter.metadata.generation ?? 0;
     return {
       generation,
@@ -241,7 +250,7 @@ export function createFilterStatuses(
         conditions: observedAt(generation, [refused ?? withGaps(own, gaps), ...bypassed, ...atRunTime]),
         ...ancestorsStatus(filter, entries, inputs.settings, ofMesh),
       },
-      problems: problemsIn([...new Set([own, ...atGateways, ...(view.kind === "valid" ? atRunTime : [])])]),
+      problems: problemsOfConditions([...new Set([own, ...atGateways, ...(view.kind === "valid" ? atRunTime : [])])]),
       ...(notices.length > 0 && { notices }),
     };
   }
@@ -249,11 +258,11 @@ export function createFilterStatuses(
   return deriveStatuses(graph, "HTTPFilter", { from: inputs.store.objects.HTTPFilter, compute });
 }
 
-function withGaps(condition: DesiredCondition, gaps: readonly Gap[]): DesiredCondition {
+function withGaps(condition: DesiredCondition, gaps: readonly GuardGap[]): DesiredCondition {
   if (gaps.length === 0) return condition;
-  const why = listed([...new Set(gaps.map(({ message }) => message))], "; ");
+  const why = formatList([...new Set(gaps.map(({ message }) => message))], "; ");
   const state = gaps.some(({ isPartial }) => isPartial) ? "in effect on some of its targets" : "not in effect";
-  return saying(condition, `${state}: ${why}`);
+  return withMessage(condition, `${state}: ${why}`);
 }
 
 const refilled =
@@ -268,10 +277,12 @@ function opaqueWarnings(view: FilterView): readonly Problem[] {
   ].map(({ rule, message }) => warningOf(rule, message, "spec.typedConfig"));
 }
 
-const servicesOf = ({ backends }: Targets): readonly string[] => [...new Set(backends.map(({ service }) => service))];
+const servicesOf = ({ backends }: ResolvedTargets): readonly string[] => [
+  ...new Set(backends.map(({ service }) => service)),
+];
 
 /** Warns about selectors that match nothing, since a label may be misspelled. */
-function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: Targets): readonly Problem[] {
+function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: ResolvedTargets): readonly Problem[] {
   const used = new Set([...backends, ...parents, ...places, ...lost].map(({ field }) => field));
   const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay unprotected" : "";
   return (filter.spec.targetSelectors ?? []).flatMap(({ kind }, index) => {
@@ -286,17 +297,19 @@ function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: 
 export function allowedAnywhere(classes: Table<ClassView>, mesh: Table<MeshView>): readonly string[] | undefined {
   const views = [...classes.keys()].flatMap((name) => classes.get(name) ?? []).filter(({ isInEffect }) => isInEffect);
   const ofMesh = meshSettingsOf(mesh)?.filters.allowed ?? [];
-  return views.length === 0 ? undefined : [...new Set([...views.flatMap((view) => allowedBy(view.mesh)), ...ofMesh])];
+  return views.length === 0
+    ? undefined
+    : [...new Set([...views.flatMap((view) => filtersAllowedBy(view.mesh)), ...ofMesh])];
 }
 
-export const notAllowedWords = (filter: string): string =>
+export const notAllowedMessage = (filter: string): string =>
   `no GatewayClass allows ${filter}; add it to spec.extensionFilters.alsoAllowed in the MeshConfig of a class`;
 
 const luaNotAllowed =
   "no GatewayClass allows Lua in this namespace; add it to spec.trafficExtensions.luaNamespaces in the MeshConfig of a class";
 
 /** Says what becomes of the requests to the targets of an HTTPFilter that cannot be used. */
-function consequence(filter: HTTPFilter, all: Targets): string {
+function consequence(filter: HTTPFilter, all: ResolvedTargets): string {
   const isReached = ({ field }: { readonly field: string }) => !all.lost.some((each) => each.field?.startsWith(field));
   const services = servicesOf({ ...all, backends: all.backends.filter(isReached) });
   const others = [
@@ -312,9 +325,9 @@ function consequence(filter: HTTPFilter, all: Targets): string {
     ...(all.places.some(({ field }) => field.includes("Selectors")) ? ["the routes that it selects"] : []),
   ];
   const isCredential = isMeantAsCredential(filter.spec);
-  const targets = listed([...(isCredential ? [] : others), ...services]);
+  const targets = formatList([...(isCredential ? [] : others), ...services]);
   if (targets === "") return "";
-  const removed = remainingRemoval(filter.spec) ? ", and without the headers that it sets or removes" : "";
+  const removed = fallbackRemoval(filter.spec) ? ", and without the headers that it sets or removes" : "";
   if (!isCredential && !failsClosed(filter.spec)) return `; requests to ${targets} are served without it${removed}`;
   const hasConnections =
     all.reaches.some((reach) => reach.kind === "attached" && reach.guardsConnections) ||
@@ -323,4 +336,41 @@ function consequence(filter: HTTPFilter, all: Targets): string {
     ) ||
     filter.spec.targetSelectors?.some(({ kind }) => carriesConnections(kind));
   return `; requests to ${targets} get 500${hasConnections ? ", and clients of TCP, TLS and UDP are refused" : ""}`;
+}
+
+/** The condition that says whether the last fetch of each provider succeeded. Empty if nothing is fetched. */
+function keysConditions(view: FilterView, states: TranslationInputs["providers"]): readonly DesiredCondition[] {
+  const uses = providersOf(view);
+  if (states === undefined || uses.length === 0) return [];
+  const problem = joinProblems(
+    uses.flatMap(({ field, order }): readonly Problem[] => {
+      const state = states.get(providerStateKey(order)) ?? {};
+      if (state.provider !== undefined && state.failure === undefined) return [];
+      const reason = state.provider === undefined ? HTTPFilterReasonKeysUnavailable : HTTPFilterReasonFetchFailed;
+      return [{ reason, field, message: describeKeys(order, state) }];
+    }),
+  );
+  if (problem !== undefined) return [falseCondition(HTTPFilterConditionKeysFresh, problem)];
+  const seconds = Math.max(...uses.map(({ order }) => order.refreshMs)) / 1_000;
+  const [why] = uses.flatMap(({ noFallback }) => noFallback ?? []);
+  const gap = why === undefined ? "" : `; a new key needs a running operator, because ${why}`;
+  const message = `the keys are fetched every ${seconds} s${gap}`;
+  return [trueCondition(HTTPFilterConditionKeysFresh, HTTPFilterReasonFetched, message)];
+}
+
+/**
+ * Returns a function that lists the paths that an HTTPFilter should handle but that do not reach it, at the first host
+ * that has any. With `isVital` it lists the paths without which the filter cannot work, and otherwise the rest.
+ */
+function createLostPaths(
+  graph: Graph,
+  hosts: Table<VirtualHost>,
+): (filter: string, isVital?: boolean) => readonly Problem[] {
+  const losing = indexFindings(graph, "hostsLosingPaths", hosts, (host) =>
+    lostPathsOf(host).map(({ filter, isVital, ...problem }) => ({ about: `${filter} ${isVital}`, problem })),
+  );
+  return (key, isVital = false) => {
+    const [first] = losing(`${key} ${isVital}`);
+    return (first?.found ?? []).map(({ problem }) => ({ reason: HTTPFilterReasonConflicted, ...problem }));
+  };
 }

@@ -17,7 +17,7 @@ export type LimitTable = {
 };
 
 /** What a host alone says of a table. */
-type Described = Omit<LimitTable, "bytes"> & {
+type DescribedTable = Omit<LimitTable, "bytes"> & {
   readonly gateway: string;
   readonly clients: number;
   /** How many of the clients are known by a value as they have sent it, and not by its digest. */
@@ -31,7 +31,7 @@ type Described = Omit<LimitTable, "bytes"> & {
 };
 
 /** A limit has a table of its own, and shares the pools of a backstop: docs/adr/0019-limits-stand-in-the-route-table.md */
-function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, backstop }: LimitUse): Described[] {
+function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, backstop }: LimitUse): DescribedTable[] {
   const { clients, rawClients } = clientsIn(filter);
   if (clients === 0) return [];
   const owner = {
@@ -57,20 +57,20 @@ function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, bac
 /** Returns a function that gives the tables of a Gateway, by its key. */
 export function createLimitTables(graph: Graph, sources: StatusSources): (gateway: string) => readonly LimitTable[] {
   const { virtualHosts, clientSettings, smallLimitTables, chainLimits } = sources;
-  function isInChain({ ofListener }: Described): boolean {
+  function usesChainLimit({ ofListener }: DescribedTable): boolean {
     const limit = ofListener && chainLimits?.get(ofListener.routeTable);
     return limit?.isUsed === true && limit.filter.counter === ofListener?.counter;
   }
   const described = graph.index("hostsOfDescribedTables", virtualHosts, (host) =>
     limitUsesOf(host).flatMap((use) => describe(host, use).map((table) => JSON.stringify(table))),
   );
-  const tables: Table<LimitTable & Pick<Described, "gateway">> = graph.map("limitTables", {
+  const tables: Table<LimitTable & Pick<DescribedTable, "gateway">> = graph.map("limitTables", {
     from: described,
     compute: (_, key) => {
-      const table: Described = JSON.parse(key);
+      const table: DescribedTable = JSON.parse(key);
       const { gateway, filter, name, clients, rawClients, smallKey, inChainsOf } = table;
       // A limit in the chain has one table as large as a pool, and does not share it with other limits.
-      if (isInChain(table))
+      if (usesChainLimit(table))
         return { gateway, filter, name: "given chain", bytes: backstopBuckets.perPool * memoryCosts.limitedClient };
       const count = smallKey && smallLimitTables?.get(smallKey) ? backstopBuckets.smallTable : clients;
       const copies = inChainsOf && secondChainOf(inChainsOf, sources) ? 2 : 1;
@@ -84,10 +84,10 @@ export function createLimitTables(graph: Graph, sources: StatusSources): (gatewa
   return (gateway) => [...(ofGateways.get(gateway) ?? [])].toSorted().flatMap((key) => tables.get(key) ?? []);
 }
 
-export type Share = { readonly filter: string; readonly bytes: number };
+export type FilterMemoryShare = { readonly filter: string; readonly bytes: number };
 
 /** What each HTTPFilter takes, the largest first. Filters that share a table have equal parts of it. */
-export function sharesOf(tables: readonly LimitTable[]): readonly Share[] {
+export function memorySharesOf(tables: readonly LimitTable[]): readonly FilterMemoryShare[] {
   const parts = [...Map.groupBy(tables, ({ name, bytes }) => `${bytes} ${name}`).values()].flatMap((same) => {
     const filters = [...new Set(same.map(({ filter }) => filter))];
     return filters.map((filter) => ({ filter, bytes: (same[0]?.bytes ?? 0) / filters.length }));

@@ -6,17 +6,29 @@ import {
   ListenerReasonOverlappingHostnames,
   ListenerReasonPending,
   ListenerReasonProgrammed,
+  ListenerSetConditionProgrammed,
+  ListenerSetReasonInvalid,
+  ListenerSetReasonParentNotAccepted,
+  ListenerSetReasonPending,
+  ListenerSetReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
-import { isFalse, isTrue, observedAt, problemsIn, repeats } from "../conditions.ts";
+import {
+  falseCondition,
+  observedAt,
+  problemsOfConditions,
+  summaryCondition,
+  trueCondition,
+  withWarnings,
+} from "../conditions.ts";
 import { type Http3View, isServing } from "../gateway/index.ts";
-import type { SplitView } from "../routes/index.ts";
 import type { Placement, ProxyState } from "../inputs.ts";
-import { listed } from "../messages.ts";
-import { below, type Problem } from "../problem.ts";
-import type { DesiredCondition, ListenerView } from "../views.ts";
+import { formatList } from "../messages.ts";
+import { prefixFields, type Problem } from "../problem.ts";
+import type { SplitView } from "../routes/index.ts";
+import type { DesiredCondition, DesiredStatus, ListenerSetView, ListenerView } from "../views.ts";
 
 /** The inputs of listeners' statuses from outside their Gateway or ListenerSet. */
-export type ListenerSurroundings = {
+export type ListenerStatusContext = {
   readonly placement: Placement | undefined;
   readonly state: ProxyState | undefined;
   /** Envoy's error, if it rejected the listener's configuration. */
@@ -47,28 +59,28 @@ type ListenerReport = {
 export function reportListeners(
   listeners: readonly ListenerView[],
   generation: number,
-  around: ListenerSurroundings,
+  context: ListenerStatusContext,
 ): ListenerReport {
   const reports = listeners.slice(0, maxListeners).map((listener) => ({
     listener,
     conditions: [
       ...listener.conditions,
-      ...overlapping(around.overlaps(listener)),
-      programmedCondition(listener, around),
-      ...http3Condition(around.http3(listener)),
-      ...splitCondition(around.split(listener), around),
-      ...(around.affected?.(listener.name) ?? []),
+      ...overlapping(context.overlaps(listener)),
+      programmedCondition(listener, context),
+      ...http3Condition(context.http3(listener)),
+      ...splitCondition(context.split(listener), context),
+      ...(context.affected?.(listener.name) ?? []),
     ],
   }));
   return {
     entries: reports.map(({ listener: { name, supportedKinds }, conditions }) => ({
       name,
       supportedKinds,
-      attachedRoutes: around.attachedRoutes(name),
+      attachedRoutes: context.attachedRoutes(name),
       conditions: observedAt(generation, conditions),
     })),
     problems: reports.flatMap(({ conditions }, index) =>
-      problemsIn(conditions).map((problem) => below(`spec.listeners[${index}]`, problem)),
+      problemsOfConditions(conditions).map((problem) => prefixFields(`spec.listeners[${index}]`, problem)),
     ),
   };
 }
@@ -78,69 +90,107 @@ const overlapping = (names: readonly string[]): readonly DesiredCondition[] =>
   names.length === 0
     ? []
     : [
-        isTrue(ListenerConditionOverlappingTLSConfig, ListenerReasonOverlappingHostnames, [
-          { reason: ListenerReasonOverlappingHostnames, message: `overlaps with ${listed(names)}` },
+        trueCondition(ListenerConditionOverlappingTLSConfig, ListenerReasonOverlappingHostnames, [
+          { reason: ListenerReasonOverlappingHostnames, message: `overlaps with ${formatList(names)}` },
         ]),
       ];
 
 /** The condition `HTTP3`. Even if it is false, the listener serves HTTP/1.1 and HTTP/2. */
 function http3Condition(view: Http3View | undefined): readonly DesiredCondition[] {
   if (view === undefined) return [];
-  if (view.kind === "served") return [isTrue("HTTP3", ListenerReasonProgrammed, `announced as ${view.authority}`)];
-  if (view.kind === "pending") return [repeats("HTTP3", ListenerReasonPending, view.message)];
-  return [isFalse("HTTP3", { ...view.problem, isWarning: true })];
+  if (view.kind === "served")
+    return [trueCondition("HTTP3", ListenerReasonProgrammed, `announced as ${view.authority}`)];
+  if (view.kind === "pending") return [summaryCondition("HTTP3", ListenerReasonPending, view.message)];
+  return [falseCondition("HTTP3", { ...view.problem, isWarning: true })];
 }
 
 /** The condition `SplitRouteTable`. Even if it is false, the listener serves all its routes. */
-function splitCondition(view: SplitView | undefined, around: ListenerSurroundings): readonly DesiredCondition[] {
+function splitCondition(view: SplitView | undefined, context: ListenerStatusContext): readonly DesiredCondition[] {
   if (view === undefined) return [];
-  if (view.kind === "whole") return [isFalse("SplitRouteTable", view.problem)];
-  const error = around.fallbackError();
-  if (error === undefined) return [isTrue("SplitRouteTable", ListenerReasonProgrammed)];
+  if (view.kind === "whole") return [falseCondition("SplitRouteTable", view.problem)];
+  const error = context.fallbackError();
+  if (error === undefined) return [trueCondition("SplitRouteTable", ListenerReasonProgrammed)];
   const message =
     "an Envoy has the whole route table, because it cannot load the module that selects a part. " +
     "The file takes up to two minutes to reach a running pod. If this lasts, use an image of Envoy 1.40 or later " +
     `with glibc, and do not mount the module's folder with noexec. Envoy's error: ${error}`;
-  return [isFalse("SplitRouteTable", { reason: ListenerReasonPending, message, isWarning: true })];
+  return [falseCondition("SplitRouteTable", { reason: ListenerReasonPending, message, isWarning: true })];
 }
 
 function programmedCondition(
   listener: ListenerView,
-  { placement, state, refusal }: ListenerSurroundings,
+  { placement, state, refusal }: ListenerStatusContext,
 ): DesiredCondition {
   const { conditions } = listener;
   const held = listener.closesHost
     ? `; no other listener serves ${listener.hostname}, because this listener has guards for that host`
     : "";
-  const isNot = (reason: string, message: string) => repeats(ListenerConditionProgrammed, reason, message + held);
+  const isNot = (reason: string, message: string) =>
+    summaryCondition(ListenerConditionProgrammed, reason, message + held);
   const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
   if (conflict !== undefined) return isNot(conflict.reason, conflict.message);
   if (!isServing(listener)) {
     const reasons = conditions.filter(({ status, message }) => status === "False" && message !== "");
     return isNot(ListenerReasonInvalid, reasons[0]?.message ?? "the Gateway is not accepted");
   }
-  const words = refusal(listener);
-  if (words !== undefined) return isNot(ListenerReasonInvalid, refusedWords(words));
+  const message = refusal(listener);
+  if (message !== undefined) return isNot(ListenerReasonInvalid, rejectedMessage(message));
   if (placement === undefined) return isNot(ListenerReasonPending, noAddress);
-  if (state?.kind !== "ready") return isNot(ListenerReasonPending, pendingWords(state));
-  return isTrue(ListenerConditionProgrammed, ListenerReasonProgrammed);
+  if (state?.kind !== "ready") return isNot(ListenerReasonPending, pendingMessage(state));
+  return trueCondition(ListenerConditionProgrammed, ListenerReasonProgrammed);
 }
 
 export const noAddress = "no address is assigned yet";
 
-const refusedWords = (words: string): string => `Envoy rejected the configuration: ${words}`;
+const rejectedMessage = (message: string): string => `Envoy rejected the configuration: ${message}`;
 
 /** Envoy's rejection of a port of these listeners; undefined if it accepted all. */
 export function refusedPorts(
   listeners: readonly ListenerView[],
-  refusal: ListenerSurroundings["refusal"],
+  refusal: ListenerStatusContext["refusal"],
 ): string | undefined {
   const refused = listeners.flatMap((listener) => {
-    const words = refusal(listener);
-    return words === undefined ? [] : [`port ${listener.port}: ${refusedWords(words)}`];
+    const message = refusal(listener);
+    return message === undefined ? [] : [`port ${listener.port}: ${rejectedMessage(message)}`];
   });
-  return refused.length === 0 ? undefined : listed([...new Set(refused)], "; ");
+  return refused.length === 0 ? undefined : formatList([...new Set(refused)], "; ");
 }
 
-export const pendingWords = (state: ProxyState | undefined): string =>
+export const pendingMessage = (state: ProxyState | undefined): string =>
   state?.kind === "pending" ? state.message : "waiting for Envoy";
+
+/** The API documents this reason, but has no constant for it. */
+const parentNotProgrammed = "ParentNotProgrammed";
+
+export const listenerSetStatus = (
+  view: ListenerSetView,
+  around: ListenerStatusContext,
+  warnings: readonly Problem[] = [],
+): Pick<DesiredStatus, "status" | "problems"> => {
+  const conditions = [
+    withWarnings(view.accepted, warnings),
+    setProgrammedCondition(view, around),
+    ...(around.affected?.() ?? []),
+  ];
+  const { entries, problems } = reportListeners(view.listeners, view.generation, around);
+  return {
+    status: { conditions: observedAt(view.generation, conditions), listeners: entries },
+    problems: [...problemsOfConditions(conditions), ...problems],
+  };
+};
+
+function setProgrammedCondition(
+  { accepted, listeners }: ListenerSetView,
+  { placement, state, refusal }: ListenerStatusContext,
+): DesiredCondition {
+  const isNot = (reason: string, message: string) => summaryCondition(ListenerSetConditionProgrammed, reason, message);
+  if (accepted.status !== "True") {
+    const isParents = accepted.reason === ListenerSetReasonParentNotAccepted;
+    return isNot(isParents ? parentNotProgrammed : accepted.reason, accepted.message);
+  }
+  if (placement === undefined) return isNot(parentNotProgrammed, noAddress);
+  const refused = refusedPorts(listeners.filter(isServing), refusal);
+  if (refused !== undefined) return isNot(ListenerSetReasonInvalid, refused);
+  if (state?.kind !== "ready") return isNot(ListenerSetReasonPending, pendingMessage(state));
+  return trueCondition(ListenerSetConditionProgrammed, ListenerSetReasonProgrammed);
+}

@@ -1,11 +1,11 @@
 import { type HTTPFilter, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { startOf } from "../../access/index.ts";
+import { commonPathPrefix } from "../../access/index.ts";
 import { filtersOfHost, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
 import { type Graph, parseRegex, type Table } from "../../core/lib/index.ts";
-import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
+import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
 import { kindsOfExcepted } from "../filters/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { indexFindings } from "./findings.ts";
 
@@ -18,10 +18,10 @@ export type LostExceptions = (object: HTTPFilter | TrafficExtension) => readonly
 export function createLostExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): LostExceptions {
   const losing = indexFindings(graph, "hostsWithLostExceptions", hosts, lostOn);
   return (object) => {
-    const lost = losing(`${object.kind} ${keyOf(object)}`);
+    const lost = losing(`${object.kind} ${storeKeyOf(object)}`);
     const found = [...new Set(lost.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return missingRoutesOf(object, store);
-    const message = `an exception is ignored for ${listed(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
+    const message = `an exception is ignored for ${formatList(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
     return [{ reason: "no-effect", message, isWarning: true }, ...missingRoutesOf(object, store)];
   };
 }
@@ -60,5 +60,8 @@ function mayShare(one: PathMatch, other: PathMatch): boolean {
     const regex = parseRegex(one.value);
     return regex.kind === "invalid" || regex.matches(other.value);
   }
-  return startOf(one).startsWith(startOf(other)) || startOf(other).startsWith(startOf(one));
+  return (
+    commonPathPrefix(one).startsWith(commonPathPrefix(other)) ||
+    commonPathPrefix(other).startsWith(commonPathPrefix(one))
+  );
 }

@@ -13,10 +13,10 @@ import {
 import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
 import { clientsIn, connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
 import { cgroupObstacle } from "../gateway/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { FilterView } from "../views.ts";
-import { createLimitTables, type Share, sharesOf } from "./limit-tables.ts";
+import { createLimitTables, type FilterMemoryShare, memorySharesOf } from "./limit-tables.ts";
 import type { StatusSources } from "./sources.ts";
 
 type WorkerState = { readonly scripts: number; readonly cacheBytes: number };
@@ -37,7 +37,7 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
   const tablesOf = createLimitTables(graph, sources);
   const excesses = graph.map("excessOfLimitTables", {
     from: proxies,
-    compute: (proxy, key) => excessOf(proxy, sharesOf(tablesOf(key))),
+    compute: (proxy, key) => excessOf(proxy, memorySharesOf(tablesOf(key))),
   });
   const caused = graph.index("excessesOfFilters", excesses, ({ causes }) => causes.map(({ filter }) => filter));
   function ofSettings(key: string): readonly (Problem | undefined)[] {
@@ -71,22 +71,22 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
 const memoryLimitOf = ({ deployment }: Proxy) => parseQuantity(deployment.resources?.limits?.["memory"] ?? "");
 
 /** Envoy starts to end streams when its heap has this share of the limit, and it needs the rest to get there in time. */
-const calmShare = 0.6;
+const safeHeapShare = 0.6;
 
-const limitFor = (heapBytes: number): number => memoryCosts.envoy + heapBytes / calmShare;
+const limitFor = (heapBytes: number): number => memoryCosts.envoy + heapBytes / safeHeapShare;
 
 const needing = (needed: number, limit: number): string =>
   `a memory limit of ${Math.ceil(needed / 2 ** 20)} MiB, but Envoy has ${formatMebibytes(limit)}`;
 
-type Excess = {
+type MemoryExcess = {
   /** What the tables need, and what Envoy has, as part of a sentence. */
   readonly need: string;
   /** The largest filters, without which the others would fit. Filters of the same size are treated alike. */
-  readonly causes: readonly Share[];
+  readonly causes: readonly FilterMemoryShare[];
 };
 
 /** Envoy frees no table of clients under pressure, so only a restart would end the overload. */
-function excessOf(proxy: Proxy, shares: readonly Share[]): Excess | undefined {
+function excessOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryExcess | undefined {
   const [stated, heapLimit] = [memoryLimitOf(proxy), heapLimitOf(proxy.deployment)];
   const fits = (bytes: number) => limitFor(bytes) <= (stated ?? heapLimit / heapShare);
   const total = sumOf(shares, ({ bytes }) => bytes);
@@ -102,22 +102,22 @@ function excessOf(proxy: Proxy, shares: readonly Share[]): Excess | undefined {
   };
 }
 
-function tablesWarning(excess: Excess | undefined): Problem | undefined {
+function tablesWarning(excess: MemoryExcess | undefined): Problem | undefined {
   if (excess === undefined) return undefined;
   const need = `the clients that localRateLimit remembers can need ${excess.need}, so it can stay overloaded`;
-  const causes = listed(excess.causes.map(({ filter }) => `HTTPFilter ${filter}`));
+  const causes = formatList(excess.causes.map(({ filter }) => `HTTPFilter ${filter}`));
   return warningOf("memory-limit", `${need}; raise proxy.resources.limits.memory, or change ${causes}`);
 }
 
 /** Says nothing of other filters, which may belong to other teams. */
-function shareWarning(gateway: string, { bytes }: Share, view: FilterView | undefined): Problem {
+function shareWarning(gateway: string, { bytes }: FilterMemoryShare, view: FilterView | undefined): Problem {
   const need = `the clients that this limit remembers can take ${formatMebibytes(Math.max(bytes, 2 ** 20))} in each Envoy of Gateway ${gateway}`;
   const effect = "whose limits together do not fit into its memory, so all its routes can stop serving";
-  const [field, cure] = cureFor(view);
-  return warningOf("memory-limit", `${need}, ${effect}; ${cure}, or have its memory limit raised`, field);
+  const [field, remedy] = remedyFor(view);
+  return warningOf("memory-limit", `${need}, ${effect}; ${remedy}, or have its memory limit raised`, field);
 }
 
-function cureFor(view: FilterView | undefined): readonly [field: string, cure: string] {
+function remedyFor(view: FilterView | undefined): readonly [field: string, remedy: string] {
   if (view?.kind !== "valid" || view.typed)
     return [
       "spec.localRateLimit",
@@ -139,13 +139,13 @@ function bufferWarning(limit: number, bufferBytes = connectionBufferBytes): Prob
   const needed = limitFor(pausedDownloads * (bufferBytes + memoryCosts.download));
   if (bufferBytes <= connectionBufferBytes || needed <= limit) return undefined;
   const need = `${pausedDownloads} paused downloads need ${needing(needed, limit)}, so clients can get it killed`;
-  const cure = "raise proxy.resources.limits.memory, or lower clients.bufferSize";
-  return warningOf("memory-limit", `with this clients.bufferSize, ${need}; ${cure}`);
+  const remedy = "raise proxy.resources.limits.memory, or lower clients.bufferSize";
+  return warningOf("memory-limit", `with this clients.bufferSize, ${need}; ${remedy}`);
 }
 
 function workersWarning(limit: number, workers: number, { scripts, cacheBytes }: WorkerState): Problem | undefined {
   const outsideHeap = workers * (scripts * memoryCosts.script + cacheBytes * memoryCosts.cacheFactor);
-  // What is outside of the heap must fit into the part of the limit above `calmShare`.
+  // What is outside of the heap must fit into the part of the limit above `safeHeapShare`.
   const needed = Math.max(memoryCosts.envoy + workers * memoryCosts.worker + outsideHeap, 3 * outsideHeap);
   if (needed <= limit) return undefined;
   const held = [
@@ -154,6 +154,6 @@ function workersWarning(limit: number, workers: number, { scripts, cacheBytes }:
   ];
   const each = outsideHeap > 0 ? `, each with ${held.filter(Boolean).join(" and ")},` : "";
   const need = `Envoy with ${workers} workers${each} needs a memory limit of ${Math.ceil(needed / 2 ** 20)} MiB`;
-  const cure = `raise proxy.resources.limits.memory, or lower proxy.concurrency${cacheBytes > 0 ? " or cache.maxSize" : ""}`;
-  return warningOf("memory-limit", `${need}, but has ${formatMebibytes(limit)}, so it can be killed; ${cure}`);
+  const remedy = `raise proxy.resources.limits.memory, or lower proxy.concurrency${cacheBytes > 0 ? " or cache.maxSize" : ""}`;
+  return warningOf("memory-limit", `${need}, but has ${formatMebibytes(limit)}, so it can be killed; ${remedy}`);
 }

@@ -4,18 +4,18 @@ import type { Service } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { describeBackend } from "../backend-objects.ts";
 import { type FilterTarget, isInbound, isMeantToRestrict } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { carriesRequests, isHeadless, meshSettingsOf, tcpPortsOf } from "../mesh/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import type { Ancestors } from "./backend-tls.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
 import type { StatusSources } from "./sources.ts";
 
 export type MeshGapsOf = (filter: HTTPFilter, targets: readonly FilterTarget[]) => readonly Problem[];
 
 export function createMeshGaps(
-  { store }: Inputs,
+  { store }: TranslationInputs,
   { mesh, enrolments }: StatusSources,
-  { sending }: Pick<Ancestors, "sending">,
+  { sending }: Pick<AncestorFinder, "sending">,
 ): MeshGapsOf {
   const portsOf = (object: Service | undefined, { port }: FilterTarget) =>
     tcpPortsOf(object).filter(({ name }) => port === undefined || name === port);

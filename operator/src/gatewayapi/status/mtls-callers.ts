@@ -2,13 +2,13 @@
 import type { Caller, ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { gatewayId, nodesConfiguration } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf } from "../../core/lib/index.ts";
-import { keyOf, objectKey } from "../../core/store/index.ts";
+import { objectKey, storeKeyOf } from "../../core/store/index.ts";
 import { describeBackend } from "../backend-objects.ts";
 import type { Enrolment } from "../enrolment.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import type { Enrolments } from "../mtls/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
-import type { Ancestors } from "./backend-tls.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
 
 const plaintextAllowed = warningOf(
   "plaintext-allowed",
@@ -18,9 +18,9 @@ const plaintextAllowed = warningOf(
 
 export function createCallerWarnings(
   graph: Graph,
-  { store: { objects }, settings, meshNodes }: Inputs,
+  { store: { objects }, settings, meshNodes }: TranslationInputs,
   { wanted, trust }: Enrolments,
-  { sending }: Pick<Ancestors, "sending">,
+  { sending }: Pick<AncestorFinder, "sending">,
 ): (policy: ServicePolicy) => readonly Problem[] {
   const portsOf = graph.index("checkedPortsOfPolicy", wanted, ({ policy, isImported, problem }) =>
     isImported || problem ? [] : [policy],
@@ -55,10 +55,10 @@ export function createCallerWarnings(
   return (policy) => {
     const { callers, plaintext } = policy.spec.mtls ?? {};
     // The schema does not allow `callers` together with `plaintext: Allow`.
-    if (plaintext === "Allow") return portsOf.get(keyOf(policy)) ? [plaintextAllowed] : [];
+    if (plaintext === "Allow") return portsOf.get(storeKeyOf(policy)) ? [plaintextAllowed] : [];
     const { trustDomain } = (callers && trust.get(nodesConfiguration)) ?? {};
     if (callers === undefined || trustDomain === undefined) return [];
-    const ports = [...(portsOf.get(keyOf(policy)) ?? [])].toSorted().flatMap((key) => wanted.get(key) ?? []);
+    const ports = [...(portsOf.get(storeKeyOf(policy)) ?? [])].toSorted().flatMap((key) => wanted.get(key) ?? []);
     // Only an operator that watches a whole cluster knows that a caller does not exist.
     const seesAll = meshNodes?.get(nodesConfiguration)?.kind === "some" && !settings.watchesSomeNamespaces;
     const absent = (seesAll && ports.length > 0 ? callers : []).flatMap((caller, index) => {

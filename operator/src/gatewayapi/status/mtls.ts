@@ -2,11 +2,11 @@
 import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
-import { isFalse, isTrue, repeats, withWarnings } from "../conditions.ts";
+import { falseCondition, summaryCondition, trueCondition, withWarnings } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
-import { programmedOnNodes } from "../envoys.ts";
-import type { Inputs } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import { programmedOnNodes } from "../envoy-conditions.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatList } from "../messages.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
@@ -26,7 +26,7 @@ type PortPods = {
  */
 export function createMtlsCondition(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   { wanted, ports, trust }: Enrolments,
   enrolledPods: EnrolledPods,
 ): (policy: string) => DesiredCondition | undefined {
@@ -41,10 +41,10 @@ export function createMtlsCondition(
         const port = pod?.ports.find((each) => enrolledPortKey(each) === key);
         return pod && port ? [{ name, ...pod, ...port }] : [];
       });
-      const [onHost, rivalled] = [pods.find(({ isOnHost }) => isOnHost), pods.find(({ rival }) => rival)];
+      const [onHost, conflicting] = [pods.find(({ isOnHost }) => isOnHost), pods.find(({ conflict }) => conflict)];
       const problems = [
         onHost && problem("NotEnforced", `Pod ${onHost.name} uses the host network, where mTLS cannot be enforced`),
-        rivalled && problem("Conflicted", `${describePort(rivalled)} is not served: ${rivalled.rival}`),
+        conflicting && problem("Conflicted", `${describePort(conflicting)} is not served: ${conflicting.conflict}`),
       ];
       return {
         nodes: [...new Set(pods.map(({ node }) => node))].toSorted(),
@@ -104,7 +104,7 @@ export function createMtlsCondition(
     const leaving = keys.toSorted().flatMap((key) => ports.get(key) ?? []);
     return leaving.length === 0
       ? undefined
-      : repeats(programmed, "Leaving", listed(leaving.map(describeLeaving), "; "));
+      : summaryCondition(programmed, "Leaving", formatList(leaving.map(describeLeaving), "; "));
   }
 
   return (policy) => {
@@ -114,24 +114,24 @@ export function createMtlsCondition(
       ...own.flatMap(failureOf),
       ...own.flatMap((port) => portPods.get(enrolledPortKey(port))?.problems ?? []),
     ]);
-    if (fault !== undefined) return isFalse(programmed, fault);
+    if (fault !== undefined) return falseCondition(programmed, fault);
     const nodes = inputs.meshNodes?.get(nodesConfiguration);
     if (nodes === undefined) return undefined;
     const nowhere = nodes.kind === "none" ? programmedOnNodes(inputs) : undefined;
-    if (nowhere !== undefined) return repeats(programmed, nowhere.reason, withOpenPods(nowhere.message, own));
+    if (nowhere !== undefined) return summaryCondition(programmed, nowhere.reason, withOpenPods(nowhere.message, own));
     const enrolling = own.filter(({ step }) => step !== "enforced");
     if (enrolling.length > 0)
-      return repeats(
+      return summaryCondition(
         programmed,
         "Enrolling",
-        `callers are moving to mTLS, and plaintext still reaches ${listed(enrolling.map(describePort))}`,
+        `callers are moving to mTLS, and plaintext still reaches ${formatList(enrolling.map(describePort))}`,
       );
     const gaps = [...new Set(own.flatMap(gapsAt))];
-    if (gaps.length > 0) return repeats(programmed, "NotEnforced", listed(gaps, "; "));
+    if (gaps.length > 0) return summaryCondition(programmed, "NotEnforced", formatList(gaps, "; "));
     const leaving = whileLeaving(policy);
     if (leaving !== undefined) return leaving;
     const isReceiving = own.some(({ isImported }) => !isImported);
-    return withWarnings(isTrue(programmed, programmed, summaryOf(own)), [
+    return withWarnings(trueCondition(programmed, programmed, summaryOf(own)), [
       ...(inputs.settings.watchesSomeNamespaces && isReceiving ? [notHeld] : []),
       ...own.flatMap(refusedImport),
       ...own.flatMap(sharedWithOperator).slice(0, 1),
@@ -152,7 +152,7 @@ const notHeld = problem(
 const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">) =>
   `port ${port} of ${describeBackend(service)}`;
 
-/** Says how far a port has come on its way back from mTLS. */
+/** Says how far a port has come in its switch back from mTLS. */
 export const describeLeaving = (port: EnrolledPort): string =>
   `${describePort(port)} is leaving mTLS: ${port.step === "receiving" ? "callers are moving to plaintext" : "nodes are admitting plaintext again"}`;
 
@@ -175,10 +175,12 @@ function summaryOf(ports: readonly EnrolledPort[]): string {
   const enforcement = own.some(({ refusesPlaintext }) => !refusesPlaintext)
     ? "the mesh and Gateways use mTLS; plaintext is allowed, and bypasses the callers check and the filters"
     : "the nodes of all pods enforce mTLS";
-  const imports = listed([...new Set(imported.map(({ service }) => describeBackend(service)))]);
+  const imports = formatList([...new Set(imported.map(({ service }) => describeBackend(service)))]);
   return [
     ...(own.length > 0 ? [enforcement] : []),
     ...(imported.length > 0 ? [`calls to ${imports} use mTLS, and the exporting clusters check them`] : []),
-    ...(raw.length > 0 ? [`not declared as HTTP, so the nodes run no filters: ${listed(raw.map(describePort))}`] : []),
+    ...(raw.length > 0
+      ? [`not declared as HTTP, so the nodes run no filters: ${formatList(raw.map(describePort))}`]
+      : []),
   ].join("; ");
 }

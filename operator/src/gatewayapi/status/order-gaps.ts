@@ -1,23 +1,23 @@
-// Reports valid filters that cannot do their job at their place in the order: gatewayapi/order/claims.ts
+// Reports valid filters that cannot do their job at their position in the order: gatewayapi/order/claims.ts
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
-import { warnOfRewrite } from "../../access/index.ts";
+import { warnOfRewrittenPath } from "../../access/index.ts";
 import {
-  backendsOf,
   describeRoute,
+  type FilterPath,
+  filterPathsOf,
   filtersAfter,
   filtersBefore,
+  filtersInOrder,
   filtersOfRoute,
-  isStandIn,
+  isSubstituteResponse,
   isWarningRule,
   keyOfOrigin,
+  listOwners,
   type Origin,
-  owners,
   type RequestFilter,
   type Route,
-  sequenceOf,
+  routeBackendsOf,
   type VirtualHost,
-  type Way,
-  waysOf,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import {
@@ -27,12 +27,12 @@ import {
   countsByIdentity,
   decidesByClaims,
   type FilterWarning,
+  filterWarningOf,
   formatEntry,
-  metadataCopiedBy,
   isRateLimit,
+  metadataCopiedBy,
   type MetadataEntry,
   needs,
-  remarkOn,
   setsMetadata,
   traitsOf,
 } from "../../filters/index.ts";
@@ -42,27 +42,30 @@ import {
   isRepeatable,
   lacksClaims,
   missingMetadata,
-  settlesClaims,
+  providesClaimsFor,
   writtenAs,
 } from "../order/index.ts";
 import type { Problem } from "../problem.ts";
 import { delaysFailover, missedStandby, overtakingIn } from "../routes/index.ts";
 import type { ClassFilters } from "../views.ts";
 import { indexFindings } from "./findings.ts";
-import { behindLogins, besideEarlierGuards } from "./futile-guards.ts";
+import { warnOfEarlierGuards, warnOfEarlierLogins } from "./ineffective-guards.ts";
 
-/** A problem that an HTTPFilter has because of its place in the order. Its status names only the first of each `kind`. */
-type Gap = { readonly about: string; readonly kind: string; readonly problem: Problem };
+/**
+ * A problem that an HTTPFilter has because of its position in the order. Its status names only the first of each
+ * `kind`.
+ */
+type OrderGap = { readonly about: string; readonly kind: string; readonly problem: Problem };
 
-const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): Gap => ({
+const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): OrderGap => ({
   about: keyOfOrigin(origin),
   kind,
   problem: { reason: isWarningRule(kind) ? kind : reason, message, isWarning: true },
 });
 
-const nameOf = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
+const describeOrigin = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
 
-/** Returns the problems that an HTTPFilter has because of its places in the order. */
+/** Returns the problems that an HTTPFilter has because of its positions in the order. */
 export function createOrderGaps(
   graph: Graph,
   hosts: Table<VirtualHost>,
@@ -77,15 +80,15 @@ export function createOrderGaps(
   };
 }
 
-function gapsOf(host: VirtualHost): readonly Gap[] {
+function gapsOf(host: VirtualHost): readonly OrderGap[] {
   const { filters = [], routes } = host;
   return [
     ...filters.flatMap((filter) => (lacksClaims(filter) ? unknownClaims(filter, "its listener", false, filters) : [])),
     ...routes.flatMap((route) =>
-      isStandIn(route.action) || filters.length + filtersOfRoute(route).length === 0
+      isSubstituteResponse(route.action) || filters.length + filtersOfRoute(route).length === 0
         ? []
         : [
-            ...waysOf(host, route).flatMap((way) => gapsOnWay(way, route, host)),
+            ...filterPathsOf(host, route).flatMap((path) => gapsOnPath(path, route, host)),
             ...overtaken(route),
             ...delaying(host, route),
           ],
@@ -97,23 +100,23 @@ function gapsOf(host: VirtualHost): readonly Gap[] {
  * Warns about the filters that an extension makes run ahead of others. A global limit has a warning of its own for
  * that.
  */
-const overtaken = (route: Route): readonly Gap[] =>
+const overtaken = (route: Route): readonly OrderGap[] =>
   overtakingIn(route).flatMap(({ first, second: { filter }, effect }) => {
     if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
-    const message = `this filter runs before ${first.title} for ${nameOf(route.origin)}, ${movedLogin}, so ${effect}`;
+    const message = `this filter runs before ${first.title} for ${describeOrigin(route.origin)}, ${movedLogin}, so ${effect}`;
     return warning(filter, ["overtakes", message], "filter-order");
   });
 
 /**
  * Warns about the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth.
  */
-function delaying(host: VirtualHost, route: Route): readonly Gap[] {
-  const backends = backendsOf(route);
+function delaying(host: VirtualHost, route: Route): readonly OrderGap[] {
+  const backends = routeBackendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
-  const message = `while this filter waits for its server for ${nameOf(route.origin)}, ${missedStandby}`;
+  const message = `while this filter waits for its server for ${describeOrigin(route.origin)}, ${missedStandby}`;
 
-  return waysOf(host, route).flatMap((way, index) => {
-    const [all, backend] = [sequenceOf(way), backends[index]];
+  return filterPathsOf(host, route).flatMap((path, index) => {
+    const [all, backend] = [filtersInOrder(path), backends[index]];
     return all.flatMap((filter) =>
       backend && filter.origin?.kind === "HTTPFilter" && delaysFailover(filter, all, backend)
         ? warning(filter, ["failover", message])
@@ -122,9 +125,9 @@ function delaying(host: VirtualHost, route: Route): readonly Gap[] {
   });
 }
 
-function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
-  return owners.flatMap((owner) =>
-    way[owner].flatMap((filter, index, list) => {
+function gapsOnPath(path: FilterPath, route: Route, host: VirtualHost): readonly OrderGap[] {
+  return listOwners.flatMap((owner) =>
+    path[owner].flatMap((filter, index, list) => {
       const { origin } = filter;
       if (origin === undefined || filter.isRepeated) return [];
       if (lacksClaims(filter))
@@ -132,20 +135,25 @@ function gapsOnWay(way: Way, route: Route, host: VirtualHost): readonly Gap[] {
         // make a working guard look broken. The listener's filters are reported by `gapsOf`.
         return owner === "listener"
           ? []
-          : unknownClaims(filter, nameOf(route.origin), route.origin.namespace !== origin.namespace, sequenceOf(way));
-      const earlier = filtersBefore(way, owner);
-      const later = filtersAfter(way, owner);
+          : unknownClaims(
+              filter,
+              describeOrigin(route.origin),
+              route.origin.namespace !== origin.namespace,
+              filtersInOrder(path),
+            );
+      const earlier = filtersBefore(path, owner);
+      const later = filtersAfter(path, owner);
       const isTargeting = (each: RequestFilter) => owner === "serviceChecks" || each.isTargeting === true;
       const position = { earlier, list, index, later, isOfListener: owner === "listener" };
-      const passage = { host, route, lists: owners.map((each) => way[each]) };
-      const own = remarkOn(filter, passage) ?? warnOfRewrite(filter, passage);
+      const passage = { host, route, lists: listOwners.map((each) => path[each]) };
+      const own = filterWarningOf(filter, passage) ?? warnOfRewrittenPath(filter, passage);
       return [
         ...missingInput(filter, position, route),
         ...unwrittenMetadata(filter, position, route, host),
         ...copiedTooEarly(filter, position, route),
         ...missedCounts(filter, position, route),
-        ...besideEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
-        ...(isTargeting(filter) ? behindLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
+        ...warnOfEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
+        ...(isTargeting(filter) ? warnOfEarlierLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
         ...(own ? [own] : []),
       ].map((each) => warning(filter, each));
     }),
@@ -160,16 +168,16 @@ const keyHint = (filters: readonly RequestFilter[]): string =>
 
 function unknownClaims(
   { origin }: RequestFilter,
-  place: string,
+  where: string,
   isWarning: boolean,
   others: readonly RequestFilter[],
-): readonly Gap[] {
-  const message = `no jwt or oidc runs before this filter for ${place}, so it has no claims to check, and those requests get 500${keyHint(others)}`;
+): readonly OrderGap[] {
+  const message = `no jwt or oidc runs before this filter for ${where}, so it has no claims to check, and those requests get 500${keyHint(others)}`;
   const problem = { reason: HTTPFilterReasonClaimsUnknown, message, ...(isWarning && { isWarning }) };
   return origin ? [{ about: keyOfOrigin(origin), kind: `closed ${isWarning}`, problem }] : [];
 }
 
-type Position = {
+type FilterPosition = {
   readonly earlier: readonly RequestFilter[];
   readonly list: readonly RequestFilter[];
   readonly index: number;
@@ -177,31 +185,31 @@ type Position = {
   readonly isOfListener: boolean;
 };
 
-type Warnings = Generator<FilterWarning>;
+type FilterWarnings = Generator<FilterWarning>;
 
 /** The kind of authentication filter without which a limit cannot tell its clients apart. */
 function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
   const traits = traitsOf(limit);
   if (!others.some(authenticates)) return "authentication filter";
-  if (needs(traits, "claims") && !settlesClaims(others, limit)) return "jwt or oidc";
+  if (needs(traits, "claims") && !providesClaimsFor(others, limit)) return "jwt or oidc";
   const hasClient = others.some((each) => traitsOf(each).provides === "client");
   return needs(traits, "client") && !hasClient ? "apiKeyAuth" : undefined;
 }
 
-function* missingInput(filter: RequestFilter, position: Position, { origin }: Route): Warnings {
+function* missingInput(filter: RequestFilter, position: FilterPosition, { origin }: Route): FilterWarnings {
   const { earlier, list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
-  if (decidesByClaims(traits) && !settlesClaims([...earlier, ...list], filter))
+  if (decidesByClaims(traits) && !providesClaimsFor([...earlier, ...list], filter))
     yield [
       "claims",
-      `no jwt or oidc runs before this filter for ${nameOf(origin)}, so it has no claims to check${keyHint([...earlier, ...list])}`,
+      `no jwt or oidc runs before this filter for ${describeOrigin(origin)}, so it has no claims to check${keyHint([...earlier, ...list])}`,
     ];
   const missing = countsByIdentity(traits) && missingLogin(filter, [...earlier, ...list]);
   if (missing) {
     const hint = needs(traits, "claims") ? keyHint([...earlier, ...list]) : "";
     yield [
       "identity",
-      `no ${missing} runs before this filter for ${nameOf(origin)}, so all those requests share one counter${hint}`,
+      `no ${missing} runs before this filter for ${describeOrigin(origin)}, so all those requests share one counter${hint}`,
     ];
   }
   // A rule's status already reports a wrong order among the filters that it lists.
@@ -215,7 +223,7 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
     : "so a client can choose which counter it uses";
   yield [
     "header",
-    `this filter sees ${header} as the client sent it: for ${nameOf(origin)}, an authentication filter sets the header only later, ${effect}; attach both at the same place, with the authentication filter first`,
+    `this filter sees ${header} as the client sent it: for ${describeOrigin(origin)}, an authentication filter sets the header only later, ${effect}; attach both at the same place, with the authentication filter first`,
   ];
 }
 
@@ -226,14 +234,19 @@ function* missingInput(filter: RequestFilter, position: Position, { origin }: Ro
 const isBuiltIn = ({ namespace, key }: MetadataEntry): boolean =>
   /^(gatewright\b|envoy\.(?!lb$|.*_to_metadata$))/.test(namespace ?? key);
 
-function* unwrittenMetadata(guard: RequestFilter, position: Position, { origin }: Route, host: VirtualHost): Warnings {
+function* unwrittenMetadata(
+  guard: RequestFilter,
+  position: FilterPosition,
+  { origin }: Route,
+  host: VirtualHost,
+): FilterWarnings {
   const before = [...position.earlier, ...position.list.slice(0, position.index)];
   // We cannot tell what code writes under computed names.
   const followsCode = host.rerouting === "early" || before.some((each) => traitsOf(each).runsCode);
   for (const entry of missingMetadata(guard, before)) {
     const after = [...position.list.slice(position.index + 1), ...position.later];
     const writer = after.find((each) => setsMetadata(each, entry));
-    const missing = `this filter depends on ${formatEntry(entry)}, which is not set when it runs: for ${nameOf(origin)},`;
+    const missing = `this filter depends on ${formatEntry(entry)}, which is not set when it runs: for ${describeOrigin(origin)},`;
     if (writer !== undefined)
       yield [
         "missing-metadata",
@@ -246,39 +259,42 @@ function* unwrittenMetadata(guard: RequestFilter, position: Position, { origin }
 
 function* copiedTooEarly(
   filter: RequestFilter,
-  { earlier, list, index, later }: Position,
+  { earlier, list, index, later }: FilterPosition,
   { origin }: Route,
-): Warnings {
+): FilterWarnings {
   if (metadataCopiedBy(filter).length === 0) return;
   const written = [...earlier, ...list.slice(0, index)].flatMap((each) => copiedFrom(each, filter));
   for (const writer of [...list.slice(index + 1), ...later])
     for (const entry of copiedFrom(writer, filter).filter((each) => !written.includes(each)))
       yield [
         "missing-metadata",
-        `this filter copies ${formatEntry(entry)}, which is empty when it runs: for ${nameOf(origin)}, ${writtenAs(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
+        `this filter copies ${formatEntry(entry)}, which is empty when it runs: for ${describeOrigin(origin)}, ${writtenAs(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
       ];
 }
 
-function* missedCounts(filter: RequestFilter, position: Position, { action, origin }: Route): Warnings {
+function* missedCounts(filter: RequestFilter, position: FilterPosition, { action, origin }: Route): FilterWarnings {
   const { list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (traits.limit === "local" && filter.isEarly)
     yield [
       "early",
-      `route edits reset this limit's count of failed authentication attempts for ${nameOf(origin)}, ${movedLogin}`,
+      `route edits reset this limit's count of failed authentication attempts for ${describeOrigin(origin)}, ${movedLogin}`,
     ];
   if (traits.limit !== "global") return;
   const rest = list.slice(index + 1);
   if (isOfListener && isRateLimit(traits) && rest.some(authenticates)) return;
-  const answers = action.kind === "redirect" ? "redirects" : "direct responses";
+  const responds = action.kind === "redirect" ? "redirects" : "direct responses";
   if (action.kind !== "forward" && (!isOfListener || later.some(authenticates)))
     yield [
       action.kind,
-      `this limit does not count the ${answers} of ${nameOf(origin)}: only requests for a backend count`,
+      `this limit does not count the ${responds} of ${describeOrigin(origin)}: only requests for a backend count`,
     ];
   const logins = [...rest, ...later].filter(authenticates);
   if (!isOfListener && isRateLimit(traits) && logins.some(({ isEarly }) => isEarly))
-    yield ["guesses", `this limit does not count failed authentication attempts for ${nameOf(origin)}, ${movedLogin}`];
+    yield [
+      "guesses",
+      `this limit does not count failed authentication attempts for ${describeOrigin(origin)}, ${movedLogin}`,
+    ];
 }
 
 const movedLogin = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";

@@ -2,14 +2,14 @@ import { HTTPFilterReasonInvalidTarget, HTTPFilterReasonTargetNotFound } from "@
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
 import { connectionRoleOf, onlyLists, type ParentTarget } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
 /** The effect of an HTTPFilter at a Gateway or ListenerSet that it targets. */
-export type Reach =
+export type ParentEffect =
   /** `closes` is set if the target refuses all clients, because the filter cannot be enforced there. */
   | { readonly kind: "lost"; readonly problem: Problem; readonly closes?: true }
   | {
@@ -23,11 +23,11 @@ export type Reach =
       readonly guardsConnections?: true;
     };
 
-export function createReach(
+export function createParentEffects(
   graph: Graph,
-  { store, settings }: Inputs,
+  { store, settings }: TranslationInputs,
   groups: Table<ListenerGroup>,
-): (filter: string, target: ParentTarget) => Reach {
+): (filter: string, target: ParentTarget) => ParentEffect {
   const serving = graph.index("httpParentsOfGateway", groups, ({ gateway, listeners }) =>
     listeners.some(takesRequests) ? [parentKey("Gateway", gateway)] : [],
   );
@@ -42,7 +42,7 @@ export function createReach(
   }
 
   return (filter, { parent, listener, field }) => {
-    const lost = (reason: string, message: string, more?: Partial<Problem>): Reach => ({
+    const lost = (reason: string, message: string, more?: Partial<Problem>): ParentEffect => ({
       kind: "lost",
       problem: { reason, field, message, ...more },
     });
@@ -83,4 +83,4 @@ export function createReach(
 const takesRequests = ({ protocol }: ListenerView): boolean => isHttp(protocol);
 
 const namesOf = (listeners: readonly ListenerView[]): string =>
-  `listener${listeners.length === 1 ? "" : "s"} ${listed(listeners.map(({ name }) => name))}`;
+  `listener${listeners.length === 1 ? "" : "s"} ${formatList(listeners.map(({ name }) => name))}`;

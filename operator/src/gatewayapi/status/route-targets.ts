@@ -6,17 +6,23 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
-import { carriesConnections, connectionRoleOf, notInMesh, routeTargetsOf, unfitTargets } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
-import { listed } from "../messages.ts";
-import { absent, type Problem } from "../problem.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
+import {
+  carriesConnections,
+  connectionRoleOf,
+  notInMesh,
+  routeTargetsOf,
+  unenforceableTargets,
+} from "../filters/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatList } from "../messages.ts";
+import { missingObject, type Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { isServed } from "./backend-tls.ts";
+import { isServedAtParent } from "./backend-tls.ts";
 import type { StatusSources } from "./sources.ts";
 
 /** A Gateway, or a Service in the mesh, at which the target `field` of an HTTPFilter has a route. */
-export type RoutePlace = {
+export type TargetedRouteParent = {
   readonly filter: string;
   readonly field: string;
   readonly gateway: string;
@@ -26,8 +32,8 @@ export type RoutePlace = {
   readonly isClosed?: true;
 };
 
-export type RouteReach = {
-  readonly placesOf: (filter: string) => readonly RoutePlace[];
+export type RouteEffects = {
+  readonly placesOf: (filter: string) => readonly TargetedRouteParent[];
   /** The problems of the routes and rules in `targetRefs` that the filter does not reach. */
   readonly lostOf: (filter: HTTPFilter) => readonly Problem[];
   /**
@@ -37,13 +43,13 @@ export type RouteReach = {
   readonly unfitOf: (filter: HTTPFilter) => readonly Problem[];
 };
 
-export function createRouteReach(
+export function createRouteEffects(
   graph: Graph,
-  { store, settings }: Inputs,
+  { store, settings }: TranslationInputs,
   { rules, attachments }: StatusSources,
-): RouteReach {
+): RouteEffects {
   const targeted = graph.index("targetedRoutes", rules, ({ targetedBy }, route) => (targetedBy ? [route] : []));
-  const ofRoute = graph.join<readonly RoutePlace[]>("placesOfTargetedRoutes", {
+  const ofRoute = graph.join<readonly TargetedRouteParent[]>("placesOfTargetedRoutes", {
     keysOf: [targeted],
     compute: (route) =>
       (attachments.get(route)?.parents ?? [])
@@ -53,22 +59,22 @@ export function createRouteReach(
           const service = objectKey(parentRef.namespace ?? namespaceOf(parseRouteKey(route).key), parentRef.name);
           const isInMesh = configurationTraits(gateway).parentKind === "Service";
           const isClosed = isInMesh && carriesConnections(parseRouteKey(route).kind);
-          const place = {
+          const attachment = {
             gateway,
-            isServed: isServed(parent),
+            isServed: isServedAtParent(parent),
             ...(isInMesh && { service }),
             ...(isClosed && { isClosed }),
           };
-          return (rules.get(route)?.targetedBy ?? []).map(({ filter, field }) => ({ filter, field, ...place }));
+          return (rules.get(route)?.targetedBy ?? []).map(({ filter, field }) => ({ filter, field, ...attachment }));
         }),
   });
-  // Many routes share a place, so a new one seldom changes the status of a filter.
+  // Many routes share an attachment point, so a new one seldom changes the status of a filter.
   const routesAt = graph.index("targetedRoutesAt", ofRoute, (all) => all.map(idOf));
   const places = graph.map("placesOfRouteFilters", {
     from: routesAt,
-    compute: (routeKeys, id): RoutePlace | undefined => {
+    compute: (routeKeys, id): TargetedRouteParent | undefined => {
       const [route = ""] = routeKeys;
-      return ofRoute.get(route)?.find((place) => idOf(place) === id);
+      return ofRoute.get(route)?.find((attachment) => idOf(attachment) === id);
     },
   });
   const ofFilter = graph.index("placesOfFilter", places, ({ filter }) => [filter]);
@@ -77,7 +83,7 @@ export function createRouteReach(
     const { kind, key } = parseRouteKey(route);
     const reason = HTTPFilterReasonTargetNotFound;
     const object = store.objects[kind].get(key);
-    if (object === undefined) return [{ reason, field, ...absent(kind, key) }];
+    if (object === undefined) return [{ reason, field, ...missingObject(kind, key) }];
     if (!attachments.get(route)?.parents.length) {
       const message = `${kind} ${key} is not served by ${settings.controllerName}`;
       return [{ reason: HTTPFilterReasonInvalidTarget, field, message }];
@@ -85,7 +91,7 @@ export function createRouteReach(
     const stated: readonly { readonly name?: string }[] = object.spec.rules ?? [];
     const names = stated.flatMap(({ name }) => name ?? []);
     if (rule === undefined || names.includes(rule)) return [];
-    const choice = names.length === 0 ? "its rules have no names" : `it has ${listed(names)}`;
+    const choice = names.length === 0 ? "its rules have no names" : `it has ${formatList(names)}`;
     return [{ reason, field: `${field}.sectionName`, message: `${kind} ${key} has no rule named ${rule}; ${choice}` }];
   }
 
@@ -95,16 +101,16 @@ export function createRouteReach(
   function unfitOf(filter: HTTPFilter): readonly Problem[] {
     if (connectionRoleOf(filter.spec) !== "list") {
       const missing = routeTargetsOf(filter).filter((target) => lost(target).length > 0);
-      return unfitTargets(filter).filter(({ field }) => !missing.some((target) => target.field === field));
+      return unenforceableTargets(filter).filter(({ field }) => !missing.some((target) => target.field === field));
     }
-    const { closed = [], guarded = [] } = Object.groupBy(placesOf(keyOf(filter)), ({ isClosed }) =>
+    const { closed = [], guarded = [] } = Object.groupBy(placesOf(storeKeyOf(filter)), ({ isClosed }) =>
       isClosed ? "closed" : "guarded",
     );
     return [...Map.groupBy(closed, ({ field }) => field)].map(([field, own]) => ({
       reason: HTTPFilterReasonInvalidTarget,
       field,
-      ...(guarded.some((place) => place.field === field) && { isWarning: true as const }),
-      message: `${notInMesh}, so the route refuses all clients of Service ${listed(own.flatMap(({ service }) => service ?? []))}; use mtls.callers of a ServicePolicy`,
+      ...(guarded.some((attachment) => attachment.field === field) && { isWarning: true as const }),
+      message: `${notInMesh}, so the route refuses all clients of Service ${formatList(own.flatMap(({ service }) => service ?? []))}; use mtls.callers of a ServicePolicy`,
     }));
   }
 
@@ -115,4 +121,4 @@ export function createRouteReach(
   };
 }
 
-const idOf = (place: RoutePlace): string => Object.values(place).join(" ");
+const idOf = (attachment: TargetedRouteParent): string => Object.values(attachment).join(" ");

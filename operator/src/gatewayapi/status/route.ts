@@ -6,9 +6,16 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { formatOrigin } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, saying, verdict, withUnresolved, withWarnings } from "../conditions.ts";
+import {
+  conditionFor,
+  falseCondition,
+  trueCondition,
+  withMessage,
+  withUnresolved,
+  withWarnings,
+} from "../conditions.ts";
 import type { UnservedRule } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";
 import { isLoss } from "../warnings/index.ts";
@@ -51,14 +58,14 @@ export const withRefusedClusters = (rules: RulesView, refused: Table<string> | u
 export const withLostBackends = (rules: RulesView, problems: readonly Problem[]): RulesView =>
   withUnresolved(rules, () => {
     const [first] = problems;
-    return first && { ...first, message: listed([...new Set(problems.map(({ message }) => message))], "; ") };
+    return first && { ...first, message: formatList([...new Set(problems.map(({ message }) => message))], "; ") };
   });
 
 /** Marks the rules that cannot be built for Envoy as invalid. */
 export function withUnservedRules(view: RulesView, unserved: readonly UnservedRule[]): RulesView {
   if (unserved.length === 0 || view.accepted.kind === "problem") return view;
   const earlier = view.accepted.kind === "partial" ? [view.accepted.message] : [];
-  const message = listed([...earlier, ...new Set(unserved.map((rule) => `${rule.field}: ${rule.message}`))], "; ");
+  const message = formatList([...earlier, ...new Set(unserved.map((rule) => `${rule.field}: ${rule.message}`))], "; ");
   const kind = new Set(unserved.map(({ field }) => field)).size < view.rules.length ? "partial" : "problem";
   return { ...view, accepted: { kind, reason: "UnsupportedValue", message } };
 }
@@ -69,17 +76,17 @@ function conditionsOf(
   warnings: readonly Problem[],
 ): readonly DesiredCondition[] {
   const { resolvedRefs = { kind: "ok" }, accepted = { kind: "ok" }, remarks = [] } = rules ?? {};
-  const resolved = verdict(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
+  const resolved = conditionFor(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
   if (accepted.kind === "problem") return [rejected(accepted, warnings), resolved];
-  const ofRules = remarks.map(({ rule = "no-effect", ...remark }) => ({ reason: rule, ...remark }));
-  const taken = withWarnings(saying(isTrue(RouteConditionAccepted, attached.reason), ofRules), [
+  const ofRules = remarks.map(({ rule = "no-effect", ...warning }) => ({ reason: rule, ...warning }));
+  const taken = withWarnings(withMessage(trueCondition(RouteConditionAccepted, attached.reason), ofRules), [
     ...(attached.warnings ?? []),
     ...warnings,
   ]);
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
-    ? [taken, resolved, isTrue(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]
+    ? [taken, resolved, trueCondition(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]
     : [taken, resolved];
 }
 
@@ -90,7 +97,10 @@ function conditionsOf(
 function rejected(problem: Problem, all: readonly Problem[]): DesiredCondition {
   const isKept = (warning: Problem) => isLoss(warning) || /^(owned-hostname|unserved-listener)$/.test(warning.reason);
   const warnings = problem.reason === "IncompatibleFilters" ? all.filter(isKept) : [];
-  return { ...saying(isFalse(RouteConditionAccepted, problem), warnings), ...(warnings.length > 0 && { warnings }) };
+  return {
+    ...withMessage(falseCondition(RouteConditionAccepted, problem), warnings),
+    ...(warnings.length > 0 && { warnings }),
+  };
 }
 
 const droppedPrefix = "Dropped Rule";

@@ -2,23 +2,23 @@
 import { causeKey, distinctCauses } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { withExcess } from "../budgets/index.ts";
-import { problemsOf, withProblems, withUnresolved } from "../conditions.ts";
-import { type Denial, deniedBackends } from "../gateway/index.ts";
-import type { Inputs } from "../inputs.ts";
+import { problemsOfRules, withProblems, withUnresolved } from "../conditions.ts";
+import { type BackendDenial, deniedBackends } from "../gateway/index.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { describeProblems, type Problem, warningOf } from "../problem.ts";
-import { dependsOnClass, rulesWhere, withMisorders } from "../routes/index.ts";
+import { dependsOnClass, rulesForClass, withMisorders } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { type ClosedRule, createClosedRules } from "./closed-rules.ts";
 import { withLostBackends, withRefusedClusters, withUnservedRules } from "./route.ts";
 import type { StatusSources } from "./sources.ts";
 
-type Failure = Problem & { readonly status?: number };
+type RuleFailure = Problem & { readonly status?: number };
 
 export type RulesAtParent = RulesView & {
   /** The causes of closed rules that are not among `problems`. They change no condition, and count as warnings. */
-  readonly otherCauses: readonly Failure[];
+  readonly otherCauses: readonly RuleFailure[];
   /** Why the Gateway's Envoys do not get some of the rules' clusters. */
-  readonly denials: readonly Denial[];
+  readonly denials: readonly BackendDenial[];
   /** The causes among `problems` that lie in an HTTPFilter whose own status lacks them. */
   readonly causesInFilters: readonly Problem[];
 };
@@ -34,14 +34,14 @@ export type ServedRules = {
  * A rule without backends has the warning `no-backend` instead, since one of its filters may respond. A rule that waits
  * for a module's trial has none: Envoys normally keep the earlier rule meanwhile.
  */
-export const closedRuleWarnings = (causes: readonly Failure[]): readonly Problem[] =>
+export const closedRuleWarnings = (causes: readonly RuleFailure[]): readonly Problem[] =>
   causes
     .filter(({ reason }) => reason !== "NoBackend" && reason !== "Pending")
     .map(({ field, message, status = 500 }) => warningOf("closed-rule", `requests get ${status}: ${message}`, field));
 
 /** Fails the conditions for the two mistakes of a route's author that show only on a host. */
 function withMistakesOnHosts(view: RulesView, closed: readonly ClosedRule[]): RulesView {
-  const known = new Set(problemsOf(view).map(causeKey));
+  const known = new Set(problemsOfRules(view).map(causeKey));
   const fresh = closed.filter(({ cause }) => !known.has(causeKey(cause)));
   const causesWhere = (test: (each: ClosedRule) => unknown) =>
     distinctCauses(fresh.filter(test).map(({ cause }) => cause));
@@ -55,7 +55,7 @@ function withMistakesOnHosts(view: RulesView, closed: readonly ClosedRule[]): Ru
 
 export function createServedRules(
   graph: Graph,
-  { refusedClusters, unservedRules }: Inputs,
+  { refusedClusters, unservedRules }: TranslationInputs,
   {
     rules,
     backendLimits,
@@ -74,11 +74,11 @@ export function createServedRules(
       const closed = closedRules.get(key)?.filter((each) => each.gateway === gateway) ?? [];
       const denials = deniedBackends(stated, backendLimits.get(gateway));
       const named = withLostBackends(withRefusedClusters(withProblems(stated, []), refusedClusters), denials);
-      const allowed = stated.rules.some(dependsOnClass) ? rulesWhere(classFilters.get(gateway), named) : named;
+      const allowed = stated.rules.some(dependsOnClass) ? rulesForClass(classFilters.get(gateway), named) : named;
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
       const built = withUnservedRules(withMistakesOnHosts(allowed, closed), unserved);
       const view = withExcess(guards?.withClosures(key, parent, built) ?? built, budgets?.problemAt(key, gateway));
-      const known = new Set(problemsOf(view).map(causeKey));
+      const known = new Set(problemsOfRules(view).map(causeKey));
       const others = closed.flatMap(({ routeTable, cause, status }) =>
         known.has(causeKey(cause)) || !listeners.some((each) => each.routeTable === routeTable)
           ? []

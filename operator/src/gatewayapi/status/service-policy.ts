@@ -2,30 +2,30 @@ import { PolicyConditionAccepted } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { describeBackend, targetedBackend } from "../backend-objects.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { joinProblems, type Problem } from "../problem.ts";
-import { isFalse, problemsIn, verdict, withWarnings } from "../conditions.ts";
+import { conditionFor, falseCondition, problemsOfConditions, withWarnings } from "../conditions.ts";
 import type { BackendLimits } from "../gateway/index.ts";
 import type { ServicePolicies } from "../policies/index.ts";
 import { describeClass } from "../messages.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
 import { ancestorsStatus } from "./ancestors.ts";
-import type { Ancestors } from "./backend-tls.ts";
-import { deriveStatuses, statusOf } from "./derive.ts";
-import { createFutileSettings } from "./futile-settings.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
+import { deriveStatuses, statusWithConditions } from "./derive.ts";
+import { createIneffectiveSettings } from "./ineffective-settings.ts";
 import { createCallerWarnings } from "./mtls-callers.ts";
 import { createMtlsCondition } from "./mtls.ts";
 import type { StatusSources } from "./sources.ts";
 
 export function createServicePolicyStatuses(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters, inFlight }: StatusSources,
-  { reaching, sending }: Ancestors,
+  { reaching, sending }: AncestorFinder,
 ): Table<DesiredStatus> {
   const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
   const callerWarningsOf = enrolments && createCallerWarnings(graph, inputs, enrolments, { sending });
-  const futileOf = clusters && createFutileSettings(graph, clusters);
+  const ineffectiveOf = clusters && createIneffectiveSettings(graph, clusters);
   return deriveStatuses(graph, "ServicePolicy", {
     from: inputs.store.objects.ServicePolicy,
     compute: (policy, key) => {
@@ -33,7 +33,7 @@ export function createServicePolicyStatuses(
       if (view === undefined) return undefined;
       const accepted = withWarnings(view.accepted, [
         ...(callerWarningsOf?.(policy) ?? []),
-        ...(futileOf?.(policy.spec, view.services) ?? []),
+        ...(ineffectiveOf?.(policy.spec, view.services) ?? []),
         ...view.services.flatMap((name) => inFlight?.warningsOf(describeBackend(name)) ?? []),
       ]);
       const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover?.problemsOf(key) ?? [])];
@@ -50,21 +50,25 @@ export function createServicePolicyStatuses(
         conditions: [atGateways[at] ?? accepted, ...resolved],
       }));
       return {
-        ...statusOf(policy, [overall, ...resolved, ...ofMtls], ancestorsStatus(policy, ancestors, inputs.settings)),
-        problems: problemsIn([...new Set([accepted, ...atGateways, ...resolved, ...ofMtls])]),
+        ...statusWithConditions(
+          policy,
+          [overall, ...resolved, ...ofMtls],
+          ancestorsStatus(policy, ancestors, inputs.settings),
+        ),
+        problems: problemsOfConditions([...new Set([accepted, ...atGateways, ...resolved, ...ofMtls])]),
       };
     },
   });
 }
 
 const resolvedRefs = (lost: readonly Problem[]): DesiredCondition =>
-  verdict(
+  conditionFor(
     "ResolvedRefs",
     joinProblems(lost.map((each) => ({ ...each, message: `${each.message}; the standby is ignored` }))),
   );
 
 const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition =>
-  isFalse(PolicyConditionAccepted, {
+  falseCondition(PolicyConditionAccepted, {
     reason: "NotAllowed",
     field: "spec.unverifiedTLS",
     subject: { kind: "ServicePolicy", key, trouble: "not-allowed" },

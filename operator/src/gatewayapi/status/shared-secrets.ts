@@ -4,22 +4,22 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { namespaceOf } from "../../core/lib/index.ts";
-import { keyOf, storedKinds } from "../../core/store/index.ts";
+import { storedKinds, storeKeyOf } from "../../core/store/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
 import { dataRefsOf, type FilterTarget } from "../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
-import type { Ancestors } from "./backend-tls.ts";
+import type { AncestorFinder } from "./backend-tls.ts";
 
-type Named = { readonly kind: keyof typeof storedKinds; readonly key: string };
+type ObjectRef = { readonly kind: keyof typeof storedKinds; readonly key: string };
 
 export function sharedSecrets(
   filter: HTTPFilter,
   targets: readonly FilterTarget[],
-  requesting: Ancestors["requesting"],
+  requesting: AncestorFinder["requesting"],
   grants: Grants | undefined,
 ): readonly Problem[] {
-  const permits = (from: Named["kind"], namespace: string, { kind, key }: Named) =>
+  const permits = (from: ObjectRef["kind"], namespace: string, { kind, key }: ObjectRef) =>
     grants?.permits(
       { group: storedKinds[from].group, kind: from, namespace },
       { group: storedKinds[kind].group, kind, namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) },
@@ -29,7 +29,7 @@ export function sharedSecrets(
     const [team, backend] = [namespaceOf(gateway), parseBackendName(service)];
     if (gateway === nodesConfiguration || team === filter.metadata.namespace) return [];
     if (!permits("HTTPRoute", team, backend) && !permits("GRPCRoute", team, backend)) return [];
-    const secret = dataRefsOf({ kind: "HTTPFilter", key: keyOf(filter), object: filter }).find(
+    const secret = dataRefsOf({ kind: "HTTPFilter", key: storeKeyOf(filter), object: filter }).find(
       (ref) => ref.kind === "Secret" && !permits("Gateway", team, ref),
     );
     if (secret === undefined) return [];

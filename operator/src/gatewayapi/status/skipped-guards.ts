@@ -4,18 +4,18 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
 import { asService, type BackendId, backendOfCluster, parseBackendKey } from "../backends/index.ts";
 import { type FilterTarget, providersOf } from "../filters/index.ts";
-import type { Inputs } from "../inputs.ts";
-import { listed } from "../messages.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { serversAskedBy } from "../routes/index.ts";
+import { serversCalledBy } from "../routes/index.ts";
 import type { FilterView, RulesView } from "../views.ts";
 import type { StatusSources } from "./sources.ts";
 
 /** Names the objects that reach a guard's target without passing the guard. */
 export type SkipsOf = (target: FilterTarget) => Problem | undefined;
 
-export function createSkips(graph: Graph, { store }: Inputs, sources: StatusSources): SkipsOf {
+export function createSkips(graph: Graph, { store }: TranslationInputs, sources: StatusSources): SkipsOf {
   const index = <V>(
     table: Table<V>,
     backendsOf: (value: V) => readonly BackendId[],
@@ -51,7 +51,7 @@ export function createSkips(graph: Graph, { store }: Inputs, sources: StatusSour
       port === undefined ? [service] : ports.flatMap((each) => (each.name === port ? `${service}|${each.port}` : []));
     const found = kinds.flatMap(({ users, title }) => keys.flatMap((key) => [...(users.get(key) ?? [])]).map(title));
     if (found.length === 0) return undefined;
-    const message = `${describeBackend(service)} is reached without this guard by ${listed([...new Set(found)].toSorted())}`;
+    const message = `${describeBackend(service)} is reached without this guard by ${formatList([...new Set(found)].toSorted())}`;
     return { reason: "guard-skipped", field, message };
   };
 }
@@ -65,7 +65,7 @@ const ofClusters = (names: readonly string[]) => names.flatMap((name) => backend
  * own names.
  */
 const askedBy = (filters: readonly RequestFilter[]) =>
-  ofClusters(serversAskedBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
+  ofClusters(serversCalledBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
 
 const backendsOfRules = ({ rules, tcp, udp, clusters }: RulesView): readonly BackendId[] =>
   (tcp ?? udp) === undefined

@@ -2,9 +2,9 @@ import type { ChainLimit, ClientSettings, Cluster, Listener, Proxy, VirtualHost 
 import type { Table } from "../../core/lib/index.ts";
 import type { BackendReports } from "../backends/index.ts";
 import type { Budgets } from "../budgets/index.ts";
-import type { Extensions } from "../extensions/index.ts";
+import type { TranslatedExtensions } from "../extensions/index.ts";
 import type { FilterTargets, RateLimitService, ServiceFilters } from "../filters/index.ts";
-import type { BackendLimits, Http3View, InFlight, OverlapsOf } from "../gateway/index.ts";
+import type { BackendLimits, Http3View, InFlightLimits, OverlapsOf } from "../gateway/index.ts";
 import type { MeshView, XMeshView } from "../mesh/index.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
 import type { BackendTlsView, BackendTrafficPolicies, ServicePolicies } from "../policies/index.ts";
@@ -49,14 +49,14 @@ export type StatusSources = {
   readonly mesh: Table<MeshView>;
   readonly xmeshes: Table<XMeshView>;
   readonly overlapsOf: OverlapsOf;
-  readonly extensions: Extensions;
+  readonly extensions: TranslatedExtensions;
   readonly virtualHosts: Table<VirtualHost>;
   readonly attachments: Table<AttachmentView>;
   readonly backendLimits: Table<BackendLimits>;
   readonly clientSettings?: Table<ClientSettings>;
   readonly servicePolicies: ServicePolicies;
   readonly clusters?: Table<Cluster>;
-  readonly inFlight?: InFlight;
+  readonly inFlight?: InFlightLimits;
   readonly failover?: Failover;
   readonly budgets?: Budgets;
   readonly guards?: RequiredGuards;

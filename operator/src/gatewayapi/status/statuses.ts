@@ -1,49 +1,56 @@
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
-import { configurationOf, preferredListenersKey } from "../../core/ir/index.ts";
-import { databaseKinds, type Graph, type Table } from "../../core/lib/index.ts";
-import { isFalse, isTrue, observedAt, withWarnings } from "../conditions.ts";
-import { listenerKeyOf } from "../gateway/index.ts";
-import { keyOf, type OptionalField, type StoredKind, type StoredKinds } from "../../core/store/index.ts";
+import { configurationOf, gatewayOf, nodesConfiguration, preferredListenersKey } from "../../core/ir/index.ts";
+import { databaseKinds, fieldsOf, type Graph, listOf, type Table, textOf } from "../../core/lib/index.ts";
+import {
+  guardingKinds,
+  type OptionalField,
+  prunedFieldsOf,
+  type Store,
+  type StoredKind,
+  type StoredKinds,
+  storeKeyOf,
+} from "../../core/store/index.ts";
+import type { ReportedBackendKind } from "../backend-objects.ts";
+import { falseCondition, observedAt, trueCondition, withWarnings } from "../conditions.ts";
 import { namesDatabases } from "../databases.ts";
-import { contentOf, type Inputs } from "../inputs.ts";
-import { unusedServiceProblem } from "../filters/index.ts";
-import { meshSettingsOf } from "../mesh/index.ts";
+import { withEnvoyConditions, withMeshProgrammed } from "../envoy-conditions.ts";
+import { createExtensionStatuses } from "../extensions/index.ts";
+import { unusableFetchAuthorities, unusedServiceProblem } from "../filters/index.ts";
+import { listenerKeyOf } from "../gateway/index.ts";
+import { objectVersionOf, type TranslationInputs } from "../inputs.ts";
+import { parentKey, type ParentKey } from "../listener-parents.ts";
+import { describePruned, prunedAdvice } from "../last-known-good.ts";
+import { ignoredPart, meshConfigProblem, overriddenFields } from "../mesh-config.ts";
+import { meshSettingsOf, type XMeshView } from "../mesh/index.ts";
+import { cutMessage } from "../messages.ts";
 import { peerBundleProblems } from "../mtls/index.ts";
 import { routesKeyOf } from "../rejections.ts";
-import { createRemarkableFilters, type RemarkableFilters, remarksAt } from "../routes/index.ts";
-import { unusableFetchAuthorities } from "../filters/index.ts";
-import { meshConfigProblem, neglectedPart, overriddenFields } from "../mesh-config.ts";
+import { routeKey, type RouteKindName } from "../route-objects.ts";
+import { createRuleAffectingFilters, type RuleAffectingFilters, warningsAtParent } from "../routes/index.ts";
 import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../views.ts";
-import { createWarnings, type Warnings } from "../warnings/index.ts";
-import { type ParentKey, parentKey } from "../listener-parents.ts";
-import { type RouteKindName, routeKey } from "../route-objects.ts";
+import { createWarnings, type WarningFinder } from "../warnings/index.ts";
 import { withAcknowledgements } from "./acknowledged.ts";
+import { createAffectedParents, createLagNotes } from "./affected.ts";
 import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
-import { databaseConditions } from "./databases.ts";
 import { createCostlyNamespaces } from "./costly-namespaces.ts";
-import { deriveStatuses, statusOf } from "./derive.ts";
-import { futileHttpsPorts } from "./futile-settings.ts";
+import { databaseConditions } from "./databases.ts";
+import { deriveStatuses, statusWithConditions } from "./derive.ts";
+import { envoyConditions } from "./envoy-faults.ts";
+import { ineffectiveHttpsPorts } from "./ineffective-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
-import { createMemoryWarnings, type MemoryWarnings } from "./memory-limit.ts";
-import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
-import type { ListenerSurroundings } from "./listener.ts";
-import { createExtensionStatuses } from "../extensions/index.ts";
-import { createLostExceptions } from "./lost-exceptions.ts";
-import { listenerSetStatus } from "./listener-set.ts";
-import { hasEntriesOf, isAccepted, type ParentConditions, parentConditions } from "./route.ts";
-import { closedRuleWarnings, createServedRules, type ServedRules } from "./rules-at.ts";
-import { withPrunedFields } from "./pruned-fields.ts";
 import { withInvalidObjects } from "./invalid-objects.ts";
+import { listenerSetStatus, type ListenerStatusContext } from "./listener.ts";
+import { createLostExceptions } from "./lost-exceptions.ts";
+import { createMemoryWarnings, type MemoryWarnings } from "./memory-limit.ts";
+import { hasEntriesOf, isAccepted, parentConditions, type ParentConditions } from "./route.ts";
+import { closedRuleWarnings, createServedRules, type ServedRules } from "./rules-at.ts";
 import { createPrimaries, createServicePolicyStatuses } from "./service-policy.ts";
 import type { StatusSources } from "./sources.ts";
-import { backendFeaturesWhere, featuresWhere } from "./supported-features.ts";
+import { backendFeaturesWhere, featuresWhere, meshFeatures } from "./supported-features.ts";
 import { createTelemetryPolicyStatuses } from "./telemetry-policy.ts";
-import { createXMeshStatuses } from "./xmesh.ts";
-import { appliedBy, onNodes } from "../envoys.ts";
-import type { ReportedBackendKind } from "../backend-objects.ts";
-import { createAffectedParents, createLagNotes } from "./affected.ts";
+import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 
 export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `${kind} ${key}`;
 
@@ -53,14 +60,14 @@ type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBack
 /** The statuses that we want, of all kinds, by `statusKey`. */
 export function createStatuses(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   sources: StatusSources,
   { rulesAt }: ServedRules = createServedRules(graph, inputs, sources),
 ): Table<DesiredStatus> {
-  const remarkable = createRemarkableFilters(graph, sources.listenerGroups);
-  const warnings = createWarnings(graph, inputs.store, sources, remarkable);
-  const routes = createRouteConditions(graph, { remarkable, warnings }, rulesAt, sources);
-  const surround = createListenerSurroundings(graph, inputs, sources, routes);
+  const affecting = createRuleAffectingFilters(graph, sources.listenerGroups);
+  const warnings = createWarnings(graph, inputs.store, sources, affecting);
+  const routes = createRouteConditions(graph, { affecting: affecting, warnings }, rulesAt, sources);
+  const contextOf = createListenerContexts(graph, inputs, sources, routes);
   const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
   const unused = createUnusedSettings(graph, inputs);
   const lostExceptionsOf = createLostExceptions(graph, inputs.store, sources.virtualHosts);
@@ -68,8 +75,8 @@ export function createStatuses(
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
     XMesh: createXMeshStatuses(graph, inputs, sources.xmeshes),
-    Gateway: createGatewayStatuses(graph, inputs, { ...sources, warnings }, surround, memory),
-    ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, surround, warnings),
+    Gateway: createGatewayStatuses(graph, inputs, { ...sources, warnings }, contextOf, memory),
+    ListenerSet: createListenerSetStatuses(graph, sources.listenerSets, contextOf, warnings),
     HTTPRoute: createRouteStatuses(graph, "HTTPRoute", inputs, routes),
     GRPCRoute: createRouteStatuses(graph, "GRPCRoute", inputs, routes),
     TLSRoute: createRouteStatuses(graph, "TLSRoute", inputs, routes),
@@ -93,7 +100,11 @@ export function createStatuses(
 }
 
 /** Merges the tables into one, whose keys include the kind. */
-function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects, store }: Inputs): Table<DesiredStatus> {
+function mergeStatuses(
+  graph: Graph,
+  tables: StatusTables,
+  { invalidObjects, store }: TranslationInputs,
+): Table<DesiredStatus> {
   const byKind = new Map<string, Table<DesiredStatus>>(Object.entries(tables));
   return graph.join<DesiredStatus>("statuses", {
     keysOf: Object.values(tables).map((table) =>
@@ -113,7 +124,7 @@ function mergeStatuses(graph: Graph, tables: StatusTables, { invalidObjects, sto
 
 function createClassStatuses(
   graph: Graph,
-  { store, unavailable }: Inputs,
+  { store, unavailable }: TranslationInputs,
   classes: Table<ClassView>,
   unused: UnusedSettings,
 ): Table<DesiredStatus> {
@@ -127,7 +138,9 @@ function createClassStatuses(
       const conditions = view.conditions.map((each) =>
         each.type === "Accepted" ? withWarnings(each, unused.ofClass(view)) : each,
       );
-      return statusOf(object, conditions, { supportedFeatures: features.map((feature) => ({ name: feature })) });
+      return statusWithConditions(object, conditions, {
+        supportedFeatures: features.map((feature) => ({ name: feature })),
+      });
     },
   });
 }
@@ -135,7 +148,7 @@ function createClassStatuses(
 /** The conditions of each route, by `routeKey`; only for routes with parents of ours. */
 function createRouteConditions(
   graph: Graph,
-  { remarkable, warnings }: { readonly remarkable: Table<RemarkableFilters>; readonly warnings: Warnings },
+  { affecting, warnings }: { readonly affecting: Table<RuleAffectingFilters>; readonly warnings: WarningFinder },
   rulesAt: ServedRules["rulesAt"],
   { attachments, rules, clientSettings }: StatusSources,
 ): Table<readonly ParentConditions[]> {
@@ -147,9 +160,9 @@ function createRouteConditions(
       if (stated === undefined) return parentConditions(attachment, () => undefined);
       const { parents } = attachment;
       const viewAt = (parent: ParentView) => {
-        const remarks = remarksAt(stated, parent, remarkable.get(parent.parent), clientSettings);
-        const told = remarks.length > 0 ? { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] } : stated;
-        return rulesAt(key, parent, told);
+        const remarks = warningsAtParent(stated, parent, affecting.get(parent.parent), clientSettings);
+        const reported = remarks.length > 0 ? { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] } : stated;
+        return rulesAt(key, parent, reported);
       };
       const views = new Map(parents.map((parent) => [parent, viewAt(parent)]));
       return parentConditions(
@@ -167,7 +180,7 @@ function createRouteConditions(
 function createRouteStatuses(
   graph: Graph,
   kind: RouteKindName,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   routes: Table<readonly ParentConditions[]>,
 ): Table<DesiredStatus> {
   const { controllerName } = inputs.settings;
@@ -183,7 +196,7 @@ function createRouteStatuses(
       const parents = entries.map(({ parentRef, gateway, conditions }) => ({
         parentRef,
         controllerName,
-        conditions: observedAt(generation, appliedBy(gateway, withLag(gateway, conditions), inputs)),
+        conditions: observedAt(generation, withEnvoyConditions(gateway, withLag(gateway, conditions), inputs)),
       }));
       const problems = entries.flatMap(({ conditions }) => conditions.flatMap(({ warnings = [] }) => warnings));
       return { generation, status: { parents }, ...(problems.length > 0 && { problems }) };
@@ -192,12 +205,12 @@ function createRouteStatuses(
 }
 
 /** Returns a function that gives what the statuses of a Gateway's or ListenerSet's listeners need from elsewhere. */
-function createListenerSurroundings(
+function createListenerContexts(
   graph: Graph,
-  { store, placements, proxyStates, refusedListeners }: Inputs,
+  { store, placements, proxyStates, refusedListeners }: TranslationInputs,
   { overlapsOf, http3, splitViews, filterTargets }: StatusSources,
   routes: Table<readonly ParentConditions[]>,
-): (gateway: string, parent: ParentKey) => ListenerSurroundings {
+): (gateway: string, parent: ParentKey) => ListenerStatusContext {
   const { Gateway } = store.objects;
   const affected = createAffectedParents(graph, store.objects.HTTPFilter, filterTargets?.selectingParent);
   const bucketOf = (parent: string, listener: string) => `${parent} ${listener}`;
@@ -218,7 +231,7 @@ function createListenerSurroundings(
         // Read the Gateway only if there is a rejection, so that an edit of the Gateway does not recompute the statuses
         // of all its ListenerSets.
         const object = refused && Gateway.get(gateway);
-        return object && refused.content === contentOf(object) ? refused.message : undefined;
+        return object && refused.content === objectVersionOf(object) ? refused.message : undefined;
       },
       attachedRoutes: (listener) => attached.get(bucketOf(parent, listener))?.size ?? 0,
       http3: ({ routeTable = "" }) => http3.get(routeTable),
@@ -230,13 +243,13 @@ function createListenerSurroundings(
   };
 }
 
-type Surround = ReturnType<typeof createListenerSurroundings>;
+type ListenerContextOf = ReturnType<typeof createListenerContexts>;
 
 function createGatewayStatuses(
   graph: Graph,
-  { store, unavailable }: Inputs,
-  sources: StatusSources & { readonly warnings: Warnings },
-  surround: Surround,
+  { store, unavailable }: TranslationInputs,
+  sources: StatusSources & { readonly warnings: WarningFinder },
+  contextOf: ListenerContextOf,
   memory: MemoryWarnings,
 ): Table<DesiredStatus> {
   const { budgets, gateways, listenerSets, proxies, clientSettings } = sources;
@@ -253,19 +266,19 @@ function createGatewayStatuses(
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
       const behindBalancer = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
-      const around = {
-        ...surround(key, parentKey("Gateway", key)),
+      const context = {
+        ...contextOf(key, parentKey("Gateway", key)),
         costly: costly?.get(key),
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
         warnings: [
-          behindBalancer ? futileHttpsPorts(behindBalancer) : [],
+          behindBalancer ? ineffectiveHttpsPorts(behindBalancer) : [],
           memory.ofGateway(key),
           sources.warnings.ofParent(parentKey("Gateway", key)),
         ].flat(),
       };
-      return { generation: view.generation, ...gatewayStatus(view, gateway, around) };
+      return { generation: view.generation, ...gatewayStatus(view, gateway, context) };
     },
   });
 }
@@ -273,26 +286,26 @@ function createGatewayStatuses(
 const createListenerSetStatuses = (
   graph: Graph,
   listenerSets: Table<ListenerSetView>,
-  surround: Surround,
-  warnings: Warnings,
+  contextOf: ListenerContextOf,
+  warnings: WarningFinder,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "ListenerSet", {
     from: listenerSets,
     compute: (view, key) => {
       const parent = parentKey("ListenerSet", key);
-      const status = listenerSetStatus(view, surround(view.gateway, parent), warnings.ofParent(parent));
+      const status = listenerSetStatus(view, contextOf(view.gateway, parent), warnings.ofParent(parent));
       return { generation: view.generation, ...status };
     },
   });
 
 function createMeshConfigStatuses(
   graph: Graph,
-  inputs: Inputs,
+  inputs: TranslationInputs,
   { classes, mesh, telemetry, rateLimitService }: StatusSources,
   unused: UnusedSettings,
 ): Table<DesiredStatus> {
   const fetching = graph.index("classesWithDatabases", classes, (view) =>
-    view.mesh && namesDatabases(view.mesh) ? [keyOf(view.mesh)] : [],
+    view.mesh && namesDatabases(view.mesh) ? [storeKeyOf(view.mesh)] : [],
   );
   const affected = graph.index("telemetryWithProblems", telemetry, ({ problems }) =>
     problems.map(({ object }) => object),
@@ -311,14 +324,14 @@ function createMeshConfigStatuses(
       const ofTelemetry = telemetryProblems(statusKey("MeshConfig", key));
       const problem =
         meshConfigProblem(object, settings.rootNamespace) ??
-        neglectedPart(object, quarantine) ??
+        ignoredPart(object, quarantine) ??
         unusedServiceProblem(object, rateLimitService) ??
         ofTelemetry.find(({ isWarning }) => !isWarning);
       const ofDatabases = databaseConditions(databaseKinds, [...(fetching.get(key) ?? [])], classes, inputs.databases);
       if (problem !== undefined)
-        return statusOf(object, [isFalse(MeshConfigConditionAccepted, problem), ...ofDatabases]);
+        return statusWithConditions(object, [falseCondition(MeshConfigConditionAccepted, problem), ...ofDatabases]);
       const conditions = [
-        isTrue(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
+        trueCondition(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
           ...unused.ofConfig(object),
           ...overriddenFields(object),
           ...unusableFetchAuthorities(object),
@@ -328,7 +341,39 @@ function createMeshConfigStatuses(
         ...ofDatabases,
       ];
       const inEffect = meshSettingsOf(mesh)?.config;
-      return statusOf(object, inEffect && keyOf(inEffect) === key ? onNodes(conditions, inputs) : conditions);
+      return statusWithConditions(
+        object,
+        inEffect && storeKeyOf(inEffect) === key ? withMeshProgrammed(conditions, inputs) : conditions,
+      );
     },
   });
 }
+
+/** Lets the condition `Accepted` name the fields that are in effect although the cluster no longer shows them. */
+function withPrunedFields(desired: DesiredStatus, { objects }: Store): DesiredStatus {
+  const { kind, key, status } = desired;
+  const pruned = guardingKinds.includes(kind) ? prunedFieldsOf(objects[kind].get(key)) : [];
+  // A route has conditions only for each of its parents.
+  if (pruned.length === 0 || status["conditions"] === undefined) return desired;
+  const conditions = listOf(status["conditions"]).map((each) => {
+    const condition = fieldsOf(each);
+    const parts = [describePruned(pruned), prunedAdvice, textOf(condition["message"]) || []].flat();
+    return condition["type"] === "Accepted" ? { ...condition, message: cutMessage(parts.join("; ")) } : each;
+  });
+  return { ...desired, status: { ...status, conditions } };
+}
+
+const createXMeshStatuses = (graph: Graph, inputs: TranslationInputs, views: Table<XMeshView>): Table<DesiredStatus> =>
+  deriveStatuses(graph, "XMesh", {
+    from: views,
+    compute: (view, key) => {
+      const faults = envoyConditions(inputs.proxyStates.get(gatewayOf(nodesConfiguration)));
+      const conditions = [
+        ...withMeshProgrammed([view.accepted], inputs),
+        ...(view.accepted.status === "True" ? faults : []),
+      ];
+      return statusWithConditions(inputs.store.objects.XMesh.get(key), conditions, {
+        supportedFeatures: meshFeatures.map((name) => ({ name })),
+      });
+    },
+  });

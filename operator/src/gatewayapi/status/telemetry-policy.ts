@@ -6,9 +6,9 @@ import {
   PolicyReasonInvalid,
 } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { keyOf } from "../../core/store/index.ts";
-import { isFalse, isTrue, problemsIn, verdict } from "../conditions.ts";
-import type { Inputs } from "../inputs.ts";
+import { storeKeyOf } from "../../core/store/index.ts";
+import { conditionFor, falseCondition, problemsOfConditions, trueCondition } from "../conditions.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { formatKind } from "../messages.ts";
 import { gatewaysOf, isGateway } from "../observability/index.ts";
 import type { Problem } from "../problem.ts";
@@ -18,7 +18,7 @@ import { deriveStatuses } from "./derive.ts";
 
 export const createTelemetryPolicyStatuses = (
   graph: Graph,
-  { store, settings }: Inputs,
+  { store, settings }: TranslationInputs,
   telemetry: Table<TelemetryView>,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "XTelemetryPolicy", {
@@ -29,27 +29,29 @@ export const createTelemetryPolicyStatuses = (
         return view ? [{ gateway, conditions: conditionsAt(policy, gateway, view) }] : [];
       });
       const status = ancestorsStatus(policy, ancestors, settings);
-      const problems = problemsIn(ancestors.flatMap(({ conditions }) => conditions));
+      const problems = problemsOfConditions(ancestors.flatMap(({ conditions }) => conditions));
       return status.ancestors && { generation: policy.metadata.generation ?? 0, status, problems };
     },
   });
 
 function conditionsAt(policy: XTelemetryPolicy, gateway: string, view: TelemetryView): readonly DesiredCondition[] {
-  if (view.policy !== keyOf(policy)) {
+  if (view.policy !== storeKeyOf(policy)) {
     const message = `the older policy ${view.policy} has the same target, Gateway ${gateway}`;
-    return [isFalse(PolicyConditionAccepted, { reason: PolicyReasonConflicted, field: "spec.targetRefs", message })];
+    return [
+      falseCondition(PolicyConditionAccepted, { reason: PolicyReasonConflicted, field: "spec.targetRefs", message }),
+    ];
   }
   const own = view.problems.flatMap(({ object, problem }) =>
     object === `${policy.kind} ${view.policy}` ? problem : [],
   );
   const problem = own.find(({ isWarning }) => !isWarning);
-  if (problem?.reason === PolicyReasonInvalid) return [isFalse(PolicyConditionAccepted, problem)];
+  if (problem?.reason === PolicyReasonInvalid) return [falseCondition(PolicyConditionAccepted, problem)];
   return [
-    isTrue(PolicyConditionAccepted, PolicyReasonAccepted, [
+    trueCondition(PolicyConditionAccepted, PolicyReasonAccepted, [
       ...otherTargets(policy),
       ...own.filter(({ isWarning }) => isWarning),
     ]),
-    verdict("ResolvedRefs", problem),
+    conditionFor("ResolvedRefs", problem),
   ];
 }
 

@@ -1,14 +1,14 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Graph } from "../../core/lib/index.ts";
-import { keyOf, objectKey } from "../../core/store/index.ts";
+import { objectKey, storeKeyOf } from "../../core/store/index.ts";
 import { lostProtections } from "../gateway/index.ts";
-import type { Inputs } from "../inputs.ts";
+import type { TranslationInputs } from "../inputs.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { ClassView } from "../views.ts";
 
-type Reference = { readonly kind: string; readonly name: string; readonly namespace?: string };
+type ParametersRef = { readonly kind: string; readonly name: string; readonly namespace?: string };
 
-const keysOf = (ref: Reference | undefined, namespace = ref?.namespace): readonly string[] =>
+const keysOf = (ref: ParametersRef | undefined, namespace = ref?.namespace): readonly string[] =>
   ref?.kind === "MeshConfig" ? [objectKey(namespace ?? "", ref.name)] : [];
 
 export type UnusedSettings = {
@@ -25,7 +25,7 @@ export type UnusedSettings = {
 };
 
 /** The warnings about a MeshConfig in the operator's namespace to which nothing refers. */
-export function createUnusedSettings(graph: Graph, inputs: Inputs): UnusedSettings {
+export function createUnusedSettings(graph: Graph, inputs: TranslationInputs): UnusedSettings {
   const { GatewayClass, Gateway, MeshConfig: configs, XMesh } = inputs.store.objects;
   const { controllerName, rootNamespace } = inputs.settings;
   const users = [
@@ -45,7 +45,7 @@ export function createUnusedSettings(graph: Graph, inputs: Inputs): UnusedSettin
   return {
     ofConfig: (mesh) => {
       const isEmpty = Object.keys(mesh.spec ?? {}).length === 0;
-      if (mesh.metadata.namespace !== rootNamespace || isEmpty || !isUnused(keyOf(mesh))) return [];
+      if (mesh.metadata.namespace !== rootNamespace || isEmpty || !isUnused(storeKeyOf(mesh))) return [];
       const [name] = [...(configured.get(controllerName) ?? [])].toSorted();
       if (name === undefined) return [];
       const other = GatewayClass.get(name)?.spec.parametersRef?.name;

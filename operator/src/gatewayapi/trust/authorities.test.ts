@@ -6,7 +6,7 @@ import { makeCertificate, makeRevocationList } from "../../../../test/support/ce
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
 import type { Unavailability } from "../inputs.ts";
-import { authorityKey, type AuthorityRef, createAuthorities, type Trust } from "./authorities.ts";
+import { authorityKey, type AuthorityRef, createAuthorities, type ResolvedTrust } from "./authorities.ts";
 
 const [one, two] = [makeCertificate({ dnsNames: ["one"] }), makeCertificate({ dnsNames: ["two"] })];
 const certificate = (made: { readonly certificate: string }) => made.certificate;
@@ -52,13 +52,13 @@ function fixture(permits: (ref: AuthorityRef) => boolean = () => true, peers?: "
   const authorities = createAuthorities(graph, { store, unavailable }, [named]);
   const answers = graph.map("answers", {
     from: questions,
-    compute: (refs): Trust => authorities.resolve(refs, permits, peers),
+    compute: (refs): ResolvedTrust => authorities.resolve(refs, permits, peers),
   });
   return {
     graph,
     questions,
     answers,
-    ask: (...refs: readonly AuthorityRef[]): Trust => {
+    ask: (...refs: readonly AuthorityRef[]): ResolvedTrust => {
       questions.set("q", refs);
       graph.settle();
       return answers.get("q") ?? assert.fail();
@@ -152,7 +152,7 @@ describe("createAuthorities()", () => {
     ],
   };
   for (const [title, [reference, object, kind, message]] of Object.entries(bad))
-    it(`tells of ${title}, and takes its neighbour`, () => {
+    it(`reports ${title}, and takes its neighbour`, () => {
       const { ask, put } = fixture();
       if (object !== undefined) put(object);
       put(configMap("good", { "ca.crt": one.certificate }));

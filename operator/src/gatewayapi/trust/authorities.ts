@@ -1,15 +1,15 @@
 import type { ClusterTrustBundleObjectRef } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { Inputs } from "../inputs.ts";
-import { formatKind, listed } from "../messages.ts";
-import type { Problem, Subject } from "../problem.ts";
-import { authoritySuspect, envoysWords } from "../rejections.ts";
+import type { TranslationInputs } from "../inputs.ts";
+import { formatKind, formatList } from "../messages.ts";
+import type { CauseSubject, Problem } from "../problem.ts";
+import { authoritySuspect, describeRejection } from "../rejections.ts";
 import { whyUnwatched } from "../unwatched.ts";
-import type { CertificatesReading } from "./certificates.ts";
-import { namesOf } from "./form.ts";
+import type { ParsedCertificates } from "./certificates.ts";
+import { encodedNamesOf } from "./encoding.ts";
 import { readRevocationLists, type RevocationList } from "./revocation-lists.ts";
-import { pointsOf } from "./revocation-scope.ts";
+import { distributionPointsOf } from "./revocation-scope.ts";
 import {
   ageOfLists,
   datesOfLists,
@@ -19,8 +19,17 @@ import {
   type Revocation,
   revocationOf,
 } from "./revocation.ts";
-import { type Source, sourceKey, sources } from "./sources.ts";
-import { type DatedAuthority, datesOf, describeAges, inUse, isValid, phaseOf, titleOf, turnsOf } from "./validity.ts";
+import { type AuthoritySource, authoritySources, sourceKey } from "./sources.ts";
+import {
+  authoritiesInUse,
+  type DatedAuthority,
+  datesOf,
+  describeAges,
+  isValidNow,
+  phaseOf,
+  phaseStartsOf,
+  subjectTitleOf,
+} from "./validity.ts";
 
 /** A reference to CA certificates, from a policy or a Gateway. */
 export type AuthorityRef = {
@@ -50,7 +59,7 @@ export type AuthorityProblem = {
 } & Omit<Problem, "reason">;
 
 /** The CAs of several references. Valid references are used even if others are invalid. */
-export type Trust = {
+export type ResolvedTrust = {
   /** The CA certificates in PEM, each once. Empty if there is no usable CA. */
   readonly bundle: string;
   /** Set if `bundle` ends with revocation lists. */
@@ -70,7 +79,7 @@ export type Authorities = {
     permits?: (ref: AuthorityRef) => boolean,
     peers?: "clients",
     gateway?: string,
-  ) => Trust;
+  ) => ResolvedTrust;
   /** When the phase of one of an object's CAs or revocation lists next changes, in milliseconds. By `authorityKey`. */
   readonly deadlines?: Table<number>;
   /** The validity periods of each object's CAs, by `authorityKey`. */
@@ -79,7 +88,7 @@ export type Authorities = {
   readonly listDates?: Table<ListDates>;
 };
 
-type Usable = {
+type UsableAuthority = {
   readonly kind: "usable";
   readonly certificates: readonly (DatedAuthority & { readonly pem: string })[];
   readonly names: readonly NamedAuthority[];
@@ -91,12 +100,12 @@ type Usable = {
 };
 
 /** The certificates of one object in PEM, or its problem. */
-type AuthorityView = Usable | { readonly kind: "unusable"; readonly message: string };
+type AuthorityView = UsableAuthority | { readonly kind: "unusable"; readonly message: string };
 
 /** The key under which an object is read, the same for all referrers. */
 export function authorityKey(ref: Omit<AuthorityRef, "field">): string {
   const kind = formatKind(ref);
-  const source = sources.get(kind);
+  const source = authoritySources.get(kind);
   return `${kind} ${source === undefined ? ref.name : sourceKey(source, ref.namespace, ref.name)}`;
 }
 
@@ -112,17 +121,18 @@ export function createAuthorities(
     settings,
     clock,
     quarantine,
-  }: Pick<Inputs, "store" | "unavailable"> & Partial<Pick<Inputs, "settings" | "clock" | "quarantine">>,
+  }: Pick<TranslationInputs, "store" | "unavailable"> &
+    Partial<Pick<TranslationInputs, "settings" | "clock" | "quarantine">>,
   named: readonly Table<ReadonlySet<string>>[],
 ): Authorities {
   const views = graph.join<AuthorityView>("authorities", {
     keysOf: named,
     compute: (key) => {
       const blank = key.indexOf(" ");
-      const source = sources.get(key.slice(0, blank));
+      const source = authoritySources.get(key.slice(0, blank));
       const of = [store.objects, key.slice(blank + 1)] as const;
-      const reading = source?.read(...of);
-      return reading && viewOf(reading, source?.readLists?.(...of), source?.findStrayLists?.(...of));
+      const parsed = source?.read(...of);
+      return parsed && viewOf(parsed, source?.readLists?.(...of), source?.findStrayLists?.(...of));
     },
   });
   const dates = graph.map("authorityDates", {
@@ -131,7 +141,7 @@ export function createAuthorities(
     equal: Object.is,
   });
   // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.
-  const byTime = <T>(name: string, compute: (view: Usable, nowMs: number) => T | undefined) =>
+  const byTime = <T>(name: string, compute: (view: UsableAuthority, nowMs: number) => T | undefined) =>
     graph.map(name, {
       from: views,
       compute: (view) => {
@@ -142,7 +152,7 @@ export function createAuthorities(
   const phases = byTime("authorityPhases", (view, nowMs) => view.certificates.map((each) => phaseOf(each, nowMs)));
   const ages = byTime("revocationListAges", (view, nowMs) => ageOfLists(listsOf(view), nowMs));
   const deadlines = byTime("authorityDeadlines", (view, nowMs) =>
-    [...view.certificates.flatMap(turnsOf), ...deadlinesOfLists(listsOf(view))].reduce(
+    [...view.certificates.flatMap(phaseStartsOf), ...deadlinesOfLists(listsOf(view))].reduce(
       (next, ms) => (ms > nowMs ? Math.min(next, ms) : next),
       Infinity,
     ),
@@ -153,11 +163,11 @@ export function createAuthorities(
     permits: (ref: AuthorityRef) => boolean,
     isOfClients: boolean,
     gateway: string | undefined,
-  ): Usable | AuthorityProblem {
-    const source = sources.get(formatKind(ref));
+  ): UsableAuthority | AuthorityProblem {
+    const source = authoritySources.get(formatKind(ref));
     const what = authorityKey(ref);
     const { field } = ref;
-    const subject = (trouble: Subject["trouble"]): Subject => ({
+    const subject = (trouble: CauseSubject["trouble"]): CauseSubject => ({
       kind: ref.kind,
       key: what.slice(what.indexOf(" ") + 1),
       trouble,
@@ -186,7 +196,7 @@ export function createAuthorities(
     if (view.kind !== "usable") return invalid(view.message);
     const user = gateway === undefined ? { namespace: ref.namespace } : { proxy: configurationOf(gateway) };
     const suspect = authoritySuspect(`${source.kind} ${subject("invalid").key}`, user);
-    const rejection = quarantine && envoysWords(quarantine, suspect, "its content");
+    const rejection = quarantine && describeRejection(quarantine, suspect, "its content");
     if (rejection !== undefined) return invalid(rejection);
     // If its revocation lists are unusable, the CA is unusable for clients too: it would admit those that it has
     // revoked.
@@ -194,7 +204,7 @@ export function createAuthorities(
   }
 
   /** Why a kind of CA cannot be used. Cached objects are not trusted once their kind becomes unreadable. */
-  function unavailability({ kind }: Source, ref: AuthorityRef): AuthorityProblem | undefined {
+  function unavailability({ kind }: AuthoritySource, ref: AuthorityRef): AuthorityProblem | undefined {
     const state = unavailable?.get(kind);
     switch (state?.kind) {
       case undefined:
@@ -223,15 +233,15 @@ export function createAuthorities(
     });
     const all = objects.flatMap(({ own }) => own);
     const describe = describeAges(all);
-    const told = objects.flatMap(({ field, key, own }) => {
-      const words = describe(own);
-      return words === "" ? [] : [{ field, message: `${key}: ${words}` }];
+    const reported = objects.flatMap(({ field, key, own }) => {
+      const message = describe(own);
+      return message === "" ? [] : [{ field, message: `${key}: ${message}` }];
     });
-    const hasValid = all.some(isValid);
+    const hasValid = all.some(isValidNow);
     return {
-      certificates: inUse(all),
-      problems: hasValid ? [] : told.map((each): AuthorityProblem => ({ kind: "invalid", ...each })),
-      warnings: hasValid ? told.map((each): Problem => ({ reason: "certificate", ...each })) : [],
+      certificates: authoritiesInUse(all),
+      problems: hasValid ? [] : reported.map((each): AuthorityProblem => ({ kind: "invalid", ...each })),
+      warnings: hasValid ? reported.map((each): Problem => ({ reason: "certificate", ...each })) : [],
     };
   }
 
@@ -243,7 +253,7 @@ export function createAuthorities(
       const isOfClients = peers === "clients";
       const problems: AuthorityProblem[] = [];
       const warnings: Problem[] = [];
-      const usable: Usable[] = [];
+      const usable: UsableAuthority[] = [];
       const read: AuthorityRef[] = [];
       for (const ref of refs) {
         const found = follow(ref, permits, isOfClients, gateway);
@@ -282,16 +292,16 @@ export function createAuthorities(
 const listsOf = (view: AuthorityView | undefined): readonly RevocationList[] =>
   view?.kind === "usable" && typeof view.lists !== "string" ? view.lists : [];
 
-const known = [...sources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
+const known = [...authoritySources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
 
 /**
  * The CAs and revocation lists of one object. Certificates are encoded again, so that Envoy parses nothing that was not
  * parsed here.
  */
-function viewOf(reading: CertificatesReading, lists: string | undefined, stray: readonly string[] = []): AuthorityView {
-  if (reading.kind === "unusable") return reading;
-  const { certificates, hasPrivateKey, hasRevocationList } = reading;
-  const places = [
+function viewOf(parsed: ParsedCertificates, lists: string | undefined, stray: readonly string[] = []): AuthorityView {
+  if (parsed.kind === "unusable") return parsed;
+  const { certificates, hasPrivateKey, hasRevocationList } = parsed;
+  const positions = [
     ...(hasRevocationList ? ["among its certificates"] : []),
     ...stray.map((name) => `in ${JSON.stringify(name)}`),
   ];
@@ -299,15 +309,15 @@ function viewOf(reading: CertificatesReading, lists: string | undefined, stray: 
     kind: "usable",
     certificates: certificates.map((each) => ({ ...datesOf(each), pem: String(each) })),
     names: certificates.map((each) => ({
-      ...namesOf(each),
-      title: titleOf(each),
-      points: pointsOf(each),
+      ...encodedNamesOf(each),
+      title: subjectTitleOf(each),
+      points: distributionPointsOf(each),
     })),
     lists: lists === undefined ? [] : readRevocationLists(lists, certificates),
-    ...(places.length > 0 && {
-      warningForClients: `a revocation list ${listed(places)} has no effect; move it to the key ca.crl`,
+    ...(positions.length > 0 && {
+      warningForClients: `a revocation list ${formatList(positions)} has no effect; move it to the key ca.crl`,
     }),
-    ...((lists !== undefined || places.length > 0) && {
+    ...((lists !== undefined || positions.length > 0) && {
       warningForBackends: "its revocation lists apply only to clients, so a backend's revoked certificate is accepted",
     }),
     ...(hasPrivateKey && {

@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
 import { parsePem } from "../../core/lib/index.ts";
-import { formProblem } from "./form.ts";
+import { encodingProblem } from "./encoding.ts";
 import { describeMissingPem, strictPem } from "./pem-forms.ts";
 
-export type CertificatesReading =
+export type ParsedCertificates =
   | {
       readonly kind: "certificates";
       readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
@@ -17,8 +17,8 @@ export type CertificatesReading =
 const labels: ReadonlySet<string> = new Set(["CERTIFICATE", "X509 CERTIFICATE"]);
 
 /** Reads the PEM certificates in a field. One bad certificate invalidates the field; the message gives its position. */
-export function readCertificates(text: string | undefined, field: string): CertificatesReading {
-  const unusable = (message: string): CertificatesReading => ({ kind: "unusable", message });
+export function readCertificates(text: string | undefined, field: string): ParsedCertificates {
+  const unusable = (message: string): ParsedCertificates => ({ kind: "unusable", message });
   if (text === undefined || text.trim() === "") return unusable(`has no ${field}`);
   const blocks = parsePem(text);
   const cut = blocks.findIndex(({ isCut }) => isCut);
@@ -49,5 +49,5 @@ export function readCertificate(block: string): X509Certificate | string {
     // OpenSSL's messages are about ASN.1 and do not help users.
     return "cannot be read";
   }
-  return formProblem(certificate) ?? certificate;
+  return encodingProblem(certificate) ?? certificate;
 }

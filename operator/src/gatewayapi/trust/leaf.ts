@@ -1,8 +1,8 @@
 // What Envoy 1.40 demands of a certificate that it presents. It finds other faults itself, and the quarantine traces them.
 // https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/server_context_impl.cc
 import type { X509Certificate } from "node:crypto";
-import { derElements, extensionsOf } from "../../core/lib/index.ts";
-import { namesOf } from "./form.ts";
+import { derElements, x509ExtensionsOf } from "../../core/lib/index.ts";
+import { encodedNamesOf } from "./encoding.ts";
 
 const identifiers = {
   commonName: "550403",
@@ -16,7 +16,7 @@ const digitalSignature = 0x80;
 
 /** BoringSSL checks the key usage only for ECDSA, since such a key could also be meant for ECDH. */
 export function keyUsageProblem(leaf: X509Certificate): string | undefined {
-  const usage = extensionsOf(leaf).get(identifiers.keyUsage)?.value?.content;
+  const usage = x509ExtensionsOf(leaf).get(identifiers.keyUsage)?.value?.content;
   if (usage === undefined || ((usage[1] ?? 0) & digitalSignature) !== 0) return undefined;
   return leaf.publicKey.asymmetricKeyType === "ec"
     ? "the certificate has an ECDSA key, and its key usage lacks digitalSignature"
@@ -31,7 +31,7 @@ const mustStaple = "020105";
 
 /** Why Envoy would reject the certificate in a listener, although it presents it to backends. */
 export function serverCertificateProblem(leaf: X509Certificate): string | undefined {
-  const extensions = extensionsOf(leaf);
+  const extensions = x509ExtensionsOf(leaf);
   const commonName = commonNameOf(leaf);
   if (commonName?.length === 0) return "the certificate has an empty common name (CN); fill it in, or leave it out";
   const names = derElements(extensions.get(identifiers.subjectAltName)?.value?.content);
@@ -44,7 +44,7 @@ export function serverCertificateProblem(leaf: X509Certificate): string | undefi
 
 /** The subject's first common name, as it is encoded. */
 const commonNameOf = (leaf: X509Certificate): Buffer | undefined =>
-  derElements(Buffer.from(namesOf(leaf).subject, "base64"))
+  derElements(Buffer.from(encodedNamesOf(leaf).subject, "base64"))
     .flatMap(({ content }) => derElements(content))
     .map(({ content }) => derElements(content))
     .find(([type]) => type?.content.toString("hex") === identifiers.commonName)?.[1]?.content;

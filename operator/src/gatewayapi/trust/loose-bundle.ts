@@ -1,27 +1,27 @@
 // The CAs for calls by URL come from the machine and from settings. Users cannot be expected to repair such a bundle,
 // so one certificate that Envoy would reject or could not use must not disable the others.
-import { certificatesIn } from "../../core/lib/index.ts";
+import { splitCertificates } from "../../core/lib/index.ts";
 import { readCertificate } from "./certificates.ts";
-import { type DatedAuthority, datesOf, inUse, phaseOf, turnsOf } from "./validity.ts";
+import { authoritiesInUse, type DatedAuthority, datesOf, phaseOf, phaseStartsOf } from "./validity.ts";
 
-type Reading = (DatedAuthority & { readonly pem: string }) | string;
+type ParsedAuthority = (DatedAuthority & { readonly pem: string }) | string;
 
 /** A cache, because a machine has about 150 CAs, which all filters share. */
-const readings = new Map<string, Reading>();
-const maxReadings = 2_000;
+const cache = new Map<string, ParsedAuthority>();
+const maxCached = 2_000;
 
-function read(pem: string): Reading {
-  const known = readings.get(pem);
+function read(pem: string): ParsedAuthority {
+  const known = cache.get(pem);
   if (known !== undefined) return known;
   const certificate = readCertificate(pem);
-  const reading = typeof certificate === "string" ? certificate : { ...datesOf(certificate), pem: String(certificate) };
-  if (readings.size >= maxReadings) readings.clear();
-  readings.set(pem, reading);
-  return reading;
+  const parsed = typeof certificate === "string" ? certificate : { ...datesOf(certificate), pem: String(certificate) };
+  if (cache.size >= maxCached) cache.clear();
+  cache.set(pem, parsed);
+  return parsed;
 }
 
 const usableIn = (bundle: string) =>
-  certificatesIn(bundle)
+  splitCertificates(bundle)
     .map(read)
     .filter((each) => typeof each !== "string");
 
@@ -31,20 +31,20 @@ export function currentBundle(bundle: string, nowMs: number | undefined): string
     (each) => ({ ...each, phase: nowMs === undefined ? "valid" : phaseOf(each, nowMs) }) as const,
   );
   // If no CA is usable, the bundle is passed on, so that Envoy's rejection reports the problem.
-  return all.length === 0 ? bundle : [...new Set(inUse(all).map(({ pem }) => pem))].join("");
+  return all.length === 0 ? bundle : [...new Set(authoritiesInUse(all).map(({ pem }) => pem))].join("");
 }
 
 /** When `currentBundle` may next change. */
 export const deadlineOfBundle = (bundle: string, nowMs: number): number =>
   Math.min(
     ...usableIn(bundle)
-      .flatMap(turnsOf)
+      .flatMap(phaseStartsOf)
       .filter((ms) => ms > nowMs),
   );
 
 /** Names each certificate that `currentBundle` leaves out because Envoy cannot load it. */
 export const faultsOfBundle = (bundle: string): readonly string[] =>
-  certificatesIn(bundle)
+  splitCertificates(bundle)
     .map(read)
     .flatMap((each, index) =>
       typeof each === "string" ? `certificate ${index + 1} ${each}, so it is not sent to Envoy` : [],

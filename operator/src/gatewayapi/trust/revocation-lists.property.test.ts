@@ -9,8 +9,8 @@ import {
 } from "../../../../test/support/certificates.ts";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
-import { namesOf } from "./form.ts";
-import { pointsOf } from "./revocation-scope.ts";
+import { encodedNamesOf } from "./encoding.ts";
+import { distributionPointsOf } from "./revocation-scope.ts";
 import { ageOfLists, deadlinesOfLists, revocationOf } from "./revocation.ts";
 
 const issuer = makeCertificate({ dnsNames: ["ca"], authority: true, key: { kind: "rsa", bits: 2048 } });
@@ -94,7 +94,11 @@ describe("revocationOf()", () => {
     const certificates = authorities.map(({ certificate }) => new X509Certificate(certificate));
     const lists = readRevocationLists(text, certificates);
     assert.ok(typeof lists !== "string");
-    const named = certificates.map((each) => ({ ...namesOf(each), title: each.subject, points: pointsOf(each) }));
+    const named = certificates.map((each) => ({
+      ...encodedNamesOf(each),
+      title: each.subject,
+      points: distributionPointsOf(each),
+    }));
     return revocationOf(named, lists);
   }
 

@@ -3,14 +3,14 @@
 import { isUtf8 } from "node:buffer";
 import type { X509Certificate } from "node:crypto";
 import { type DerElement, derElements, extensionsIn, parsePem } from "../../core/lib/index.ts";
-import { namesOf, timeOf } from "./form.ts";
+import { encodedNamesOf, parseDerTime } from "./encoding.ts";
 import { describeMissingPem, strictPem } from "./pem-forms.ts";
-import { type ListScope, maySignLists, scopeOf } from "./revocation-scope.ts";
-import { isSignedBy, keyOf, readAlgorithm } from "./revocation-signature.ts";
+import { type ListScope, listScopeOf, maySignLists } from "./revocation-scope.ts";
+import { isSignedBy, publicKeyOf, readAlgorithm } from "./revocation-signature.ts";
 
 export type RevocationList = {
   readonly pem: string;
-  /** The issuer's name, encoded as by `namesOf`. */
+  /** The issuer's name, encoded as by `encodedNamesOf`. */
   readonly issuer: string;
   /** The key of the CA that has signed it, if we can tell. */
   readonly signer?: string;
@@ -44,24 +44,24 @@ export function readRevocationLists(
 
 const tags = { integer: 0x02, bitString: 0x03, identifier: 0x06, sequence: 0x30, set: 0x31, extensions: 0xa0 } as const;
 
-const partsOf = (element: DerElement | undefined): readonly DerElement[] =>
+const childrenOf = (element: DerElement | undefined): readonly DerElement[] =>
   element?.tag === tags.sequence ? derElements(element.content) : [];
 
 function readList(pem: string, authorities: readonly X509Certificate[]): RevocationList | string {
   const base64 = pem.split("\n").slice(1, -1).join("");
   const der = Buffer.from(base64, "base64");
   const [whole, ...beyond] = derElements(der);
-  const [toBeSigned, algorithm, signature, ...more] = partsOf(whole);
+  const [toBeSigned, algorithm, signature, ...more] = childrenOf(whole);
   const fields = fieldsOf(toBeSigned);
   const isWhole = der.toString("base64") === base64 && beyond.length + more.length === 0;
   if (!isWhole || !whole || !toBeSigned || !fields || signature?.tag !== tags.bitString) return "cannot be read";
   const { content } = toBeSigned;
-  if (!isWellFormed(whole) || signature.content[0] !== 0 || partsOf(algorithm)[0]?.tag !== tags.identifier)
+  if (!isWellFormed(whole) || signature.content[0] !== 0 || childrenOf(algorithm)[0]?.tag !== tags.identifier)
     return "cannot be read";
   const signed = whole.content.subarray(0, content.byteOffset - whole.content.byteOffset + content.length);
   const known = readAlgorithm(algorithm);
   if (typeof known === "string") return known;
-  const issuers = authorities.filter((each) => namesOf(each).subject === fields.issuer);
+  const issuers = authorities.filter((each) => encodedNamesOf(each).subject === fields.issuer);
   const signer = signerAmong(issuers, (each) => isSignedBy(each, known, signed, signature.content.subarray(1)));
   if (typeof signer === "string") return signer;
   const { scope } = fields;
@@ -79,41 +79,42 @@ function signerAmong(
   if (issuers.length === 0) return {};
   const signers = issuers.filter(hasSigned);
   if (signers.length === 0)
-    return issuers.every((each) => keyOf(each)?.asymmetricKeyType === "rsa-pss")
+    return issuers.every((each) => publicKeyOf(each)?.asymmetricKeyType === "rsa-pss")
       ? "is from a CA with an RSA-PSS key, which Envoy cannot use"
       : "is not signed by the CA that it names";
   const signer = signers.find(maySignLists);
-  return signer ? { signer: namesOf(signer).key } : "is from a CA whose key usage lacks cRLSign";
+  return signer ? { signer: encodedNamesOf(signer).key } : "is from a CA whose key usage lacks cRLSign";
 }
 
 /** Envoy loads a list whose dates have an offset from UTC, but then rejects every client of its CA. */
 const isInUtc = (time: DerElement | undefined): boolean => time?.content.toString("latin1").endsWith("Z") === true;
 
-type Fields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: ListScope | string };
+type ListFields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: ListScope | string };
 
-function fieldsOf(toBeSigned: DerElement | undefined): Fields | undefined {
-  const rest = [...partsOf(toBeSigned)];
+function fieldsOf(toBeSigned: DerElement | undefined): ListFields | undefined {
+  const rest = [...childrenOf(toBeSigned)];
   const take = (tag: number) => (rest[0]?.tag === tag ? rest.shift() : undefined);
-  const takeTime = () => (timeOf(rest[0]) !== undefined && isInUtc(rest[0]) ? timeOf(rest.shift()) : undefined);
+  const takeTime = () =>
+    parseDerTime(rest[0]) !== undefined && isInUtc(rest[0]) ? parseDerTime(rest.shift()) : undefined;
   const [version, algorithm, issuer] = [take(tags.integer), take(tags.sequence), take(tags.sequence)];
   const [thisUpdateMs, nextUpdateMs] = [takeTime(), takeTime()];
   const [revoked, extensions] = [take(tags.sequence), take(tags.extensions)];
-  const entries = partsOf(revoked).map(partsOf);
+  const entries = childrenOf(revoked).map(childrenOf);
   const isSecondVersion = version?.content.toString("hex") === "01";
   const isEntry = ([serial, date, ...more]: readonly DerElement[]) =>
     serial?.tag === tags.integer &&
-    timeOf(date) !== undefined &&
+    parseDerTime(date) !== undefined &&
     more.length <= Number(isSecondVersion) &&
     more.every(areExtensions);
   const hasEntries = (entries.length > 0 || !revoked?.content.length) && entries.every(isEntry);
   const isOfVersion = isSecondVersion || (version ?? extensions) === undefined;
   const [ofList, ...surplus] = derElements(extensions?.content);
   if ((extensions && !areExtensions(ofList)) || surplus.length > 0 || !isName(issuer)) return undefined;
-  const scope = scopeOf(
+  const scope = listScopeOf(
     extensionsIn(ofList),
     entries.map(([, , own]) => extensionsIn(own)),
   );
-  return partsOf(algorithm)[0]?.tag === tags.identifier &&
+  return childrenOf(algorithm)[0]?.tag === tags.identifier &&
     issuer &&
     thisUpdateMs !== undefined &&
     hasEntries &&
@@ -157,8 +158,8 @@ function isText({ tag, content }: DerElement): boolean {
 }
 
 function isName(name: DerElement | undefined): boolean {
-  const sets = partsOf(name);
-  const attributes = sets.flatMap(({ content }) => derElements(content)).map(partsOf);
+  const sets = childrenOf(name);
+  const attributes = sets.flatMap(({ content }) => derElements(content)).map(childrenOf);
   return (
     sets.every(({ tag }) => tag === tags.set) &&
     attributes.every(
@@ -179,7 +180,7 @@ const valueTags = new Map([
 ]);
 
 function areExtensions(list: DerElement | undefined): boolean {
-  const all = partsOf(list).map(partsOf);
+  const all = childrenOf(list).map(childrenOf);
   const names = all.map(([name]) => name?.content.toString("hex") ?? "");
   const isExtension = (parts: readonly DerElement[], index: number): boolean => {
     const [value, more] = derElements(parts.at(-1)?.content);

@@ -1,7 +1,7 @@
 // Which certificates a revocation list is for, as BoringSSL sees it. Tried with Envoy 1.40.2.
 // https://www.rfc-editor.org/rfc/rfc5280#section-5.2
 import type { X509Certificate } from "node:crypto";
-import { type DerElement, derElements, type Extension, extensionsOf } from "../../core/lib/index.ts";
+import { type DerElement, derElements, type X509Extension, x509ExtensionsOf } from "../../core/lib/index.ts";
 
 export type ListScope = {
   readonly only?: "clients" | "authorities";
@@ -25,10 +25,10 @@ const namesOfPoint = (point: DerElement | undefined): readonly string[] =>
     .flatMap(({ content }) => derElements(derElements(content)[0]?.content))
     .map(({ content }) => content.toString("base64"));
 
-type Extensions = ReadonlyMap<string, Extension>;
+type X509Extensions = ReadonlyMap<string, X509Extension>;
 
 /** The scope of a list with these extensions, or why Envoy would ignore it or reject all clients. */
-export function scopeOf(ofList: Extensions, ofEntries: readonly Extensions[]): ListScope | string {
+export function listScopeOf(ofList: X509Extensions, ofEntries: readonly X509Extensions[]): ListScope | string {
   if (ofList.has(ids.delta)) return "is a delta list, which Envoy ignores: use a complete list";
   const { value } = ofList.get(ids.scope) ?? {};
   const stated = derElements(value?.content);
@@ -42,14 +42,14 @@ export function scopeOf(ofList: Extensions, ofEntries: readonly Extensions[]): L
   return { ...(only && { only }), points: namesOfPoint(value) };
 }
 
-export const pointsOf = (certificate: X509Certificate): readonly string[] =>
-  derElements(extensionsOf(certificate).get(ids.points)?.value?.content).flatMap(namesOfPoint);
+export const distributionPointsOf = (certificate: X509Certificate): readonly string[] =>
+  derElements(x509ExtensionsOf(certificate).get(ids.points)?.value?.content).flatMap(namesOfPoint);
 
 /**
  * Whether a CA's key usage includes `cRLSign`. The bits start in the second byte, since the first counts the unused
  * ones.
  */
 export function maySignLists(authority: X509Certificate): boolean {
-  const usage = extensionsOf(authority).get(ids.keyUsage)?.value;
+  const usage = x509ExtensionsOf(authority).get(ids.keyUsage)?.value;
   return usage === undefined || ((usage.content[1] ?? 0) & 0x02) !== 0;
 }

@@ -4,7 +4,7 @@
 import { constants, type KeyObject, verify, type X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "../../core/lib/index.ts";
 
-export type Algorithm = {
+export type SignatureAlgorithm = {
   readonly key: "rsa" | "ec" | "ed25519";
   readonly digest?: string;
   /** Set for RSA-PSS. */
@@ -12,7 +12,7 @@ export type Algorithm = {
 };
 
 /** By the algorithm's identifier in hex. */
-const algorithms = new Map<string, Algorithm>([
+const algorithms = new Map<string, SignatureAlgorithm>([
   ["2a864886f70d010105", { key: "rsa", digest: "sha1" }],
   ["2a864886f70d01010e", { key: "rsa", digest: "sha224" }],
   ["2a864886f70d01010b", { key: "rsa", digest: "sha256" }],
@@ -29,28 +29,30 @@ const algorithms = new Map<string, Algorithm>([
 const pss = "2a864886f70d01010a";
 
 /** The hash functions of RSA-PSS, by their identifiers. The salt must be as long as the hash. */
-const pssAlgorithms = new Map<string, Algorithm>([
+const pssAlgorithms = new Map<string, SignatureAlgorithm>([
   ["608648016503040201", { key: "rsa", digest: "sha256", saltLength: 32 }],
   ["608648016503040202", { key: "rsa", digest: "sha384", saltLength: 48 }],
   ["608648016503040203", { key: "rsa", digest: "sha512", saltLength: 64 }],
 ]);
 
-const partsOf = (element: DerElement | undefined) => derElements(element?.content);
-const idOf = (algorithm: DerElement | undefined): string => partsOf(algorithm)[0]?.content.toString("hex") ?? "";
+const childrenOf = (element: DerElement | undefined) => derElements(element?.content);
+const idOf = (algorithm: DerElement | undefined): string => childrenOf(algorithm)[0]?.content.toString("hex") ?? "";
 
 /** Reads the algorithm of a list's signature, or says why Envoy cannot check it. */
-export function readAlgorithm(stated: DerElement | undefined): Algorithm | string {
+export function readAlgorithm(stated: DerElement | undefined): SignatureAlgorithm | string {
   if (idOf(stated) !== pss)
     return (
       algorithms.get(idOf(stated)) ??
       "has a signature that Envoy cannot check: sign it with RSA or ECDSA and SHA-256, SHA-384 or SHA-512, or with Ed25519"
     );
   // https://www.rfc-editor.org/rfc/rfc4055#section-3.1
-  const parameters = partsOf(partsOf(stated)[1]);
-  const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map((tag) => partsOf(parameters.find((each) => each.tag === tag))[0]);
+  const parameters = childrenOf(childrenOf(stated)[1]);
+  const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map(
+    (tag) => childrenOf(parameters.find((each) => each.tag === tag))[0],
+  );
   const algorithm = pssAlgorithms.get(idOf(hash));
   const isUsual =
-    idOf(partsOf(mask)[1]) === idOf(hash) && salt?.content.toString("hex") === algorithm?.saltLength?.toString(16);
+    idOf(childrenOf(mask)[1]) === idOf(hash) && salt?.content.toString("hex") === algorithm?.saltLength?.toString(16);
   return algorithm && isUsual
     ? algorithm
     : "has an RSA-PSS signature that Envoy cannot check: use SHA-256, SHA-384 or SHA-512 throughout, and a salt of the same length (openssl: -sigopt rsa_pss_saltlen:digest)";
@@ -58,18 +60,18 @@ export function readAlgorithm(stated: DerElement | undefined): Algorithm | strin
 
 export function isSignedBy(
   authority: X509Certificate,
-  algorithm: Algorithm,
+  algorithm: SignatureAlgorithm,
   signed: Buffer,
   signature: Buffer,
 ): boolean {
   const { digest, saltLength } = algorithm;
-  const key = keyOf(authority);
+  const key = publicKeyOf(authority);
   if (key?.asymmetricKeyType !== algorithm.key) return false;
   const padded = saltLength === undefined ? key : { key, padding: constants.RSA_PKCS1_PSS_PADDING, saltLength };
   return verify(digest, signed, padded, signature);
 }
 
-export function keyOf(authority: X509Certificate): KeyObject | undefined {
+export function publicKeyOf(authority: X509Certificate): KeyObject | undefined {
   try {
     return authority.publicKey;
   } catch {

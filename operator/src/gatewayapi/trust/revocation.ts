@@ -6,7 +6,7 @@
 // clients out or ignore a list. An unusable list makes its CAs unusable too, since Envoy would otherwise admit revoked
 // certificates. We parse lists ourselves, so that `@gatewright/check` need not include `@peculiar/x509`.
 import type { ClientValidation } from "../../core/ir/index.ts";
-import { formatTime, listed } from "../messages.ts";
+import { formatList, formatTime } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
 
 export type NamedAuthority = {
@@ -46,7 +46,7 @@ export function revocationOf(authorities: readonly NamedAuthority[], lists: read
   const uncovered = withList.filter((each) => !isCovered(each));
   const parents = new Set(authorities.flatMap(({ subject, issuer }) => (subject === issuer ? [] : issuer)));
   const withoutList = authorities.filter((each) => !hasListOfClients(each) && !parents.has(each.subject));
-  const titles = (some: readonly NamedAuthority[]) => listed(some.map(({ title }) => JSON.stringify(title)));
+  const titles = (some: readonly NamedAuthority[]) => formatList(some.map(({ title }) => JSON.stringify(title)));
   const roots = new Set(withList.flatMap(({ subject, issuer }) => (subject === issuer ? subject : [])));
   // Whether a list could revoke an intermediate CA: one in `ca.crt`, or one that only clients present.
   const couldRevokeAuthority =
@@ -103,7 +103,7 @@ export function ageOfLists(lists: readonly RevocationList[], nowMs: number): str
     const age = idle.has(list) ? undefined : ageOf(list, nowMs);
     return age === undefined ? [] : `list ${index + 1} of ${listsField} ${age}`;
   });
-  return ages.length === 0 ? undefined : listed(ages, "; ");
+  return ages.length === 0 ? undefined : formatList(ages, "; ");
 }
 
 /**

@@ -2,16 +2,16 @@ import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
 import { readTrustBundle } from "../../core/lib/index.ts";
 import { objectKey, type Store, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
-import { formatKind, listed } from "../messages.ts";
-import { type CertificatesReading, readCertificates } from "./certificates.ts";
+import { formatKind, formatList } from "../messages.ts";
+import { type ParsedCertificates, readCertificates } from "./certificates.ts";
 import { listsField } from "./revocation-lists.ts";
 
 /** A kind of object that can hold CA certificates. To support another, add it to `rows`. */
-export type Source = {
+export type AuthoritySource = {
   readonly kind: StoredKind;
   readonly isNamespaced: boolean;
   /** Reads the object's certificates; undefined if it does not exist. */
-  readonly read: (objects: Store["objects"], key: string) => CertificatesReading | undefined;
+  readonly read: (objects: Store["objects"], key: string) => ParsedCertificates | undefined;
   /** Reads the text of the object's revocation lists. Undefined if it has none. */
   readonly readLists?: (objects: Store["objects"], key: string) => string | undefined;
   /** Finds the other entries that have revocation lists, which are not used. */
@@ -21,7 +21,7 @@ export type Source = {
 const field = "ca.crt";
 
 /** Reads the CA entry of a Secret or ConfigMap, which may contain more than certificates. */
-const readField = (object: Secret | ConfigMap | undefined): CertificatesReading | undefined =>
+const readField = (object: Secret | ConfigMap | undefined): ParsedCertificates | undefined =>
   object && readCertificates(entryText(object, field), field);
 
 const listsOf = (object: Secret | ConfigMap | undefined): string | undefined => object && entryText(object, listsField);
@@ -40,14 +40,14 @@ function strayListsOf(object: Secret | ConfigMap | undefined): readonly string[]
 /**
  * Reads a ClusterTrustBundle. It validates as strictly as the API server does, since the bundle may come from a file.
  */
-export function readClusterTrustBundle(objects: Store["objects"], key: string): CertificatesReading | undefined {
+export function readClusterTrustBundle(objects: Store["objects"], key: string): ParsedCertificates | undefined {
   const bundle = objects.ClusterTrustBundle.get(key);
   if (bundle === undefined) return undefined;
   const { trustBundle } = bundle.spec;
-  const reading = readTrustBundle(trustBundle);
-  return reading.kind === "certificates"
+  const parsed = readTrustBundle(trustBundle);
+  return parsed.kind === "certificates"
     ? readCertificates(trustBundle, "spec.trustBundle")
-    : { kind: "unusable", message: `spec.trustBundle cannot be used: ${listed(reading.problems, "; ")}` };
+    : { kind: "unusable", message: `spec.trustBundle cannot be used: ${formatList(parsed.problems, "; ")}` };
 }
 
 const rows = [
@@ -64,10 +64,10 @@ const rows = [
     findStrayLists: (objects, key) => strayListsOf(objects.Secret.get(key)),
   },
   { kind: "ClusterTrustBundle", read: readClusterTrustBundle },
-] as const satisfies readonly Pick<Source, "kind" | "read" | "readLists" | "findStrayLists">[];
+] as const satisfies readonly Pick<AuthoritySource, "kind" | "read" | "readLists" | "findStrayLists">[];
 
 /** Keyed by `group/kind`, as `formatKind` writes it. */
-export const sources: ReadonlyMap<string, Source> = new Map(
+export const authoritySources: ReadonlyMap<string, AuthoritySource> = new Map(
   rows.map((row) => {
     const { kind } = row;
     const { group, namespaced } = storedKinds[kind];
@@ -76,5 +76,5 @@ export const sources: ReadonlyMap<string, Source> = new Map(
 );
 
 /** The object's key in its table. For a cluster-scoped kind, the referrer's namespace is ignored. */
-export const sourceKey = ({ isNamespaced }: Source, namespace: string, name: string): string =>
+export const sourceKey = ({ isNamespaced }: AuthoritySource, namespace: string, name: string): string =>
   isNamespaced ? objectKey(namespace, name) : name;

@@ -1,6 +1,6 @@
 // The validity periods of CA certificates: docs/reference/tls.md#cas-that-expire
 import { hash, type X509Certificate } from "node:crypto";
-import { formatTime, listed } from "../messages.ts";
+import { formatList, formatTime } from "../messages.ts";
 
 /** A CA certificate with its validity period. */
 export type DatedAuthority = {
@@ -15,9 +15,9 @@ export type DatedAuthority = {
 /** The phases in the life of a certificate, in their order. */
 const phases = ["early", "valid", "expiring", "ending", "expired"] as const;
 
-export type Phase = (typeof phases)[number];
+export type ValidityPhase = (typeof phases)[number];
 
-export type PhasedAuthority = DatedAuthority & { readonly phase: Phase };
+export type PhasedAuthority = DatedAuthority & { readonly phase: ValidityPhase };
 
 /** How long before a CA expires statuses begin to warn about it. */
 export const warningMs = 14 * 86_400_000;
@@ -25,19 +25,23 @@ export const warningMs = 14 * 86_400_000;
 const handoverMs = 3_600_000;
 
 /** The period in which a certificate works, and the intermediate CA that ends it early, if one does. */
-type Validity = { readonly notBeforeMs: number; readonly notAfterMs: number; readonly endingIssuer?: string };
+type CertificateValidity = {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly endingIssuer?: string;
+};
 
 /**
  * When statuses begin to warn of a certificate that Envoys present. ACME clients and cert-manager renew well before the
  * last sixth of its lifetime, however short that is.
  */
-export const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: Validity): number =>
+export const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: CertificateValidity): number =>
   notAfterMs - Math.min(warningMs, endingIssuer === undefined ? Math.floor((notAfterMs - notBeforeMs) / 6) : Infinity);
 
-export const titleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
+export const subjectTitleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
 
 export function datesOf(certificate: X509Certificate): DatedAuthority {
-  const title = titleOf(certificate);
+  const title = subjectTitleOf(certificate);
   return {
     title,
     identity: `${title} ${keyIdOf(certificate)}`,
@@ -56,20 +60,21 @@ function keyIdOf(certificate: X509Certificate): string {
 }
 
 /** The times at which the phases after the first begin. */
-export const turnsOf = ({ notBeforeMs, notAfterMs }: DatedAuthority): readonly number[] =>
+export const phaseStartsOf = ({ notBeforeMs, notAfterMs }: DatedAuthority): readonly number[] =>
   [notBeforeMs, notAfterMs - warningMs, notAfterMs - handoverMs, notAfterMs].map((ms) => Math.max(ms, notBeforeMs));
 
-export const phaseOf = (authority: DatedAuthority, nowMs: number): Phase =>
-  phases[turnsOf(authority).filter((ms) => ms <= nowMs).length] ?? "expired";
+export const phaseOf = (authority: DatedAuthority, nowMs: number): ValidityPhase =>
+  phases[phaseStartsOf(authority).filter((ms) => ms <= nowMs).length] ?? "expired";
 
-export const isValid = ({ phase }: PhasedAuthority): boolean => phase !== "early" && phase !== "expired";
+export const isValidNow = ({ phase }: PhasedAuthority): boolean => phase !== "early" && phase !== "expired";
 
 /**
  * Returns a test for whether `all` has a valid certificate that has the same `field` as a given CA, and expires later.
  */
 function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "identity") {
   const ends = new Map<string, number>();
-  for (const each of all.filter(isValid)) ends.set(each[field], Math.max(ends.get(each[field]) ?? 0, each.notAfterMs));
+  for (const each of all.filter(isValidNow))
+    ends.set(each[field], Math.max(ends.get(each[field]) ?? 0, each.notAfterMs));
   return (authority: DatedAuthority): boolean => (ends.get(authority[field]) ?? 0) > authority.notAfterMs;
 }
 
@@ -78,21 +83,21 @@ function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "ide
  * that one is not valid now. So such certificates are left out, unless none would be left: Envoy needs at least one.
  * A renewed CA is left out shortly before it expires.
  */
-export function inUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[] {
+export function authoritiesInUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[] {
   const isRenewed = isOutlastedAmong(all, "identity");
-  const valid = all.filter((each) => isValid(each) && !(each.phase === "ending" && isRenewed(each)));
+  const valid = all.filter((each) => isValidNow(each) && !(each.phase === "ending" && isRenewed(each)));
   return valid.length > 0 ? valid : all;
 }
 
 /** Returns a function that describes which CAs need attention. A CA needs none if `all` has a timely renewal of it. */
 export function describeAges(all: readonly PhasedAuthority[]): (some: readonly PhasedAuthority[]) => string {
   const isRenewed = isOutlastedAmong(all, "title");
-  const hasValid = all.some(isValid);
+  const hasValid = all.some(isValidNow);
   function describe(authority: PhasedAuthority): readonly string[] {
     const { title, phase, notBeforeMs, notAfterMs } = authority;
     if (phase === "expired") return [`the CA ${title} expired at ${formatTime(notAfterMs)}`];
     if (phase === "early") return hasValid ? [] : [`the CA ${title} is not valid before ${formatTime(notBeforeMs)}`];
     return phase === "valid" || isRenewed(authority) ? [] : [`the CA ${title} expires at ${formatTime(notAfterMs)}`];
   }
-  return (some) => listed(some.flatMap(describe), "; ");
+  return (some) => formatList(some.flatMap(describe), "; ");
 }

@@ -1,6 +1,6 @@
 import { filtersOfHost, keyOfOrigin, parseVirtualHostKey } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { headersOf, traitsOf } from "../../filters/index.ts";
+import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -14,7 +14,7 @@ export function createCertificateWarnings(graph: Graph, { virtualHosts, listener
   );
   const copying = graph.index("hostsCopyingCertificates", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
-      traitsOf(each).changesMessages && names.some((name) => headersOf(each)?.reads(name))
+      traitsOf(each).changesMessages && names.some((name) => headerUseOf(each)?.reads(name))
         ? keyOfOrigin(each.origin)
         : [],
     ),

@@ -13,13 +13,13 @@ import { type Problem, warningOf } from "../problem.ts";
 import type { WarningSources } from "./sources.ts";
 
 /** How a setting of a Gateway hinders some filters. */
-type Hindrance = {
+type SettingConflict = {
   readonly concerns: (filter: RequestFilter) => boolean;
   readonly isAt: (clients: ClientSettings, port?: number) => boolean;
   readonly text: string;
 };
 
-const hindrances: readonly Hindrance[] = [
+const conflicts: readonly SettingConflict[] = [
   {
     concerns: ({ filter }) => ["oidc", "csrf"].includes(shortNameOf(filter)),
     isAt: ({ stripsHostPort }, port) => stripsHostPort === true && port !== 80 && port !== 443,
@@ -33,20 +33,20 @@ const hindrances: readonly Hindrance[] = [
 ];
 
 /** Returns the warnings for an HTTPFilter that does not work as usual because of a Gateway's `clients` settings. */
-export function createHindranceWarnings(graph: Graph, { virtualHosts, clientSettings }: WarningSources) {
+export function createClientSettingWarnings(graph: Graph, { virtualHosts, clientSettings }: WarningSources) {
   const hosts = graph.index("hostsWithSensitiveFilters", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
-      hindrances.flatMap(({ concerns }, index) => (concerns(each) ? `${index} ${keyOfOrigin(each.origin)}` : [])),
+      conflicts.flatMap(({ concerns }, index) => (concerns(each) ? `${index} ${keyOfOrigin(each.origin)}` : [])),
     ),
   );
   // Without such a Gateway, a filter's status does not depend on its hosts, of which there may be thousands.
   const gateways =
     clientSettings &&
     graph.index("hinderingGateways", clientSettings, (clients) =>
-      hindrances.flatMap(({ isAt }, index) => (isAt(clients) ? `${index}` : [])),
+      conflicts.flatMap(({ isAt }, index) => (isAt(clients) ? `${index}` : [])),
     );
   return (filter: string): readonly Problem[] =>
-    hindrances.flatMap(({ isAt, text }, index) => {
+    conflicts.flatMap(({ isAt, text }, index) => {
       if (gateways?.get(`${index}`) === undefined) return [];
       const [gateway] = [...(hosts.get(`${index} ${filter}`) ?? [])]
         .map((host) => parseRouteTableKey(parseVirtualHostKey(host).routeTable))

@@ -1,7 +1,7 @@
 // Finds equal matches on a host. Unlike the search for hidden rules, this needs no budget, and so misses none.
 import { exceptedRouteKey, type Route, type RouteMatch, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";
-import { fieldOfMatch, type HostWarning, isStatedMatch, nameOfTaker, warn } from "./host-warning.ts";
+import { describeWinner, fieldOfMatch, hostWarning, type HostWarning, isStatedMatch } from "./host-warning.ts";
 
 export function* duplicateMatches({ routes, ignoresCase }: VirtualHost): Generator<HostWarning> {
   if (routes.length < 2) return;
@@ -18,10 +18,10 @@ export function* duplicateMatches({ routes, ignoresCase }: VirtualHost): Generat
 
 function duplicate(route: Route, first: Route): HostWarning {
   const isEqual = first.match.path.value === route.match.path.value;
-  const message = `this match never applies: it is a duplicate of the match in ${nameOfTaker(first, route)}, which takes precedence${isEqual ? "" : ", since the Gateway ignores the case of paths"}`;
+  const message = `this match never applies: it is a duplicate of the match in ${describeWinner(first, route)}, which takes precedence${isEqual ? "" : ", since the Gateway ignores the case of paths"}`;
   // An app with `strict: true` fails for `duplicate-match`, so that name gets no new cases.
   const problem = warningOf(isEqual ? "duplicate-match" : "hidden-rule", message, fieldOfMatch(route));
-  return { ...warn(route.origin, problem), taker: exceptedRouteKey(first.origin) };
+  return { ...hostWarning(route.origin, problem), winner: exceptedRouteKey(first.origin) };
 }
 
 /** A key that is the same for matches that differ only in the order of their conditions. */

@@ -2,18 +2,18 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { parseIpRange } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { covers } from "../attach/index.ts";
+import { coversHostname } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
 import { misreadPath } from "./misread-paths.ts";
 
 export const exceptionMistakes = (filter: HTTPFilter, store: Store): readonly Problem[] => [
-  ...futileEntries(filter, store),
+  ...ineffectiveEntries(filter, store),
   ...misreadExceptions(filter),
 ];
 
 const noEffect = { reason: "no-effect", isWarning: true } as const;
 
-function futileEntries(filter: HTTPFilter, store: Store): readonly Problem[] {
+function ineffectiveEntries(filter: HTTPFilter, store: Store): readonly Problem[] {
   const { except = [] } = filter.spec;
   return except.flatMap(({ path, hostnames, methods, clientCIDRs, routes }, index): readonly Problem[] => {
     const field = `spec.except[${index}]`;
@@ -38,7 +38,11 @@ function futileEntries(filter: HTTPFilter, store: Store): readonly Problem[] {
     }
     const served = hostnames && hostsOfTargets(filter, store);
     return (hostnames ?? []).flatMap((hostname, at): readonly Problem[] => {
-      if (served === undefined || served.some((host) => covers(host, hostname) || covers(hostname, host))) return [];
+      if (
+        served === undefined ||
+        served.some((host) => coversHostname(host, hostname) || coversHostname(hostname, host))
+      )
+        return [];
       const message = `the routes that the filter targets serve ${served.join(", ")}, and not ${hostname}`;
       return [{ field: `${field}.hostnames[${at}]`, ...noEffect, message }];
     });

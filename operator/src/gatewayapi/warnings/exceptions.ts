@@ -13,26 +13,26 @@ import {
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { keyOf, objectKey, type Store } from "../../core/store/index.ts";
+import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
 import { restrictsAccess } from "../../filters/index.ts";
-import { covers, widerHostnames } from "../attach/index.ts";
+import { coversHostname, widerHostnames } from "../attach/index.ts";
 import { isDeclaredGuard } from "../extensions/index.ts";
 import { isMeantTo, kindsOfExcepted } from "../filters/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { publicLabel } from "../routes/index.ts";
-import { isRule, reachableRoutes } from "./host-warning.ts";
+import { isUsersRule, reachableRoutes } from "./host-warning.ts";
 import { isForChallenges } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
 const label = `the label ${publicLabel}: "true"`;
 
-type Excepting = HTTPFilter | TrafficExtension;
+type ExceptionOwner = HTTPFilter | TrafficExtension;
 
 const titleOf = (filter: RequestFilter | undefined): string => `${filter?.origin?.kind} ${keyOfOrigin(filter?.origin)}`;
 
-const choosesClients = (object: Excepting): boolean =>
+const choosesClients = (object: ExceptionOwner): boolean =>
   object.kind === "TrafficExtension"
     ? isDeclaredGuard(object)
     : isMeantTo((traits) => restrictsAccess(traits) && traits.limit === undefined, object.spec);
@@ -48,7 +48,7 @@ export function createExceptionWarnings(
     ),
   );
 
-  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: Excepting): Generator<string> {
+  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: ExceptionOwner): Generator<string> {
     const route = objects[kind].get(key);
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
     if (route === undefined || parents.length === 0) return;
@@ -72,19 +72,19 @@ export function createExceptionWarnings(
       const { routeTable, host } = parseVirtualHostKey(key);
       const ownerOf = () =>
         [hostname, ...widerHostnames(hostname)].find((each) => virtualHosts.get(virtualHostKey(routeTable, each)));
-      return covers(hostname, host) || (covers(host, hostname) && ownerOf() === host)
+      return coversHostname(hostname, host) || (coversHostname(host, hostname) && ownerOf() === host)
         ? (virtualHosts.get(key) ?? [])
         : [];
     });
 
   /** Whether a route serves an exempt host only because it also serves guarded ones, and has no other guard there. */
   function isOpened(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
-    if (!isRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
+    if (!isUsersRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
     const [kind, key] = [
       route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute",
       keyOfOrigin(route.origin),
     ] as const;
-    const isExcepted = (name: string) => excepted.some((each) => covers(each, name));
+    const isExcepted = (name: string) => excepted.some((each) => coversHostname(each, name));
     const object = objects[kind].get(key);
     if (object?.metadata.labels?.[publicLabel] === "true" || object?.spec.hostnames?.some(isExcepted)) return false;
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
@@ -106,10 +106,10 @@ export function createExceptionWarnings(
     );
     const names = [...new Set(opened.map(({ origin }) => exceptedRouteKey(origin)))].toSorted();
     if (names.length > 0)
-      yield `unauthenticated requests for ${hostname} reach routes that do not list that hostname: ${listed(names)}; give each its own hostnames, or ${label}`;
+      yield `unauthenticated requests for ${hostname} reach routes that do not list that hostname: ${formatList(names)}; give each its own hostnames, or ${label}`;
   }
 
-  return function* (filter: Excepting): Generator<Problem> {
+  return function* (filter: ExceptionOwner): Generator<Problem> {
     const { except = [] } = filter.spec;
     if (except.length === 0 || !choosesClients(filter)) return;
     const excepted = except.flatMap(({ hostnames = [] }) => hostnames);
@@ -124,7 +124,7 @@ export function createExceptionWarnings(
             at(`routes[${index}]`),
           );
       for (const [index, hostname] of hostnames.entries())
-        yield* ofHostname(hostname, excepted, `${filter.kind} ${keyOf(filter)}`).map(at(`hostnames[${index}]`));
+        yield* ofHostname(hostname, excepted, `${filter.kind} ${storeKeyOf(filter)}`).map(at(`hostnames[${index}]`));
     }
   };
 }

@@ -1,6 +1,6 @@
 import { computesFingerprints, filtersOfHost, fingerprintCommands, keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { headersOf, traitsOf } from "../../filters/index.ts";
+import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -11,7 +11,7 @@ import type { WarningSources } from "./sources.ts";
 export function createFingerprintWarnings(graph: Graph, { virtualHosts, proxies, telemetry }: WarningSources) {
   const using = graph.index("hostsUsingFingerprints", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
-      traitsOf(each).changesMessages && fingerprintCommands.some((name) => headersOf(each)?.reads(name.toLowerCase()))
+      traitsOf(each).changesMessages && fingerprintCommands.some((name) => headerUseOf(each)?.reads(name.toLowerCase()))
         ? keyOfOrigin(each.origin)
         : [],
     ),

@@ -1,23 +1,23 @@
 // Two rules for one path offer a choice of authentication. Each filter removes only its own headers, so the holder of an
 // API key could send the header in which the other rule's `basicAuth` names a user.
-import { coversPaths, rulesOf, sharesBackend } from "../../access/index.ts";
+import { coversPaths, hostRulesOf, sharesBackend } from "../../access/index.ts";
 import { formatOrigin, hasValueConditions, isSameRule, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";
 import { identitiesOf, replacesHeader } from "../routes/index.ts";
-import { type HostWarning, isRule, warn } from "./host-warning.ts";
+import { hostWarning, type HostWarning, isUsersRule } from "./host-warning.ts";
 
 function* forgedAt(host: VirtualHost, own: Route, other: Route): Generator<HostWarning> {
   const names = identitiesOf(other).filter((name) => !replacesHeader(host, own, name));
-  if (names.length === 0 || !isRule(own)) return;
+  if (names.length === 0 || !isUsersRule(own)) return;
   const message = `a client can choose between this rule and ${formatOrigin(other.origin)}, whose authentication sets ${names.join(", ")}, and can forge that here; add a RequestHeaderModifier with remove: [${names.join(", ")}] to this rule`;
-  yield warn(own.origin, warningOf("forged-identity", message, own.origin.field));
+  yield hostWarning(own.origin, warningOf("forged-identity", message, own.origin.field));
 }
 
 export function* forgedIdentities(host: VirtualHost): Generator<HostWarning> {
   const { routes } = host;
   if (!routes.some(({ match }) => hasValueConditions(match)) || routes.every((each) => identitiesOf(each).length === 0))
     return;
-  const { all, near } = rulesOf(host);
+  const { all, near } = hostRulesOf(host);
   for (const chosen of all.filter(({ route }) => hasValueConditions(route.match) && route.action.kind === "forward")) {
     const { path, method } = chosen.route.match;
     // The rules that a request gets without the header or the parameter.

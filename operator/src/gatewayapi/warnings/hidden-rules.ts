@@ -9,85 +9,88 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { isClosedBy, lostGuards, type Rule, rulesOf, sharesBackend } from "../../access/index.ts";
+import { type HostRule, hostRulesOf, isClosedBy, lostGuards, sharesBackend } from "../../access/index.ts";
 import {
   all,
-  type Condition,
   conditionOfPath,
   conditionOfRule,
-  holds,
+  holdsForSample,
+  hostRequestSpace,
   not,
-  plainSpace,
-  type Space,
+  type RequestCondition,
+  type RequestSpace,
   tryFindRequest,
 } from "../../core/conditions/index.ts";
 import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { identityOfMatch } from "./duplicates.ts";
-import { fieldOfMatch, type HostWarning, isStatedMatch, nameOfTaker, warn } from "./host-warning.ts";
+import { describeWinner, fieldOfMatch, hostWarning, type HostWarning, isStatedMatch } from "./host-warning.ts";
 
 const stepsOfHost = 4_000_000;
 /** The cost of checking one other rule, in steps of the budget. */
-const stepsOfRival = 100;
+const stepsPerRule = 100;
 
 export function* hiddenRules(host: VirtualHost): Generator<HostWarning> {
   if (host.routes.length < 2) return;
-  const space = plainSpace(stepsOfHost);
-  const { all: rules, near } = rulesOf(host);
+  const space = hostRequestSpace(stepsOfHost);
+  const { all: rules, near } = hostRulesOf(host);
   // The replacement of an invalid match is skipped: the invalid match is already reported.
   for (const rule of rules.filter(({ route }) => isStatedMatch(route))) {
-    const rivals = near(rule).filter((each) => each.index < rule.index && !each.route.skips && mayTake(each, rule));
-    if (rivals.length === 0) continue;
-    space.budget.steps -= rivals.length * stepsOfRival;
+    const earlier = near(rule).filter((each) => each.index < rule.index && !each.route.skips && mayShadow(each, rule));
+    if (earlier.length === 0) continue;
+    space.budget.steps -= earlier.length * stepsPerRule;
     if (space.budget.steps < 0) return;
-    const takers = takersOf(rule, rivals, space);
+    const shadowing = shadowingRulesOf(rule, earlier, space);
     const problem =
-      takers.length > 0
-        ? neverApplies(rule, takers, rivals)
-        : (bypassOf(rule, rivals, space) ?? unguardedCopyOf(rule, rivals, space));
-    if (problem) yield warn(rule.route.origin, problem);
+      shadowing.length > 0
+        ? neverApplies(rule, shadowing, earlier)
+        : (bypassOf(rule, earlier, space) ?? unguardedCopyOf(rule, earlier, space));
+    if (problem) yield hostWarning(rule.route.origin, problem);
   }
 }
 
 /** A rule for a subset of another rule's paths neither shadows that rule nor bypasses it by accident. */
-function mayTake(rival: Rule, own: Rule): boolean {
-  const { path, isWidened } = rival.route.match;
-  if (isWidened && !isClosedBy(own, rival)) return false;
-  return path.kind === "exact" ? rival.start === own.start : own.start.startsWith(rival.start.replace(/[^/]*$/, ""));
+function mayShadow(other: HostRule, own: HostRule): boolean {
+  const { path, isWidened } = other.route.match;
+  if (isWidened && !isClosedBy(own, other)) return false;
+  return path.kind === "exact" ? other.start === own.start : own.start.startsWith(other.start.replace(/[^/]*$/, ""));
 }
 
-const requestsOf = ({ route: { match } }: Rule): Condition => conditionOfRule(match);
+const requestsOf = ({ route: { match } }: HostRule): RequestCondition => conditionOfRule(match);
 
 /** The rules that together shadow all requests of a match. Empty if some request remains, or if we cannot tell. */
-function takersOf(rule: Rule, rivals: readonly Rule[], space: Space): readonly Rule[] {
-  const takers: Rule[] = [];
+function shadowingRulesOf(rule: HostRule, earlier: readonly HostRule[], space: RequestSpace): readonly HostRule[] {
+  const shadowing: HostRule[] = [];
   for (;;) {
-    const request = tryFindRequest(all([requestsOf(rule), ...takers.map(requestsOf).map(not)]), space);
-    if (request === "none") return takers;
-    const taker = request === "unknown" ? undefined : rivals.find((each) => holds(requestsOf(each), request));
-    if (taker === undefined) return [];
-    takers.push(taker);
+    const request = tryFindRequest(all([requestsOf(rule), ...shadowing.map(requestsOf).map(not)]), space);
+    if (request === "none") return shadowing;
+    const winner =
+      request === "unknown" ? undefined : earlier.find((each) => holdsForSample(requestsOf(each), request));
+    if (winner === undefined) return [];
+    shadowing.push(winner);
   }
 }
 
-function neverApplies(rule: Rule, taking: readonly Rule[], rivals: readonly Rule[]): Problem | undefined {
-  const [{ route }, takers] = [rule, taking.map((each) => each.route)];
-  const [guard] = taking.flatMap((taker) => guardsLostTo(taker, rule));
+function neverApplies(rule: HostRule, winners: readonly HostRule[], earlier: readonly HostRule[]): Problem | undefined {
+  const [{ route }, shadowing] = [rule, winners.map((each) => each.route)];
+  const [guard] = winners.flatMap((winner) => guardsLostTo(winner, rule));
   const identity = identityOfMatch(route.match);
-  const isEqual = (each: Rule) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity;
-  const isDuplicate = rivals.some(isEqual);
-  const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && takers.some(takesAllPaths);
+  const isEqual = (each: HostRule) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity;
+  const isDuplicate = earlier.some(isEqual);
+  const isShadowed = route.match.path.kind === "prefix" && !isDuplicate && shadowing.some(takesAllPaths);
   // An equal match has a warning of its own, which knows neither of guards nor of another object that hides both.
   const isOwn = ({ origin }: Route) => exceptedRouteKey(origin) === exceptedRouteKey(route.origin);
-  const isTold = isDuplicate && (taking.some(isEqual) || takers.every(isOwn));
+  const isReported = isDuplicate && (winners.some(isEqual) || shadowing.every(isOwn));
   // A rule may repeat itself.
-  const isHarmless = isTold || takers.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
+  const isHarmless = isReported || shadowing.some(({ origin }) => formatOrigin(origin) === formatOrigin(route.origin));
   if (guard === undefined && !isShadowed && isHarmless) return undefined;
-  const names = [...new Set(takers.map((taker) => nameOfTaker(taker, route)))];
+  const names = [...new Set(shadowing.map((winner) => describeWinner(winner, route)))];
   const cause =
-    route.match.path.kind === "prefix" && takers.some(({ match }) => match.path.kind === "regex") ? byExpression : "";
-  const message = `this match never applies: ${listed(names)} ${names.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
+    route.match.path.kind === "prefix" && shadowing.some(({ match }) => match.path.kind === "regex")
+      ? byExpression
+      : "";
+  const message = `this match never applies: ${formatList(names)} ${names.length === 1 ? "takes" : "take"} all its requests${guard ? `, without ${titleOf(guard)}` : ""}${cause}`;
   return warningOf(isShadowed ? "shadowed-rule" : "hidden-rule", message, fieldOfMatch(route));
 }
 
@@ -104,21 +107,21 @@ const takesAllPaths = ({ match }: Route): boolean =>
  * Finds a regex match that bypasses the guard of a prefix match. A regex that lies wholly within the prefix is assumed
  * to do so on purpose.
  */
-function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | undefined {
+function bypassOf(rule: HostRule, earlier: readonly HostRule[], space: RequestSpace): Problem | undefined {
   const { route } = rule;
   if (route.match.path.kind !== "prefix") return undefined;
-  for (const [index, rival] of rivals.entries()) {
-    if (rival.route.match.path.kind !== "regex" || !sharesBackend(rival, rule)) continue;
-    const [guard] = guardsLostTo(rival, rule);
+  for (const [index, other] of earlier.entries()) {
+    if (other.route.match.path.kind !== "regex" || !sharesBackend(other, rule)) continue;
+    const [guard] = guardsLostTo(other, rule);
     if (guard === undefined) continue;
     const request = tryFindRequest(
-      all([requestsOf(rule), requestsOf(rival), ...rivals.slice(0, index).map(requestsOf).map(not)]),
+      all([requestsOf(rule), requestsOf(other), ...earlier.slice(0, index).map(requestsOf).map(not)]),
       space,
     );
     if (typeof request === "string") continue;
-    if (typeof tryFindRequest(all([requestsOf(rival), not(conditionOfPath(route.match.path))]), space) === "string")
+    if (typeof tryFindRequest(all([requestsOf(other), not(conditionOfPath(route.match.path))]), space) === "string")
       continue;
-    const message = `${nameOfTaker(rival.route, route)} sends some requests of this match, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
+    const message = `${describeWinner(other.route, route)} sends some requests of this match, such as ${request.get("path")?.[0]}, to the same backend without ${titleOf(guard)}${byExpression}`;
     return warningOf("hidden-rule", message, fieldOfMatch(route));
   }
   return undefined;
@@ -128,21 +131,21 @@ function bypassOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | 
  * Finds a match of the same route that differs only by headers or query parameters, which any client can send, and lacks
  * a guard. Argo Rollouts makes such copies under a new name. A match with a guard of its own is a choice of methods.
  */
-function unguardedCopyOf(rule: Rule, rivals: readonly Rule[], space: Space): Problem | undefined {
+function unguardedCopyOf(rule: HostRule, earlier: readonly HostRule[], space: RequestSpace): Problem | undefined {
   const { route } = rule;
   const { path, method, headers, queryParams } = route.match;
   const stated = new Set([...headers, ...queryParams].map(({ name }) => name));
-  for (const [index, rival] of rivals.entries()) {
-    const { match, origin } = rival.route;
+  for (const [index, other] of earlier.entries()) {
+    const { match, origin } = other.route;
     if (exceptedRouteKey(origin) !== exceptedRouteKey(route.origin)) continue;
     if (match.method !== method || match.path.kind !== path.kind || match.path.value !== path.value) continue;
     const added = [...match.headers, ...match.queryParams].find(({ name }) => !stated.has(name));
-    const [guard] = clientGuardsLostTo(rival, rule);
-    if (added === undefined || guard === undefined || clientGuardsLostTo(rule, rival).length > 0) continue;
-    const taken = all([requestsOf(rule), requestsOf(rival), ...rivals.slice(0, index).map(requestsOf).map(not)]);
+    const [guard] = clientGuardsLostTo(other, rule);
+    if (added === undefined || guard === undefined || clientGuardsLostTo(rule, other).length > 0) continue;
+    const taken = all([requestsOf(rule), requestsOf(other), ...earlier.slice(0, index).map(requestsOf).map(not)]);
     if (typeof tryFindRequest(taken, space) === "string") continue;
     const kind = match.headers.includes(added) ? "header" : "query parameter";
-    const message = `any client can send the ${kind} ${added.name}, and ${nameOfTaker(rival.route, route)} then takes its request without ${titleOf(guard)}; apply the filter to the whole route`;
+    const message = `any client can send the ${kind} ${added.name}, and ${describeWinner(other.route, route)} then takes its request without ${titleOf(guard)}; apply the filter to the whole route`;
     return warningOf("hidden-rule", message, fieldOfMatch(route));
   }
   return undefined;
@@ -151,14 +154,14 @@ function unguardedCopyOf(rule: Rule, rivals: readonly Rule[], space: Space): Pro
 const titleOf = ({ origin, filter }: RequestFilter): string =>
   origin ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${shortNameOf(filter)}`;
 
-const guardsLostTo = (taker: Rule, { guards }: Rule): readonly RequestFilter[] =>
-  (taker.route.action.kind === "forward" ? lostGuards(taker.guards, guards) : []).flatMap(({ filter }) =>
+const guardsLostTo = (winner: HostRule, { guards }: HostRule): readonly RequestFilter[] =>
+  (winner.route.action.kind === "forward" ? lostGuards(winner.guards, guards) : []).flatMap(({ filter }) =>
     filter && restrictsAccess(traitsOf(filter)) ? filter : [],
   );
 
 /** Leaves out limits, which decide only how often or how much. */
-const clientGuardsLostTo = (taker: Rule, rule: Rule): readonly RequestFilter[] =>
-  guardsLostTo(taker, {
+const clientGuardsLostTo = (winner: HostRule, rule: HostRule): readonly RequestFilter[] =>
+  guardsLostTo(winner, {
     ...rule,
     guards: { ...rule.guards, possible: rule.guards.possible.filter(({ choosesClients }) => choosesClients) },
   });

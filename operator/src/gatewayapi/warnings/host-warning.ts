@@ -1,4 +1,4 @@
-import { takesAll } from "../../access/index.ts";
+import { matchesAllRequests } from "../../access/index.ts";
 import {
   exceptedRouteKey,
   type Origin,
@@ -13,30 +13,33 @@ export type HostWarning = {
   readonly about: string;
   readonly problem: Problem;
   /** For a duplicate match, the route that has the first one, written like `about`. */
-  readonly taker?: string;
+  readonly winner?: string;
 };
 
-export const warn = (origin: Origin, problem: Problem): HostWarning => ({ about: exceptedRouteKey(origin), problem });
+export const hostWarning = (origin: Origin, problem: Problem): HostWarning => ({
+  about: exceptedRouteKey(origin),
+  problem,
+});
 
 /** Whether a user has written the route, so that it is neither a copy nor a path of an OIDC filter. */
-export const isRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
+export const isUsersRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
 
 /** Whether the route is a rule with the match that its author wrote, and not the replacement of an invalid match. */
-export const isStatedMatch = (route: Route): boolean => isRule(route) && !route.match.isWidened;
+export const isStatedMatch = (route: Route): boolean => isUsersRule(route) && !route.match.isWidened;
 
 export const fieldOfMatch = ({ origin, name }: Route): string =>
   `${origin.field}.matches[${name.slice(name.lastIndexOf("/") + 1)}]`;
 
-/** Names what takes the requests of a route. Of another namespace's object, a status tells only the name. */
-export function nameOfTaker(taker: Route, { origin }: Route): string {
-  const name = exceptedRouteKey(taker.origin);
-  if (name === exceptedRouteKey(origin)) return fieldOfMatch(taker);
-  return isRule(taker) && taker.origin.namespace === origin.namespace ? `${name} ${fieldOfMatch(taker)}` : name;
+/** Names what takes the requests of a route. Of another namespace's object, a status gives only the name. */
+export function describeWinner(winner: Route, { origin }: Route): string {
+  const name = exceptedRouteKey(winner.origin);
+  if (name === exceptedRouteKey(origin)) return fieldOfMatch(winner);
+  return isUsersRule(winner) && winner.origin.namespace === origin.namespace ? `${name} ${fieldOfMatch(winner)}` : name;
 }
 
 /** The routes of a host up to the first that matches all requests. */
 export const reachableRoutes = ({ routes }: VirtualHost): readonly Route[] =>
-  routes.slice(0, routes.findIndex(({ match }) => takesAll(match)) + 1 || undefined);
+  routes.slice(0, routes.findIndex(({ match }) => matchesAllRequests(match)) + 1 || undefined);
 
-export const isPlain = ({ routeTable }: { readonly routeTable: string }): boolean =>
+export const isPlainHttp = ({ routeTable }: { readonly routeTable: string }): boolean =>
   parseRouteTableKey(routeTable).httpsListener === undefined;

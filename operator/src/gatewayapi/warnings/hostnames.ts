@@ -15,7 +15,7 @@ import {
   type ServedHosts,
   widerHostnames,
 } from "../attach/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { ListenerGroup, ListenerView, ParentView } from "../views.ts";
 
@@ -53,7 +53,7 @@ export function createHostnameWarnings(groups: Table<ListenerGroup>, served: Ser
       const fault = listener && faultOf(listener);
       const hosts = lost.filter((host) => intersectHostnames(host, listener?.hostname ?? anyHost));
       if (fault === undefined || hosts.length === 0) return [];
-      const which = hostnames.length === 0 ? "" : ` for ${listed(hosts)}`;
+      const which = hostnames.length === 0 ? "" : ` for ${formatList(hosts)}`;
       const message = `the route gets no traffic${which} from listener ${name} of ${parent}, which ${fault}`;
       return { ...warningOf("unserved-listener", message, "spec.parentRefs"), dependsOn: [parent] };
     });

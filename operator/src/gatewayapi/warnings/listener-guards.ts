@@ -4,13 +4,13 @@ import { onlyChanges } from "../../access/index.ts";
 import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
-import { anyHost, covers, isWildcard, type ServedHosts, widerHostnames } from "../attach/index.ts";
+import { anyHost, coversHostname, isWildcard, type ServedHosts, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
-type Guard = {
+type ListenerGuard = {
   /** Guards with the same purpose replace each other: who gives a listener another login has not forgotten it. */
   readonly purpose: string;
   readonly title: string;
@@ -21,7 +21,7 @@ type Guard = {
 const titleOf = (origin: Origin | undefined, name: string): string =>
   origin?.kind === "HTTPFilter" ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${name}`;
 
-function guardOf(filter: RequestFilter): Guard {
+function guardOf(filter: RequestFilter): ListenerGuard {
   const { authenticates, provides, limit } = traitsOf(filter);
   const name = shortNameOf(filter.filter);
   return {
@@ -33,7 +33,7 @@ function guardOf(filter: RequestFilter): Guard {
   };
 }
 
-const guardsOf = ({ clients, filters = [], addressLists = [] }: ListenerView): readonly Guard[] => [
+const guardsOf = ({ clients, filters = [], addressLists = [] }: ListenerView): readonly ListenerGuard[] => [
   ...(clients?.accept === "valid"
     ? [{ purpose: "authentication", title: "its check of client certificates", exceptedHosts: [] }]
     : []),
@@ -48,14 +48,14 @@ const guardedWildcardsOf = (group: ListenerGroup | undefined) =>
     return guards.length === 0 ? [] : { index, name, port, hostname, guards };
   });
 
-type Listener = { readonly parent: string; readonly index: number; readonly name: string };
+type ListenerRef = { readonly parent: string; readonly index: number; readonly name: string };
 
 /** A listener that takes a hostname from a wider one, and lacks some of its guards. */
-type Gap = {
-  readonly narrow: Listener;
-  readonly wide: Listener;
+type ListenerGap = {
+  readonly narrow: ListenerRef;
+  readonly wide: ListenerRef;
   readonly hostname: string;
-  readonly lost: readonly Guard[];
+  readonly lost: readonly ListenerGuard[];
 };
 
 /** Returns the warnings of a Gateway or ListenerSet, by its `parentKey`. */
@@ -82,7 +82,7 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
   const gaps = graph.map("gapsInListenerGuards", {
     from: groups,
     compute: ({ gateway, listeners }, parent) => {
-      const found = listeners.flatMap((listener, index): Gap | [] => {
+      const found = listeners.flatMap((listener, index): ListenerGap | [] => {
         const behind =
           listener.programmable && !listener.blocked && !listener.isCopy ? guardedBehind(gateway, listener) : undefined;
         if (behind === undefined) return [];
@@ -90,7 +90,7 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
         const own = guardsOf(listener).map(({ purpose }) => purpose);
         const lost = behind.guards.filter(
           ({ purpose, exceptedHosts }) =>
-            !own.includes(purpose) && !exceptedHosts.some((each) => covers(each, hostname)),
+            !own.includes(purpose) && !exceptedHosts.some((each) => coversHostname(each, hostname)),
         );
         const wide = { parent: behind.parent, index: behind.index, name: behind.name };
         return lost.length === 0 ? [] : { narrow: { parent, index, name }, wide, hostname, lost };
@@ -98,14 +98,14 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
       return found.length === 0 ? undefined : found;
     },
   });
-  const takersOf = graph.index("takersOfGuardedHosts", gaps, (found, parent) =>
+  const narrowerListenersOf = graph.index("takersOfGuardedHosts", gaps, (found, parent) =>
     found.map(({ wide }) => wide.parent).filter((each) => each !== parent),
   );
 
   return (parent: string): readonly Problem[] => {
-    const toOthers = [...(takersOf.get(parent) ?? [])]
+    const toOthers = [...(narrowerListenersOf.get(parent) ?? [])]
       .toSorted()
-      .flatMap((taker) => gaps.get(taker) ?? [])
+      .flatMap((narrow) => gaps.get(narrow) ?? [])
       .filter(({ wide }) => wide.parent === parent);
     return [
       ...(gaps.get(parent) ?? []).map(ofNarrowListener),
@@ -116,10 +116,10 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
   };
 }
 
-const namespaceOfParent = ({ parent }: Listener): string => namespaceOf(parseParentKey(parent).key);
-const distinct = (names: readonly string[]): string => listed([...new Set(names)]);
+const namespaceOfParent = ({ parent }: ListenerRef): string => namespaceOf(parseParentKey(parent).key);
+const distinct = (names: readonly string[]): string => formatList([...new Set(names)]);
 
-function ofNarrowListener({ narrow, wide, hostname, lost }: Gap): Problem {
+function ofNarrowListener({ narrow, wide, hostname, lost }: ListenerGap): Problem {
   const isOwn = namespaceOfParent(narrow) === namespaceOfParent(wide);
   // A team learns what kind of guard it lacks, but not the names of another team's filters or ListenerSets.
   const from =
@@ -138,10 +138,10 @@ function ofNarrowListener({ narrow, wide, hostname, lost }: Gap): Problem {
   return { ...warningOf("lost-listener-guard", message, `spec.listeners[${narrow.index}]`), hint };
 }
 
-function ofWideListener([index, gaps]: readonly [number, readonly Gap[]]): Problem {
-  const takers = distinct(gaps.map(({ hostname, narrow }) => `${hostname} at ${narrow.parent}`));
+function ofWideListener([index, gaps]: readonly [number, readonly ListenerGap[]]): Problem {
+  const narrower = distinct(gaps.map(({ hostname, narrow }) => `${hostname} at ${narrow.parent}`));
   const guards = distinct(gaps.flatMap(({ lost }) => lost.map(({ title }) => title)));
-  const message = `more specific listeners take hosts from this one, and serve them without ${guards}: ${takers}`;
+  const message = `more specific listeners take hosts from this one, and serve them without ${guards}: ${narrower}`;
   const hint = "an HTTPFilter that targets the Gateway without sectionName guards all its listeners and ListenerSets";
   return { ...warningOf("lost-listener-guard", message, `spec.listeners[${index}]`), hint };
 }

@@ -1,7 +1,9 @@
 // Warns where one listener of a route undoes what another protects.
-import { takesAll } from "../../access/index.ts";
+import { matchesAllRequests } from "../../access/index.ts";
 import {
   exceptedRouteKey,
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
   formatOrigin,
   isSkippedOnRule,
@@ -9,43 +11,41 @@ import {
   type Origin,
   type RequestFilter,
   type Route,
-  sequenceOf,
   type VirtualHost,
   virtualHostKey,
-  waysOf,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { identityHeadersOf, refuseAll, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
-import { publicLabel, type RemarkableFilters, type RuleAccess } from "../routes/index.ts";
+import { publicLabel, type RuleAccess, type RuleAffectingFilters } from "../routes/index.ts";
 import type { AttachedListener, ParentView, RulesView } from "../views.ts";
-import { type HostWarning, isPlain, reachableRoutes, warn } from "./host-warning.ts";
+import { hostWarning, type HostWarning, isPlainHttp, reachableRoutes } from "./host-warning.ts";
 import { isForChallenges } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
 const redirectsToHttps = ({ action }: Route): boolean => action.kind === "redirect" && action.scheme === "https";
 
 const passwordsOf = (host: Pick<VirtualHost, "filters">, route: Route): readonly RequestFilter[] =>
-  waysOf(host, route)
-    .flatMap(sequenceOf)
+  filterPathsOf(host, route)
+    .flatMap(filtersInOrder)
     .filter((each) => shortNameOf(each.filter) === "basicAuth" && !isSkippedOnRule(each));
 
 /** Warns if a browser is asked for a password over plain HTTP, and is then redirected to HTTPS. */
 export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
   for (const route of reachableRoutes(host).filter(redirectsToHttps))
-    for (const { origin } of isPlain(host) ? passwordsOf(host, route) : []) {
+    for (const { origin } of isPlainHttp(host) ? passwordsOf(host, route) : []) {
       const message = `asks for the password over plain HTTP, before ${exceptedRouteKey(route.origin)} redirects to HTTPS; apply it only to the HTTPS listeners, for example with sectionName in spec.targetRefs`;
-      if (origin) yield warn(origin, warningOf("plain-password", message, "spec.basicAuth"));
+      if (origin) yield hostWarning(origin, warningOf("plain-password", message, "spec.basicAuth"));
     }
 }
 
 /** The end of a host's routes: the redirect to HTTPS that matches all other requests, and the rules that it shadows. */
-type Ending = { readonly redirect?: Origin; readonly unreached: readonly string[] };
+type HostEnding = { readonly redirect?: Origin; readonly unreached: readonly string[] };
 
-function endingOf(host: VirtualHost): Ending | undefined {
-  const last = host.routes.find(({ match }) => takesAll(match));
+function endingOf(host: VirtualHost): HostEnding | undefined {
+  const last = host.routes.find(({ match }) => matchesAllRequests(match));
   if (last === undefined || (last === host.routes.at(-1) && !redirectsToHttps(last))) return undefined;
   const reached = new Set(reachableRoutes(host).map(({ origin }) => formatOrigin(origin)));
   const unreached = host.routes.map(({ origin }) => formatOrigin(origin)).filter((rule) => !reached.has(rule));
@@ -60,9 +60,9 @@ const declare = `give the route the label ${publicLabel}: "true"`;
 export function createListenerWarnings(
   graph: Graph,
   { virtualHosts, attachments, guards }: WarningSources,
-  logins: Table<RemarkableFilters>,
+  logins: Table<RuleAffectingFilters>,
 ) {
-  const endings = graph.join<Ending>("endingsOfHosts", {
+  const endings = graph.join<HostEnding>("endingsOfHosts", {
     keysOf: [graph.index("hostsWithEndings", virtualHosts, (host, key) => (endingOf(host) ? [key] : []))],
     compute: (key) => {
       const host = virtualHosts.get(key);
@@ -83,13 +83,13 @@ export function createListenerWarnings(
           attachments.get(routeKey("HTTPRoute", keyOfOrigin(origin)))?.parents.flatMap(({ listeners }) => listeners) ??
           [];
         // A redirect that is served over HTTPS too leads to another site.
-        return own.every(isPlain) && own.some(({ listener }) => listener === at.listener);
+        return own.every(isPlainHttp) && own.some(({ listener }) => listener === at.listener);
       });
 
   function* skippedRedirects(routes: readonly Route[], { parent, listeners }: ParentView): Generator<Problem> {
-    const secure = listeners.find((each) => !isPlain(each));
+    const secure = listeners.find((each) => !isPlainHttp(each));
     if (secure === undefined) return;
-    for (const at of listeners.filter(isPlain))
+    for (const at of listeners.filter(isPlainHttp))
       for (const route of routes) {
         const redirect = isForChallenges(route) ? undefined : redirectBehind(route, at);
         if (redirect === undefined) continue;
@@ -138,7 +138,9 @@ export function createListenerWarnings(
       if (route === undefined || at === undefined || hostsReaching(route, at).length === 0) continue;
       const { field } = route.origin;
       const isGuarded = (each: RuleAccess) => each.kind === "guarded" && each.rule === open.rule && !isBroken(each);
-      const overHttps = isPlain(open) ? everywhere.find((each) => isGuarded(each) && !isPlain(each)) : undefined;
+      const overHttps = isPlainHttp(open)
+        ? everywhere.find((each) => isGuarded(each) && !isPlainHttp(each))
+        : undefined;
       // An author who names each listener explicitly has chosen them on purpose.
       const guarded = overHttps ?? own.find(isGuarded);
       if (guarded) {

@@ -10,10 +10,10 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { keyOf, type Store } from "../../core/store/index.ts";
+import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { shortNameOf } from "../../filters/index.ts";
-import { anyHost, covers } from "../attach/index.ts";
-import { listed } from "../messages.ts";
+import { anyHost, coversHostname } from "../attach/index.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -25,7 +25,7 @@ const isLocal = (host: string): boolean => /(?:^|\.)localhost$/.test(host);
 /** Whether a browser accepts a cookie for `cookieDomain` from `host`. For a wildcard, one matching host is enough. */
 function mayShare(host: string, cookieDomain: string): boolean {
   const domain = cookieDomain.toLowerCase().replace(/^\./, "");
-  return host === anyHost || `.${host}`.endsWith(`.${domain}`) || covers(host, domain);
+  return host === anyHost || `.${host}`.endsWith(`.${domain}`) || coversHostname(host, domain);
 }
 
 const warning = (field: string, message: string, hint: string): Problem => ({
@@ -50,7 +50,7 @@ function wrongIssuers({ spec: { oidc, jwt } }: HTTPFilter): readonly Problem[] {
 }
 
 /** What keeps the login of one HTTPFilter from finishing on one virtual host. */
-type Obstacles = {
+type LoginObstacles = {
   readonly filter: string;
   readonly gateway: string;
   /** The host and port, if browsers reach them without TLS. */
@@ -89,7 +89,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
     return [`${host === anyHost ? "" : `${host} on `}port ${port} of Gateway ${gatewayOf(proxy)}`];
   }
 
-  const obstaclesOn = (host: VirtualHost): readonly Obstacles[] =>
+  const obstaclesOn = (host: VirtualHost): readonly LoginObstacles[] =>
     [...new Set(loginsOn(host).map(keyOfFilter))].flatMap((filter) => {
       const domain = specOf(filter).oidc?.cookieDomain;
       const outside = domain === undefined || mayShare(host.host, domain) ? [] : [host.host];
@@ -97,7 +97,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
       return Object.values(found).flat().length === 0 ? [] : { filter, gateway: gatewayOf(host.proxy), ...found };
     });
 
-  const byHost = graph.join<readonly Obstacles[]>("obstaclesToLogins", {
+  const byHost = graph.join<readonly LoginObstacles[]>("obstaclesToLogins", {
     keysOf: [graph.index("hostsWithLogins", virtualHosts, (host, key) => (loginsOn(host).length > 0 ? [key] : []))],
     compute: (key) => {
       const host = virtualHosts.get(key);
@@ -108,7 +108,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
   const hostsOf = graph.index("hostsObstructingLogin", byHost, (found) => found.map(({ filter }) => filter));
 
   return (filter: HTTPFilter): readonly Problem[] => {
-    const key = keyOf(filter);
+    const key = storeKeyOf(filter);
     const all = [...(hostsOf.get(key) ?? [])]
       .toSorted()
       .flatMap((host) => byHost.get(host)?.filter((each) => each.filter === key) ?? []);
@@ -116,9 +116,9 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
   };
 }
 
-function* obstructed(all: readonly Obstacles[]): Generator<Problem> {
-  const named = (some: readonly Obstacles[], part: "plain" | "tokens" | "outside") =>
-    listed([...new Set(some.flatMap((each) => each[part]))].toSorted());
+function* obstructed(all: readonly LoginObstacles[]): Generator<Problem> {
+  const named = (some: readonly LoginObstacles[], part: "plain" | "tokens" | "outside") =>
+    formatList([...new Set(some.flatMap((each) => each[part]))].toSorted());
   for (const [gateway, own] of Map.groupBy(all, (each) => each.gateway)) {
     const plain = named(own, "plain");
     const message = `browsers keep its cookies only over HTTPS or on localhost, so no login finishes at ${plain}`;

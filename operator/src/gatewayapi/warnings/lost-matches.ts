@@ -2,7 +2,7 @@
 // which of these losses its status reports, and says where they happen.
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
-import { listed } from "../messages.ts";
+import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { AttachmentView, ParentView } from "../views.ts";
 import type { HostWarning } from "./host-warning.ts";
@@ -35,8 +35,8 @@ export function warningsOnHosts(
           ?.parents.flatMap((parent) => parent.listeners)
           .some((each) => each.routeTable === routeTable && each.statedHosts[each.hosts.indexOf(host)] === stated);
       // An equal match of a route with a more specific hostname wins as any other match of that route would.
-      const found = foundAt(virtualHostKey(routeTable, host)).map(({ problem, taker }) =>
-        taker === undefined || stated === host || statesTheSame(taker)
+      const found = foundAt(virtualHostKey(routeTable, host)).map(({ problem, winner }) =>
+        winner === undefined || stated === host || statesTheSame(winner)
           ? problem
           : warningOf("hidden-rule", problem.message, problem.field),
       );
@@ -75,8 +75,8 @@ function located(problem: Problem, lost: readonly RouteHost[], all: readonly Rou
   const [hosts, listeners] = [new Set(reported.map(({ host }) => host)), new Set(reported.map((at) => at.listener))];
   const elsewhere = all.filter((each) => !lost.includes(each));
   const where = [
-    all.some(({ host }) => !hosts.has(host)) ? `for ${listed([...hosts])}` : [],
-    elsewhere.some(({ host }) => hosts.has(host)) ? `at listener ${listed([...listeners])}` : [],
+    all.some(({ host }) => !hosts.has(host)) ? `for ${formatList([...hosts])}` : [],
+    elsewhere.some(({ host }) => hosts.has(host)) ? `at listener ${formatList([...listeners])}` : [],
   ];
   return [{ ...problem, message: `${where.flat().join(" ")}, ${problem.message}` }];
 }

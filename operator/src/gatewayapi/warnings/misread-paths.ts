@@ -6,9 +6,9 @@ export function misreadPath(value: string, isRegex: boolean, field: string): rea
   return found ? [{ ...warningOf("literal-path", found.message, field), ...found }] : [];
 }
 
-type Misreading = Pick<Problem, "message" | "hint">;
+type PathMistake = Pick<Problem, "message" | "hint">;
 
-function patternInPath(value: string): Misreading | undefined {
+function patternInPath(value: string): PathMistake | undefined {
   const [pattern] = /\*|\.\+|(?<=\/):[A-Za-z_]\w*/.exec(value) ?? [];
   if (pattern === undefined) return undefined;
   const [, prefix] = /^([^*:(]*?)\/?\(?(?:\.?\*+|\.\+)\)?$/.exec(value) ?? [];
@@ -22,7 +22,7 @@ function patternInPath(value: string): Misreading | undefined {
   };
 }
 
-function globInRegex(value: string): Misreading | undefined {
+function globInRegex(value: string): PathMistake | undefined {
   if (/^\^?[a-z]{2}[^|]*$/i.test(value))
     return { message: "it matches no path: the regex must match the whole path, which starts with /" };
   if (!/^[\w/-]*\/\*$/.test(value)) return undefined;

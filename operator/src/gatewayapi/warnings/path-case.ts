@@ -1,8 +1,8 @@
 import { asksServer, onlyChanges } from "../../access/index.ts";
-import { formatOrigin, pathChangeOf, sequenceOf, type VirtualHost, waysOf } from "../../core/ir/index.ts";
-import { isOf, lua } from "../../filters/index.ts";
+import { filterPathsOf, filtersInOrder, formatOrigin, pathChangeOf, type VirtualHost } from "../../core/ir/index.ts";
+import { isFilterOf, lua } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
-import { type HostWarning, warn } from "./host-warning.ts";
+import { hostWarning, type HostWarning } from "./host-warning.ts";
 
 /**
  * Case-insensitive rules match `/ADMIN`, which a guard that checks for `/admin` may not expect. For an authorization
@@ -12,12 +12,12 @@ export function* unexpectedCases(host: VirtualHost): Generator<HostWarning> {
   for (const route of host.ignoresCase ? host.routes : []) {
     const { kind, value } = route.match.path;
     if (kind === "regex" || !/[a-z]/i.test(value) || route.action.kind !== "forward") continue;
-    for (const filter of waysOf(host, route).flatMap(sequenceOf)) {
-      const code = isOf(lua, filter) && !onlyChanges(filter) ? filter.config.inlineCode : "";
+    for (const filter of filterPathsOf(host, route).flatMap(filtersInOrder)) {
+      const code = isFilterOf(lua, filter) && !onlyChanges(filter) ? filter.config.inlineCode : "";
       const comparesPath = code.includes(":path") && !/lower|upper/.test(code);
       if (!comparesPath && !(asksServer(filter) && pathChangeOf(route))) continue;
       const message = `paths.case is Insensitive, so ${formatOrigin(route.origin)} also matches ${value.toUpperCase()}, and the ${comparesPath ? "script" : "authorization server"} sees the path as it was sent; make its path comparisons case-insensitive`;
-      yield warn(filter.origin ?? route.origin, warningOf("path-case", message));
+      yield hostWarning(filter.origin ?? route.origin, warningOf("path-case", message));
     }
   }
 }

@@ -5,16 +5,16 @@ import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isStoredKind, objectKey, type Store, type StoredKind } from "../../core/store/index.ts";
-import { isGuard } from "../extensions/index.ts";
-import { isMeantToKeepOut, selects } from "../filters/index.ts";
+import { hasGuardPhase } from "../extensions/index.ts";
+import { isMeantToKeepOut, selectsLabels } from "../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 
-type Metadata = Pick<ObjectMeta, "name" | "namespace" | "labels" | "annotations">;
-type Guard = HTTPFilter | TrafficExtension;
+type PruningMetadata = Pick<ObjectMeta, "name" | "namespace" | "labels" | "annotations">;
+type GuardObject = HTTPFilter | TrafficExtension;
 
 function argo(option: string) {
   const pattern = new RegExp(`\\b${option}=(false|confirm)`);
-  const keeps = ({ annotations }: Metadata) => pattern.test(annotations?.[argoSyncOptions] ?? "");
+  const keeps = ({ annotations }: PruningMetadata) => pattern.test(annotations?.[argoSyncOptions] ?? "");
   return { name: argoSyncOptions, value: `${option}=false`, keeps };
 }
 
@@ -25,44 +25,51 @@ const marks = [
   {
     name: fluxPrune,
     value: "disabled",
-    keeps: ({ annotations, labels }: Metadata) =>
+    keeps: ({ annotations, labels }: PruningMetadata) =>
       [annotations, labels].some((each) => /^disabled$/i.test(each?.[fluxPrune] ?? "")),
   },
   {
     name: "helm.sh/resource-policy",
     value: "keep",
-    keeps: ({ annotations }: Metadata) => annotations?.["helm.sh/resource-policy"] === "keep",
+    keeps: ({ annotations }: PruningMetadata) => annotations?.["helm.sh/resource-policy"] === "keep",
   },
 ];
 
 /** A selector has no `name`. */
-type Target = { readonly kind: string; readonly name?: string; readonly fits: (metadata: Metadata) => boolean };
+type GuardTarget = {
+  readonly kind: string;
+  readonly name?: string;
+  readonly fits: (metadata: PruningMetadata) => boolean;
+};
 
 /** The objects that a guard targets. A rule that refers to a missing filter fails closed, and so needs no warning. */
-export function guardedTargetsOf(guard: Guard): readonly Target[] {
-  const isThere = ({ namespace }: Metadata) => namespace === undefined || namespace === guard.metadata.namespace;
+export function guardedTargetsOf(guard: GuardObject): readonly GuardTarget[] {
+  const isThere = ({ namespace }: PruningMetadata) => namespace === undefined || namespace === guard.metadata.namespace;
   const named = (guard.spec.targetRefs ?? []).map(({ kind = "Service", name }) => ({
     kind,
     name,
-    fits: (each: Metadata) => isThere(each) && each.name === name,
+    fits: (each: PruningMetadata) => isThere(each) && each.name === name,
   }));
   if (guard.kind === "TrafficExtension") {
     const isOfAllGateways = named.length === 0 && guard.spec.selector === undefined;
-    return isGuard(guard.spec) ? [...named, ...(isOfAllGateways ? [{ kind: "Gateway", fits: isThere }] : [])] : [];
+    return hasGuardPhase(guard.spec)
+      ? [...named, ...(isOfAllGateways ? [{ kind: "Gateway", fits: isThere }] : [])]
+      : [];
   }
   const selected = (guard.spec.targetSelectors ?? []).map((selector) => ({
     kind: selector.kind,
-    fits: (each: Metadata) => isThere(each) && selects(selector, each.labels),
+    fits: (each: PruningMetadata) => isThere(each) && selectsLabels(selector, each.labels),
   }));
   return isMeantToKeepOut(guard.spec) ? [...named, ...selected] : [];
 }
 
 /**
- * Warns if a guard lacks a marker that protects one of its targets. `marked` has the objects for which `isKept` holds.
+ * Warns if a guard lacks a marker that protects one of its targets. `marked` has the objects for which
+ * `isProtectedFromPruning` holds.
  */
 export function prunedGuardWarning(
-  guard: Guard,
-  marked: readonly { readonly kind: string; readonly metadata: Metadata }[],
+  guard: GuardObject,
+  marked: readonly { readonly kind: string; readonly metadata: PruningMetadata }[],
 ): { readonly message: string; readonly remedy: string } | undefined {
   const targets = marked.length > 0 ? guardedTargetsOf(guard) : [];
   for (const { kind, metadata } of marked) {
@@ -81,7 +88,8 @@ export function prunedGuardWarning(
   return undefined;
 }
 
-export const isKept = (metadata: Metadata): boolean => marks.some(({ keeps }) => keeps(metadata));
+export const isProtectedFromPruning = (metadata: PruningMetadata): boolean =>
+  marks.some(({ keeps }) => keeps(metadata));
 
 const selectableKinds = [
   "Gateway",
@@ -96,16 +104,16 @@ const selectableKinds = [
 
 /** Returns the warnings of a guard. A guard that names its targets reads no other object. */
 export function createPruningWarnings(graph: Graph, { objects }: Store) {
-  const tableOf = (kind: StoredKind): Table<{ readonly metadata: Metadata }> => objects[kind];
+  const tableOf = (kind: StoredKind): Table<{ readonly metadata: PruningMetadata }> => objects[kind];
   const keptIn = new Map<string, Table<ReadonlySet<string>>>(
     selectableKinds.map((kind) => [
       kind,
       graph.index(`${kind} kept from pruning`, tableOf(kind), ({ metadata }) =>
-        (metadata.annotations ?? metadata.labels) && isKept(metadata) ? [metadata.namespace ?? ""] : [],
+        (metadata.annotations ?? metadata.labels) && isProtectedFromPruning(metadata) ? [metadata.namespace ?? ""] : [],
       ),
     ]),
   );
-  return (guard: Guard): readonly Problem[] => {
+  return (guard: GuardObject): readonly Problem[] => {
     // A guard with all marks is safe, whatever its targets have.
     if (marks.every(({ keeps }) => keeps(guard.metadata))) return [];
     const { namespace = "" } = guard.metadata;
@@ -117,7 +125,7 @@ export function createPruningWarnings(graph: Graph, { objects }: Store) {
           : [kind === "GatewayClass" ? name : objectKey(namespace, name)];
       return keys.flatMap((key) => {
         const metadata = tableOf(kind).get(key)?.metadata;
-        return metadata && isKept(metadata) ? { kind, metadata } : [];
+        return metadata && isProtectedFromPruning(metadata) ? { kind, metadata } : [];
       });
     });
     const found = prunedGuardWarning(guard, marked);

@@ -2,7 +2,7 @@ import { type RedirectAction, type RouteMatch, virtualHostKey } from "../../core
 import { deepEqual } from "../../core/lib/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { ParentView, RankedRoute } from "../views.ts";
-import { isPlain } from "./host-warning.ts";
+import { isPlainHttp } from "./host-warning.ts";
 import type { WarningSources } from "./sources.ts";
 
 const hint = "sectionName in parentRefs attaches the route to one listener";
@@ -19,7 +19,7 @@ export function redirectLoops(
     const { listener, port, hosts, routeTable } = at;
     const targetPort = action.port ?? (action.scheme === undefined ? port : { http: 80, https: 443 }[action.scheme]);
     if (targetPort !== port) return [];
-    const scheme = !isPlain(at) || clientSettings?.get(gateway)?.httpsPorts?.includes(port) ? "https" : "http";
+    const scheme = !isPlainHttp(at) || clientSettings?.get(gateway)?.httpsPorts?.includes(port) ? "https" : "http";
     if ((action.scheme ?? scheme) !== scheme) return [];
     // Another route may take the redirected requests first.
     const isFirstAt = (host: string) =>

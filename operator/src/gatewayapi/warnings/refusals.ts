@@ -1,30 +1,29 @@
 // Finds the guards that refuse requests which their authors want to pass.
 import {
   type FilterException,
-  type Filters,
+  type FilterList,
+  filterPathOf,
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
   formatOrigin,
   keyOfOrigin,
   type RequestFilter,
   type Route,
   type RouteMatch,
-  sequenceOf,
   type VirtualHost,
-  wayOf,
-  waysOf,
 } from "../../core/ir/index.ts";
-import { circumstancesOf, effectsOf, weakestEffect } from "../../access/index.ts";
+import { coversPaths, guardContextOf, guardEffectsOf, weakestEffect } from "../../access/index.ts";
 import { preflight } from "../../core/conditions/index.ts";
 import { authenticates, decidesByClaims, traitsOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
-import { coversPaths } from "../../access/index.ts";
-import { type HostWarning, isPlain, isRule, reachableRoutes, warn } from "./host-warning.ts";
+import { hostWarning, type HostWarning, isPlainHttp, isUsersRule, reachableRoutes } from "./host-warning.ts";
 
-const circumstances = circumstancesOf(undefined, {});
+const guardContext = guardContextOf(undefined, {});
 
 /** Whether a filter refuses all unauthenticated requests of this kind, unless they skip it. */
 const refusesStrangers = (filter: RequestFilter, match: RouteMatch): boolean =>
-  traitsOf(filter).isGuard === true && weakestEffect(filter, { match }, circumstances).effect === "guards";
+  traitsOf(filter).isGuard === true && weakestEffect(filter, { match }, guardContext).effect === "guards";
 
 /** Whether an exception may be meant for all unauthenticated requests of this kind. */
 const isExcepted = ({ except = [] }: RequestFilter, { path, method = "" }: RouteMatch): boolean =>
@@ -42,20 +41,20 @@ export const isForChallenges = ({ match }: Route): boolean =>
 
 /** A solver's route cannot be exempt by its label, since any route's author could then get past the Gateway's guard. */
 export function* refusedChallenges(host: VirtualHost): Generator<HostWarning> {
-  if (host.filters === undefined || !isPlain(host)) return;
+  if (host.filters === undefined || !isPlainHttp(host)) return;
   for (const route of host.routes.filter(isForChallenges)) {
     const match = { ...route.match, method: "GET" };
-    for (const guard of wayOf(host, route).listener) {
+    for (const guard of filterPathOf(host, route).listener) {
       if (guard.origin === undefined || isExcepted(guard, match) || !refusesStrangers(guard, match)) continue;
       const effect = `so no certificate is issued or renewed; add {path: {value: ${challenges}}} to the filter's except`;
-      yield warn(
+      yield hostWarning(
         guard.origin,
         warningOf(
           "refused-challenge",
           `this filter refuses the ACME challenges of ${formatOrigin(route.origin)}, ${effect}`,
         ),
       );
-      yield warn(
+      yield hostWarning(
         route.origin,
         warningOf(
           "refused-challenge",
@@ -72,7 +71,7 @@ const isCors = (filter: RequestFilter): boolean => traitsOf(filter).isCors === t
 export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
   if (!host.filters?.some(authenticates)) return;
   for (const route of host.routes) {
-    if (!isRule(route) || (route.cors === undefined && !filtersOfRoute(route).some(isCors))) continue;
+    if (!isUsersRule(route) || (route.cors === undefined && !filtersOfRoute(route).some(isCors))) continue;
     const match = { ...route.match, method: "OPTIONS" };
     // An authorization server decides for itself whether preflights pass.
     const refuses = (login: RequestFilter) =>
@@ -80,25 +79,25 @@ export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
       (login.servers === undefined || traitsOf(login).provides === "claims") &&
       !isExcepted(login, match) &&
       refusesStrangers(login, match) &&
-      !effectsOf(login, circumstances).cases.some(({ shown }) => shown === preflight);
-    const first = wayOf(host, route).listener.find((each) => isCors(each) || refuses(each));
+      !guardEffectsOf(login, guardContext).cases.some(({ shown }) => shown === preflight);
+    const first = filterPathOf(host, route).listener.find((each) => isCors(each) || refuses(each));
     if (first === undefined || isCors(first)) continue;
     const message = `the rule's CORS policy cannot answer preflights, which have no credentials: the listener's authentication filter, HTTPFilter ${keyOfOrigin(first.origin)}, refuses them first; give the listener a cors filter before that filter`;
-    yield warn(route.origin, warningOf("refused-preflight", message, route.origin.field));
+    yield hostWarning(route.origin, warningOf("refused-preflight", message, route.origin.field));
   }
 }
 
 const givesClaims = (filter: RequestFilter): boolean => traitsOf(filter).provides === "claims";
 const isSkippedLogin = (filter: RequestFilter): boolean => filter.except !== undefined && givesClaims(filter);
 
-export function* futileExceptions(host: VirtualHost): Generator<HostWarning> {
+export function* ineffectiveExceptions(host: VirtualHost): Generator<HostWarning> {
   const isConcerned = host.filters?.some(isSkippedLogin) === true;
   for (const route of reachableRoutes(host))
-    if (isRule(route) && (isConcerned || filtersOfRoute(route).some(isSkippedLogin)))
-      for (const way of waysOf(host, route)) yield* refusalsOnWay(sequenceOf(way), route);
+    if (isUsersRule(route) && (isConcerned || filtersOfRoute(route).some(isSkippedLogin)))
+      for (const path of filterPathsOf(host, route)) yield* refusalsAmong(filtersInOrder(path), route);
 }
 
-function* refusalsOnWay(filters: Filters, { match, origin }: Route): Generator<HostWarning> {
+function* refusalsAmong(filters: FilterList, { match, origin }: Route): Generator<HostWarning> {
   for (const [index, policy] of filters.entries()) {
     const traits = traitsOf(policy);
     if (policy.origin === undefined || !decidesByClaims(traits) || traits.opensWithoutClaims) continue;
@@ -115,7 +114,7 @@ function* refusalsOnWay(filters: Filters, { match, origin }: Route): Generator<H
     };
     if (!login?.except?.some(isRefused)) continue;
     const message = `requests to ${formatOrigin(origin)} that skip HTTPFilter ${keyOfOrigin(login.origin)} have no claims, so this filter refuses them; give both filters the same exceptions`;
-    yield warn(policy.origin, warningOf("futile-exception", message));
+    yield hostWarning(policy.origin, warningOf("futile-exception", message));
   }
 }
 

@@ -3,30 +3,30 @@ import type { GRPCRouteRule, HTTPRouteRule } from "@gatewright/crd-types/gateway
 import { type Cause, causesOf } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { answeringFilters } from "../../filters/index.ts";
+import { respondingFilters } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { RankedRoute, RulesView } from "../views.ts";
 import { uncopiedHeaders } from "./external-auth.ts";
 import { misreadPath } from "./misread-paths.ts";
 
-type Rule = HTTPRouteRule | GRPCRouteRule;
+type RuleSpec = HTTPRouteRule | GRPCRouteRule;
 
 /** Returns the warnings of an HTTPRoute or GRPCRoute that hold at all its parents. */
 export function createRuleWarnings(graph: Graph, { objects }: Store) {
   const extensions = graph.index("allExtensions", objects.TrafficExtension, () => ["any"]);
 
-  /** Whether an HTTPFilter may answer all requests itself, so that its rule needs no backend. */
-  function mayAnswer(key: string): boolean {
+  /** Whether an HTTPFilter may respond to all requests itself, so that its rule needs no backend. */
+  function mayRespond(key: string): boolean {
     const spec = objects.HTTPFilter.get(key)?.spec;
     if (spec === undefined) return true;
     // A policy without conditions matches every request.
     if (spec.rbac?.action === "DENY" && spec.rbac.policies.some((each) => !each.principals && !each.permissions))
       return true;
-    if (answeringFilters.some(({ name }) => name in spec)) return true;
+    if (respondingFilters.some(({ name }) => name in spec)) return true;
     return (spec.lua ?? spec.externalProcessor ?? spec.oidc ?? spec.filter) !== undefined;
   }
 
-  function unanswered(ranked: RankedRoute, stated: readonly Rule[], key: string): readonly Problem[] {
+  function withoutResponse(ranked: RankedRoute, stated: readonly RuleSpec[], key: string): readonly Problem[] {
     const [{ action }, index] = [ranked.route, ranked.rank.rule];
     const rule = stated[index];
     const [cause] = action.kind === "respond" ? causesOf(action) : [];
@@ -34,19 +34,19 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
     const filters = (rule.filters ?? []).flatMap(({ extensionRef }) =>
       extensionRef ? objectKey(namespaceOf(key), extensionRef.name) : [],
     );
-    // The code of a TrafficExtension may answer any request.
-    if (filters.some(mayAnswer) || extensions.get("any") !== undefined) return [];
+    // The code of a TrafficExtension may respond to any request.
+    if (filters.some(mayRespond) || extensions.get("any") !== undefined) return [];
     return [{ ...noBackend(ranked, stated, cause), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) }];
   }
 
   return (kind: "HTTPRoute" | "GRPCRoute", key: string, view: RulesView): readonly Problem[] => {
-    const stated: readonly Rule[] = objects[kind].get(key)?.spec.rules ?? [];
+    const stated: readonly RuleSpec[] = objects[kind].get(key)?.spec.rules ?? [];
     if (stated.length === 0) return [noRule];
     return [
       ...view.rules
         .flatMap((rule) => rule.routes)
         .flatMap((ranked) => [
-          ...unanswered(ranked, stated, key),
+          ...withoutResponse(ranked, stated, key),
           ...(kind === "HTTPRoute" ? misreadMatch(ranked) : []),
         ]),
       ...stated.flatMap(({ filters }, index) =>
@@ -58,7 +58,7 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
 
 const noRule = warningOf("no-backend", "the route has no rule, so it sends no request to a backend", "spec.rules");
 
-function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly Rule[], cause: Cause): Problem {
+function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly RuleSpec[], cause: Cause): Problem {
   const { backendRefs = [], filters = [] } = rules[rank.rule] ?? {};
   // The API server gives an HTTPRoute without rules one for all paths.
   const mayBeDefault = rules.length === 1 && filters.length === 0 && match.path.value === "/";

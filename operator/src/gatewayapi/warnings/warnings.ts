@@ -2,20 +2,20 @@
 // and nothing that Envoy gets depends on it.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
+import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { keyOf, type Store } from "../../core/store/index.ts";
+import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { createServedHosts } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
-import type { Problem } from "../problem.ts";
+import { type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import type { RemarkableFilters } from "../routes/index.ts";
-import type { ParentView, RulesView } from "../views.ts";
+import type { RuleAffectingFilters } from "../routes/index.ts";
+import type { ClassView, ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
-import { createHindranceWarnings } from "./client-settings.ts";
+import { createClientSettingWarnings } from "./client-settings.ts";
 import { createConnectionWarnings } from "./connections.ts";
-import { openDefault } from "./default-gateways.ts";
-import { guardedRewrites, unseenRewrites } from "./detours.ts";
+import { guardedRewrites, uncheckedRewrites } from "./rewrites.ts";
 import { duplicateMatches } from "./duplicates.ts";
 import { earlyHashes } from "./early-hashes.ts";
 import { exceptionMistakes } from "./exception-mistakes.ts";
@@ -33,11 +33,11 @@ import { warningsOnHosts } from "./lost-matches.ts";
 import { unexpectedCases } from "./path-case.ts";
 import { createPruningWarnings } from "./pruned-guards.ts";
 import { redirectLoops } from "./redirect-loops.ts";
-import { futileExceptions, refusedChallenges, refusedPreflights } from "./refusals.ts";
+import { ineffectiveExceptions, refusedChallenges, refusedPreflights } from "./refusals.ts";
 import { createRuleWarnings } from "./rule-mistakes.ts";
 import type { WarningSources } from "./sources.ts";
 
-export type Warnings = {
+export type WarningFinder = {
   /** The warnings of a route at one of its `parents`. */
   readonly ofRoute: (
     key: string,
@@ -55,13 +55,13 @@ const finders = [
   hiddenRules,
   duplicateMatches,
   guardedRewrites,
-  unseenRewrites,
+  uncheckedRewrites,
   forgedIdentities,
   unexpectedCases,
   plainPasswords,
   refusedChallenges,
   refusedPreflights,
-  futileExceptions,
+  ineffectiveExceptions,
   earlyHashes,
 ];
 
@@ -71,8 +71,8 @@ export function createWarnings(
   graph: Graph,
   store: Store,
   sources: WarningSources,
-  logins: Table<RemarkableFilters>,
-): Warnings {
+  logins: Table<RuleAffectingFilters>,
+): WarningFinder {
   const { virtualHosts } = sources;
   // Statuses read this table and not the hosts, so that an edit which changes no warning recomputes no other status.
   const byHost = graph.join("warningsOfHosts", {
@@ -87,7 +87,7 @@ export function createWarnings(
   const ofListeners = createListenerWarnings(graph, sources, logins);
   const ofExceptions = createExceptionWarnings(graph, store, sources);
   const ofFingerprints = createFingerprintWarnings(graph, sources);
-  const ofSettings = createHindranceWarnings(graph, sources);
+  const ofSettings = createClientSettingWarnings(graph, sources);
   const ofCertificates = createCertificateWarnings(graph, sources);
 
   const ofPruning = createPruningWarnings(graph, store);
@@ -98,7 +98,7 @@ export function createWarnings(
   const ofRules = createRuleWarnings(graph, store);
   const ofConnections = createConnectionWarnings(graph, sources);
 
-  const ofRoute: Warnings["ofRoute"] = (route, view, parent, parents) => {
+  const ofRoute: WarningFinder["ofRoute"] = (route, view, parent, parents) => {
     const { kind, key } = parseRouteKey(route);
     const about = `${kind} ${key}`;
     const spec = store.objects[kind].get(key)?.spec ?? {};
@@ -119,7 +119,7 @@ export function createWarnings(
     ];
   };
 
-  const ofParent: Warnings["ofParent"] = (parent) => {
+  const ofParent: WarningFinder["ofParent"] = (parent) => {
     const { kind, key } = parseParentKey(parent);
     const object = store.objects[kind].get(key);
     return [
@@ -127,7 +127,7 @@ export function createWarnings(
       ...(object?.spec.listeners ?? []).flatMap(({ filters }, index) =>
         uncopiedHeaders(`spec.listeners[${index}].filters.requests`, filters?.requests),
       ),
-      ...(object?.kind === "Gateway" ? openDefault(object, sources.classes) : []),
+      ...(object?.kind === "Gateway" ? unrestrictedDefaultGateway(object, sources.classes) : []),
     ];
   };
 
@@ -136,7 +136,7 @@ export function createWarnings(
     ofParent,
     ofExtension: (extension) => [...(extension.spec.except ? ofExceptions(extension) : []), ...ofPruning(extension)],
     ofFilter: (filter) => {
-      const about = `HTTPFilter ${keyOf(filter)}`;
+      const about = `HTTPFilter ${storeKeyOf(filter)}`;
       const onHosts = [...(hostsOf.get(about) ?? [])].toSorted().flatMap((host) => foundAt(host, about));
       return [
         ...firstOfEach(onHosts.map(({ problem }) => problem)),
@@ -144,9 +144,9 @@ export function createWarnings(
         ...exceptionMistakes(filter, store),
         ...ofLogins(filter),
         ...ofPruning(filter),
-        ...ofCertificates(keyOf(filter)),
-        ...ofFingerprints(keyOf(filter)),
-        ...ofSettings(keyOf(filter)),
+        ...ofCertificates(storeKeyOf(filter)),
+        ...ofFingerprints(storeKeyOf(filter)),
+        ...ofSettings(storeKeyOf(filter)),
       ];
     },
   };
@@ -157,3 +157,15 @@ const firstOfEach = (all: readonly Problem[]): readonly Problem[] =>
   all.length < 2
     ? all
     : [...Map.groupBy(all, ({ reason, field }) => `${reason} ${field}`).values()].flatMap((same) => same.slice(0, 1));
+
+/**
+ * Warns of a default Gateway (`defaultScope: All`) if its class does not restrict which namespaces may create such
+ * Gateways.
+ */
+function unrestrictedDefaultGateway({ spec }: Gateway, classes: Table<ClassView>): readonly Problem[] {
+  const view = spec.defaultScope === "All" ? classes.get(spec.gatewayClassName) : undefined;
+  if (view === undefined || view.mesh?.spec?.defaultGateways !== undefined) return [];
+  const message = `GatewayClass ${spec.gatewayClassName} lets any namespace create a default Gateway. That Gateway would serve the same routes, and get the keys of their filters, without this Gateway's guards`;
+  const hint = "list the namespaces in spec.defaultGateways.namespaces of the class's MeshConfig";
+  return [{ ...warningOf("open-default", message, "spec.defaultScope"), hint }];
+}

@@ -1,6 +1,6 @@
 import { GroupName, type Listener } from "@gatewright/crd-types/gateway/v1";
 import { type Change, objectKey, type StoredKind } from "../../core/store/index.ts";
-import { standInUid } from "../../gatewayapi/index.ts";
+import { placeholderUid } from "../../gatewayapi/index.ts";
 
 /**
  * Stand-ins for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways
@@ -129,7 +129,7 @@ const assumedGateway = { namespace: "gatewright-assumed", name: "gateway" } as c
 function createAssumedParent(kindAndKey: string, listeners: readonly Listener[], className: string): Change {
   const [kind = "", key = ""] = kindAndKey.split(" ");
   const [namespace = "", name = ""] = key.split("/");
-  const metadata = { namespace, name, generation: 1, uid: standInUid };
+  const metadata = { namespace, name, generation: 1, uid: placeholderUid };
   if (kind === "ListenerSet") {
     const spec = { parentRef: { ...assumedGateway }, listeners: [...listeners] };
     return { kind, key, object: { apiVersion, kind, metadata, spec } };

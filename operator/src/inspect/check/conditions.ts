@@ -10,16 +10,16 @@ import {
   parseParentKey,
   parseRouteKey,
   type Problem,
-  problemsIn,
-  problemsOf,
-  remarkableFiltersOf,
-  remarksAt,
+  problemsOfConditions,
+  problemsOfRules,
   routeKey as keyOfRoute,
+  ruleAffectingFiltersOf,
   statusKey,
   unsupportedPatches,
   validateExtension,
   validateFilter,
   warningOf,
+  warningsAtParent,
 } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { namespaceOf } from "../overview/index.ts";
@@ -61,13 +61,15 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
       reportParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
       const view = translated.rulesAt?.(routeKey, parent);
       if (view === undefined) continue;
-      for (const problem of problemsOf(view)) reporter.reportProblem(kind, key, problem);
+      for (const problem of problemsOfRules(view)) reporter.reportProblem(kind, key, problem);
       // A MeshConfig that the files lack may lift a denial that is only the default.
       const denials = view.denials.filter(({ isByDefault }) => options.isComplete || !isByDefault);
       for (const { message, field } of [...denials, ...view.causesInFilters])
         reporter.reportProblem(kind, key, warningOf("closed-rule", message, field));
       const group = translated.listenerGroups.get(parent.parent);
-      const ofListeners = group ? remarksAt(view, parent, remarkableFiltersOf(group), translated.clientSettings) : [];
+      const ofListeners = group
+        ? warningsAtParent(view, parent, ruleAffectingFiltersOf(group), translated.clientSettings)
+        : [];
       // `reportRuleFilterOrder` reports the order of filters.
       for (const warning of [...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"), ...ofListeners])
         reporter.report({ kind, key, rule: "no-effect", severity: "warning", ...warning });
@@ -95,7 +97,7 @@ function reportParent(
   );
   const field = index === -1 ? "spec.parentRefs" : `spec.parentRefs[${index}]`;
   const { reason, message } = accepted;
-  const subject = problemsIn([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
+  const subject = problemsOfConditions([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
   const problem = { reason, field, message, ...(subject && { subject }) };
   const allowed = namespacesAllowedBy(options.store, parent);
   // The route's Namespace is a stand-in. With its real labels, another listener might admit the route, and that
@@ -175,7 +177,7 @@ function reportPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOpti
   const kind = "BackendTLSPolicy";
   for (const key of tlsPolicies.keys()) {
     const { conditions = [], unreached = [] } = tlsPolicies.get(key) ?? {};
-    const others = problemsIn(conditions).filter(({ reason }) => reason !== PolicyReasonTargetNotFound);
+    const others = problemsOfConditions(conditions).filter(({ reason }) => reason !== PolicyReasonTargetNotFound);
     for (const problem of [...unreached, ...others]) reporter.reportProblem(kind, key, problem);
   }
 }

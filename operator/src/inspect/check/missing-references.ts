@@ -1,5 +1,5 @@
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
-import type { Subject } from "../../gatewayapi/index.ts";
+import type { CauseSubject } from "../../gatewayapi/index.ts";
 import type { Change, Store } from "../../core/store/index.ts";
 import {
   allReferences,
@@ -18,7 +18,7 @@ import { reportTranslation } from "./report-translation.ts";
 import type { ExtendableTranslation } from "./translate.ts";
 
 /** A reference whose target or ReferenceGrant is not in the files. */
-type MissingReference = { readonly from: ObjectFieldRef; readonly subject: Subject };
+type MissingReference = { readonly from: ObjectFieldRef; readonly subject: CauseSubject };
 
 /**
  * Reports the problems of a translation. Whatever is missing is reported, and then replaced by a stand-in, so that it hides no other
@@ -44,7 +44,7 @@ export function reportWithStandIns(
     const missing: MissingReference[] = [];
     if (!hasMadeUpGrant) bypassWarnings = [];
     const others: (() => void)[] = [];
-    const sort = (from: ObjectFieldRef, subject: Subject | undefined, report: () => void): void => {
+    const sort = (from: ObjectFieldRef, subject: CauseSubject | undefined, report: () => void): void => {
       // A stand-in can have the name of an invalid object in the files, which has none of the stand-in's problems.
       if (madeUp.has(refKey(from))) return;
       if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(report);

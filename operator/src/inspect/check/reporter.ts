@@ -1,4 +1,4 @@
-import { type Problem, ruleOfWarning, type Subject } from "../../gatewayapi/index.ts";
+import { type CauseSubject, type Problem, ruleOfWarning } from "../../gatewayapi/index.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
 import type { ObjectIdentity } from "./finding.ts";
 import { type RuleId, ruleOfReason } from "../../core/ir/index.ts";
@@ -15,7 +15,7 @@ export type TranslationFinding = {
   readonly severity?: "error" | "warning";
   readonly hint?: string;
   /** The other object that the finding is about. */
-  readonly subject?: Subject;
+  readonly subject?: CauseSubject;
 };
 
 export type FindingReporter = {
@@ -96,7 +96,7 @@ export function createFindingReporter({
     }
   }
 
-  function reportMissing(finding: Omit<TranslationFinding, "rule">, { kind, key }: Subject): void {
+  function reportMissing(finding: Omit<TranslationFinding, "rule">, { kind, key }: CauseSubject): void {
     // The object is in the files, but translation lacks it because it is invalid. It has its own finding for that.
     if (written.has(`${kind} ${key}`)) return;
     if (existing?.has(`${kind} ${key}`)) return;
@@ -104,7 +104,7 @@ export function createFindingReporter({
     report({ ...finding, rule: "not-among-files", severity, ...(!isComplete && { hint: missingHint }) });
   }
 
-  function reportMissingGrant(finding: Omit<TranslationFinding, "rule">, { kind, key }: Subject): void {
+  function reportMissingGrant(finding: Omit<TranslationFinding, "rule">, { kind, key }: CauseSubject): void {
     const namespace = key.slice(0, key.indexOf("/"));
     const mayBeGranted = !isComplete && !namespaces.has(namespace);
     // The owner of that object also owns its ReferenceGrants.

@@ -2,11 +2,11 @@ import type { DefaultsName } from "@gatewright/crd-types/internal";
 import {
   assumedAddresses,
   createTranslation,
+  type InspectedTranslation,
   type Placement,
   type ProxyState,
-  type Rejection,
-  type Settings,
-  type Inspected,
+  type RejectedConfig,
+  type TranslationSettings,
   type Unavailability,
 } from "../../gatewayapi/index.ts";
 import { createGraph } from "../../core/lib/index.ts";
@@ -14,7 +14,11 @@ import { type Change, createStore, type Store, type StoredKind } from "../../cor
 import { assumedModule, type ModuleState } from "../../modules/index.ts";
 import { checkExtension, createXdsTables, type XdsTables } from "../../xds/index.ts";
 
-export type Translated = Inspected & { readonly store: Store; readonly settings?: Settings; readonly xds: XdsTables };
+export type Translated = InspectedTranslation & {
+  readonly store: Store;
+  readonly settings?: TranslationSettings;
+  readonly xds: XdsTables;
+};
 
 /** A translation to which more objects can be added. */
 export type ExtendableTranslation = Translated & { readonly add: (changes: readonly Change[]) => void };
@@ -42,13 +46,13 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   const clock = graph.source<number>("clock");
   const unavailable = graph.source<Unavailability>("unavailable");
   const modules = graph.source<ReadonlyMap<string, ModuleState>>("modules");
-  const settings: Settings = { controllerName, rootNamespace, defaults, isOnlyController: true };
+  const settings: TranslationSettings = { controllerName, rootNamespace, defaults, isOnlyController: true };
   const translation = createTranslation(graph, {
     store,
     placements,
     proxyStates,
-    refusedListeners: graph.source<Rejection>("refusedListeners"),
-    quarantine: graph.source<Rejection>("quarantine"),
+    refusedListeners: graph.source<RejectedConfig>("refusedListeners"),
+    quarantine: graph.source<RejectedConfig>("quarantine"),
     checkExtension,
     settings,
     clock,

@@ -1,4 +1,4 @@
-import { listed } from "../../gatewayapi/index.ts";
+import { formatList } from "../../gatewayapi/index.ts";
 import type { OperatorInstallation } from "./cluster-facts.ts";
 import type { Right } from "./reader.ts";
 
@@ -29,7 +29,7 @@ export function describeRights(rights: readonly Right[]): string {
   const each = [...byResource].map(
     ([resource, own]) => `${[...new Set(own.map(({ verb }) => verb))].join(", ")} ${resource}`,
   );
-  return listed(each, "; ", 8);
+  return formatList(each, "; ", 8);
 }
 
 export const serviceAccountOf = ({ deployment }: OperatorInstallation): string =>

@@ -1,5 +1,5 @@
 import { type AddressList, type AddressRange, admitsNobody, withMappedRanges } from "../../core/ir/index.ts";
-import { isInRanges, type Maybe, not, some } from "../../core/replay/index.ts";
+import { isInRanges, type Maybe, maybeNot, maybeSome } from "../../core/replay/index.ts";
 import { refusingSuffix } from "../../xds/index.ts";
 import { displayName, type ExplainContext, originToRef, stepSourceOf } from "./context.ts";
 import { addBranch, type ExplanationDraft } from "./draft.ts";
@@ -17,7 +17,7 @@ function admits(list: AddressList, client: string | undefined): Maybe {
       })),
       client,
     );
-  return some([isIn(list.except), list.action === "allow" ? isIn(list.ranges) : not(isIn(list.ranges))]);
+  return maybeSome([isIn(list.except), list.action === "allow" ? isIn(list.ranges) : maybeNot(isIn(list.ranges))]);
 }
 
 /**

@@ -27,8 +27,8 @@ import { failedConditions, routeKeyOf } from "./problems.ts";
 import { findReferences } from "../overview/index.ts";
 import { CannotSay, readEndpoints, type SentResources } from "./replay/index.ts";
 import { type Cluster, formatHashSources, negotiatesHttp2, type RequestFilter } from "../../core/ir/index.ts";
-import { matchesPredicate, type Request } from "../../core/replay/index.ts";
-import { failoverBufferBytes, headersOf } from "../../filters/index.ts";
+import { matchesPredicate, type ReplayRequest } from "../../core/replay/index.ts";
+import { failoverBufferBytes, headerUseOf } from "../../filters/index.ts";
 
 export const shareLabel = (weight: number, total: number): string =>
   weight === total ? "backend" : `${weight} of ${total}`;
@@ -137,7 +137,12 @@ function describeTls({ tls, name }: Cluster): string | undefined {
  * The headers that get a credential in a request for this cluster, and those that are only removed because an exception
  * skips their credential. With standbys, these are the headers of the backend that takes the request.
  */
-export function credentialHeadersAt(context: ExplainContext, sent: SentResources, name: string, request: Request) {
+export function credentialHeadersAt(
+  context: ExplainContext,
+  sent: SentResources,
+  name: string,
+  request: ReplayRequest,
+) {
   const cluster = context.ir.clusters.get(name);
   const active =
     cluster?.endpoints.kind === "failover"
@@ -146,11 +151,11 @@ export function credentialHeadersAt(context: ExplainContext, sent: SentResources
   const headers = (isSkipped: boolean) =>
     (active?.credentials ?? [])
       .filter((credential) => skips(request, credential) === isSkipped)
-      .flatMap((credential) => headersOf(credential)?.writes ?? []);
+      .flatMap((credential) => headerUseOf(credential)?.writes ?? []);
   return { added: headers(false), skipped: headers(true) };
 }
 
-const skips = (request: Request, credential: RequestFilter): boolean =>
+const skips = (request: ReplayRequest, credential: RequestFilter): boolean =>
   matchesPredicate(create(Matcher_MatcherList_PredicateSchema, skipsCredential(credential)), request) === true;
 
 const failoverLimit = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
@@ -163,7 +168,7 @@ export function explainBackendPolicies(
   context: ExplainContext,
   draft: ExplanationDraft,
   name: string,
-  upstreamRequests: readonly Request[] = [],
+  upstreamRequests: readonly ReplayRequest[] = [],
 ): void {
   const { endpoints, protocol, priorities, credentials, traffic } = context.ir.clusters.get(name) ?? {};
   const members =
@@ -187,7 +192,7 @@ function explainCredential(
   title: string,
 ): void {
   if (credential.origin === undefined) return;
-  const [header] = headersOf(credential)?.writes ?? [];
+  const [header] = headerUseOf(credential)?.writes ?? [];
   const ref = originToRef(credential.origin);
   const what = isVisible(context, ref) ? `in the header ${header}, from ${displayName(context, ref)}` : "of its own";
   draft.steps.push({ label: "policy", text: `${title} gets a credential ${what}` });

@@ -1,26 +1,26 @@
 // What Envoy's parsers reject before the connection manager sees a request.
 import type { LocalResponse } from "./explanation.ts";
 import type { RequestQuestion } from "./question.ts";
-import { CannotSay, type Request } from "./replay/index.ts";
+import { CannotSay, type ReplayRequest } from "./replay/index.ts";
 
 /** A request that Envoy cannot parse. If there is no `response`, Envoy resets the stream. */
 export type CodecError = { readonly cause: string; readonly response?: LocalResponse };
 
 const badRequest = { status: 400, details: "http1.codec_error" };
 
-export function findCodecError(request: Request, { httpVersion }: RequestQuestion): CodecError | undefined {
+export function findCodecError(request: ReplayRequest, { httpVersion }: RequestQuestion): CodecError | undefined {
   const [first, second] = [http1CodecError(request), http2CodecError(request)];
   if (httpVersion === "2") return second;
   if (httpVersion === "1.1" || request.scheme === "http" || first === undefined) return first;
   throw new CannotSay(`this request without its version of HTTP: ${first.cause}`);
 }
 
-function http2CodecError({ headers }: Request): CodecError | undefined {
+function http2CodecError({ headers }: ReplayRequest): CodecError | undefined {
   const [length = "0", ...others] = headers.get("content-length") ?? [];
   return others.length > 0 || !/^\d{1,19}$/.test(length) ? { cause: "Content-Length must be one number" } : undefined;
 }
 
-function http1CodecError(request: Request): CodecError | undefined {
+function http1CodecError(request: ReplayRequest): CodecError | undefined {
   const { path, headers } = request;
   if (/\P{ASCII}/u.test(path))
     return { cause: "the query has characters that are not percent-encoded", response: badRequest };

@@ -1,4 +1,4 @@
-import type { Inspected } from "../../gatewayapi/index.ts";
+import type { InspectedTranslation } from "../../gatewayapi/index.ts";
 import { type Origin, useKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
@@ -6,7 +6,7 @@ import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import type { StepSource } from "./explanation.ts";
 import type { SentResources } from "./replay/index.ts";
 
-export type TranslationTables = Inspected & { readonly store: Store; readonly xds: XdsTables };
+export type TranslationTables = InspectedTranslation & { readonly store: Store; readonly xds: XdsTables };
 
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */

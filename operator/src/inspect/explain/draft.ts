@@ -8,7 +8,7 @@ import type {
   RequestExplanation,
   StepSource,
 } from "./explanation.ts";
-import type { Event, Request } from "./replay/index.ts";
+import type { ReplayEvent, ReplayRequest } from "./replay/index.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
@@ -33,7 +33,7 @@ export type RequestPosition = {
   /** The domain of the virtual host. */
   domain?: string | undefined;
   /** The request as routes see it. */
-  request?: Request;
+  request?: ReplayRequest;
   winner?: Route | undefined;
   /** Whether a user's route takes the request. */
   isRouted?: boolean;
@@ -60,7 +60,11 @@ export function addBranch(draft: ExplanationDraft, branch: AlternativeOutcome): 
   draft.steps.push({ label: "or", ...step });
 }
 
-export function addEvent(draft: ExplanationDraft, { label, text, on, status }: Event, source: StepSource = {}): void {
+export function addEvent(
+  draft: ExplanationDraft,
+  { label, text, on, status }: ReplayEvent,
+  source: StepSource = {},
+): void {
   if (on === undefined) draft.steps.push({ label, text, ...source });
   else addBranch(draft, { on, text, ...(status !== undefined && { status }), ...source });
 }

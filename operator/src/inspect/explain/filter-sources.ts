@@ -4,11 +4,11 @@ import { type Cause, parseExtensionName, type RequestFilter } from "../../core/i
 import {
   contextOf,
   finalScriptNames,
-  hostWideAnswer,
+  hostWideResponse,
   inChainForm,
-  markOf,
   pickerHeaderFilter,
   respond,
+  skipMarkOfFilter,
 } from "../../filters/index.ts";
 import { buildRequestFilter, withFewClients } from "../../xds/index.ts";
 import { describeServer } from "./backends.ts";
@@ -23,7 +23,7 @@ import {
 import { addEvent, type ExplanationDraft } from "./draft.ts";
 import { failedConditions, problemStep } from "./problems.ts";
 import { findReferences, getStoredObject } from "../overview/index.ts";
-import { type Event, filterTypeName, type SentResources } from "./replay/index.ts";
+import { filterTypeName, type ReplayEvent, type SentResources } from "./replay/index.ts";
 
 const excepted = "is skipped: the request matches one of its exceptions";
 
@@ -34,9 +34,9 @@ export const isSkipped = ({ label, text }: { readonly label: string; readonly te
 export type FilterSources = {
   readonly isSecret: (config: Any) => boolean;
   /** Why one of these events refuses all requests in place of invalid filters. */
-  readonly causesIn: (events: readonly Event[]) => readonly Cause[];
+  readonly causesIn: (events: readonly ReplayEvent[]) => readonly Cause[];
   /** Adds the event with the object that causes it. */
-  readonly explainEvent: (draft: ExplanationDraft, event: Event) => void;
+  readonly explainEvent: (draft: ExplanationDraft, event: ReplayEvent) => void;
 };
 
 /** Whether Gatewright has added a filter only in support of others. */
@@ -86,10 +86,10 @@ export function traceFilters(
         .flatMap((filter) => (isVisible(context, objectOf(filter)) && filter.causes) || []),
     explainEvent: (draft, event) => {
       if (event.filter === undefined) return addEvent(draft, event);
-      const skipped = filters.find((each) => each.except && markOf(each) === event.name);
+      const skipped = filters.find((each) => each.except && skipMarkOfFilter(each) === event.name);
       if (skipped !== undefined) {
         // The filter's main gate reports the same.
-        if (skipped.config === hostWideAnswer) return;
+        if (skipped.config === hostWideResponse) return;
         const ref = objectOf(skipped);
         const text = `${displayName(context, ref)} ${excepted}`;
         return addEvent(draft, { ...event, text }, stepSourceOf(context, ref));

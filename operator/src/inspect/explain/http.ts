@@ -46,7 +46,7 @@ import {
   type HostSelection,
   isGrpc,
   isUnsettled,
-  type Request,
+  type ReplayRequest,
   type RouteSelection,
   selectRoute,
   type SentResources,
@@ -64,7 +64,7 @@ export type HttpContext = {
   /** The namespace of the client, if it is a pod. */
   readonly namespace: string | undefined;
   /** The request as the client sends it. */
-  readonly original: Request;
+  readonly original: ReplayRequest;
 };
 
 export function explainHttp(http: HttpContext, arrival: HostSelection): void {
@@ -337,7 +337,7 @@ function explainForwarding(
   { context, draft, original }: HttpContext,
   route: SentRoute,
   rule: Route,
-  upstream: readonly Request[],
+  upstream: readonly ReplayRequest[],
 ): void {
   if (route.action.case !== "route") return;
   const action = route.action.value;

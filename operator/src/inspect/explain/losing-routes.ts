@@ -3,14 +3,14 @@ import { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route
 import {
   comparePrecedence,
   compareSpecificity,
-  covers,
+  coversHostname,
   decidingCriterion,
   isNothing,
   type ParentView,
-  type Standing,
+  type PrecedenceKey,
   withinShare,
 } from "../../gatewayapi/index.ts";
-import { isStandIn, type Route } from "../../core/ir/index.ts";
+import { isSubstituteResponse, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { buildMatch } from "../../xds/index.ts";
 import {
@@ -27,7 +27,7 @@ import type { RequestPosition } from "./draft.ts";
 import type { Criterion, LosingRoute } from "./explanation.ts";
 import { problemsOfRule, routeKeyOf, routeKinds } from "./problems.ts";
 import { getStoredObject } from "../overview/index.ts";
-import { findMismatch, isGrpc, type Request } from "./replay/index.ts";
+import { findMismatch, isGrpc, type ReplayRequest } from "./replay/index.ts";
 
 type LossReason = {
   readonly by: Criterion;
@@ -56,7 +56,7 @@ function differenceOf(wanted: string, sent: string): number {
 }
 
 /** How far a request's path is from a route's match. A prefix is compared with as many segments as it has. */
-function pathLoss({ match: { path } }: Route, request: Request): Pick<LossReason, "distance" | "difference"> {
+function pathLoss({ match: { path } }: Route, request: ReplayRequest): Pick<LossReason, "distance" | "difference"> {
   const segments = request.path.replace(/\?.*/, "").split("/");
   const compared = path.kind === "exact" ? segments : segments.slice(0, path.value.split("/").length);
   const difference = differenceOf(path.value, compared.join("/"));
@@ -73,7 +73,7 @@ const wouldForward = ({ rules }: ExplainContext, { request }: RequestPosition, r
     routes.some(({ route }) => route.action.kind !== "redirect" && routeMismatch(route, request) === undefined),
   );
 
-export const routeMismatch = ({ match }: Route, request: Request) =>
+export const routeMismatch = ({ match }: Route, request: ReplayRequest) =>
   findMismatch(create(RouteMatchSchema, buildMatch(match)), request);
 
 export const routeHostnames = ({ store }: ExplainContext, ref: ObjectFieldRef): readonly string[] =>
@@ -118,7 +118,7 @@ export function findLosingRoutes(
   return { lost, moreLost: losers.length - lost.length };
 }
 
-type CompetingRoute = Standing & { readonly ref: ObjectFieldRef };
+type CompetingRoute = PrecedenceKey & { readonly ref: ObjectFieldRef };
 
 const anyMatch = {
   path: "prefix",
@@ -145,7 +145,7 @@ function rankAttachedRoute(
     .filter(
       (attached) => attached.routeTable === routeTable && (listener?.name ?? attached.listener) === attached.listener,
     )
-    .flatMap(({ hosts, statedHosts }) => statedHosts.filter((_, index) => covers(hosts[index] ?? "", host)))
+    .flatMap(({ hosts, statedHosts }) => statedHosts.filter((_, index) => coversHostname(hosts[index] ?? "", host)))
     .toSorted(compareSpecificity);
   return statedHost === undefined
     ? undefined
@@ -197,7 +197,7 @@ export const connectionWinner = (context: ExplainContext, position: RequestPosit
 function losingRules(
   context: ExplainContext,
   position: RequestPosition,
-  request: Request,
+  request: ReplayRequest,
   ranking: CompetingRoute,
   winner: CompetingRoute | undefined,
 ): readonly Loser[] {
@@ -235,7 +235,7 @@ function losingRules(
           distance: distances.condition,
         };
       if (winner && comparePrecedence(winner, own) <= 0) return { ...about, ...precededBy(context, winner, own) };
-      return { ...about, ...(isStandIn(route.action) ? invalid() : diverted) };
+      return { ...about, ...(isSubstituteResponse(route.action) ? invalid() : diverted) };
     });
   });
 }
@@ -287,7 +287,11 @@ export function whyNoParent({ store }: ExplainContext, ref: ObjectFieldRef): str
 function whyNotOnListener(context: ExplainContext, position: RequestPosition, ref: ObjectFieldRef): LossReason {
   const { entry, host } = position;
   const hostnames = routeHostnames(context, ref);
-  if (hostnames.length > 0 && entry?.owner.kind !== "Service" && !hostnames.some((hostname) => covers(hostname, host)))
+  if (
+    hostnames.length > 0 &&
+    entry?.owner.kind !== "Service" &&
+    !hostnames.some((hostname) => coversHostname(hostname, host))
+  )
     return {
       by: ref.kind === "TLSRoute" ? "sni" : "host",
       text: `is only for ${hostnames.join(", ")}`,
@@ -337,7 +341,7 @@ function whyNotOnPort(
   );
   if (attached.length === 0)
     return { by: "port", text: "is attached to the same port of the other transport protocol" };
-  const covering = attached.find(({ hostname = "*" }) => covers(hostname, host));
+  const covering = attached.find(({ hostname = "*" }) => coversHostname(hostname, host));
   if (covering === undefined)
     return { by: "host", text: `its listener is not for ${host || "connections without SNI"}` };
   if (!covering.programmable || (listener?.closesHost && attached.includes(listener)))

@@ -1,5 +1,5 @@
 import { counted } from "../../core/lib/index.ts";
-import { hostsOwnedByOthers, listenersOfGateway, problemsIn } from "../../gatewayapi/index.ts";
+import { hostsOwnedByOthers, listenersOfGateway, problemsOfConditions } from "../../gatewayapi/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import {
   displayName,
@@ -98,7 +98,9 @@ function explainRoute(context: ExplainContext, ref: ObjectFieldRef): ObjectSumma
           text: where,
           ...stepSourceOf(context, view && refOfListener(context, { ...view, parent })),
         };
-      const [cause] = isShown ? [...problemsIn(view.conditions), ...failedConditions(context, parseRef(parent))] : [];
+      const [cause] = isShown
+        ? [...problemsOfConditions(view.conditions), ...failedConditions(context, parseRef(parent))]
+        : [];
       return problem(`${where} is not served${cause ? `: ${cause.message}` : ""}`, "spec.parentRefs");
     });
   });
@@ -149,7 +151,9 @@ function explainListeners(context: ExplainContext, ref: ObjectFieldRef): ObjectS
     const text = `${name}${isSameRef(at, ref) ? "" : ` of ${listener.parent}`}: ${protocol} ${port} for ${hostname}${programmable ? "" : ", not served"}`;
     steps.push(
       { label: "listener", text, ...stepSourceOf(context, at) },
-      ...problemsIn(conditions).map((problem) => problemStep(context, at, { ...problem, field: at.field ?? "" })),
+      ...problemsOfConditions(conditions).map((problem) =>
+        problemStep(context, at, { ...problem, field: at.field ?? "" }),
+      ),
     );
   }
   const rows = listServedRoutes(context, ref);

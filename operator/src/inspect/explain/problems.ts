@@ -1,4 +1,10 @@
-import { type Problem, problemsOf, routeKey, type RouteKindName, type RulesAtParent } from "../../gatewayapi/index.ts";
+import {
+  type Problem,
+  problemsOfRules,
+  routeKey,
+  type RouteKindName,
+  type RulesAtParent,
+} from "../../gatewayapi/index.ts";
 import { distinctCauses } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import {
@@ -50,7 +56,7 @@ export function problemsOfRule(
     return violations.map(({ message }) => ({ reason: "Invalid", field: origin.field ?? "", message }));
   });
   const all = [
-    ...(views.length > 0 ? views : [stated]).flatMap(problemsOf),
+    ...(views.length > 0 ? views : [stated]).flatMap(problemsOfRules),
     ...(rule.field === undefined ? views.flatMap(({ otherCauses, denials }) => [...otherCauses, ...denials]) : []),
     ...unsendable,
   ];

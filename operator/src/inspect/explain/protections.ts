@@ -1,20 +1,20 @@
 // Says why we reroute a request, remove its header or ignore its exception: docs/reference/protections.md
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { extraTestsOf, reasonOfRemoval, refusals, takesPath } from "../../access/index.ts";
+import { exceptionHeaderTests, headerRemovalReason, matchesPath, refusals } from "../../access/index.ts";
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
 import { headerOf, matchesRegex } from "../../core/replay/index.ts";
-import { anyParameters, credentialName, disguisesOf, isUnambiguousPath } from "../../filters/index.ts";
+import { ambiguousPathsPattern, anyParameters, credentialName, isUnambiguousPath } from "../../filters/index.ts";
 import { displayName, type ExplainContext, isVisible, originToRef, stepSourceOf } from "./context.ts";
 import type { ExplanationDraft } from "./draft.ts";
 import { isSkipped } from "./filter-sources.ts";
 import { routeLabel, routeMismatch } from "./losing-routes.ts";
-import type { Request } from "./replay/index.ts";
+import type { ReplayRequest } from "./replay/index.ts";
 
 export const refusalAt = (route: SentRoute | undefined) =>
   Object.entries(refusals).find(([name]) => name === route?.name)?.[1];
 
 /** Says why a rule gets a request that its match does not accept as written. */
-export function explainPathInterpretation({ steps }: ExplanationDraft, rule: Route, request: Request): void {
+export function explainPathInterpretation({ steps }: ExplanationDraft, rule: Route, request: ReplayRequest): void {
   const by = routeMismatch(rule, request)?.by;
   const spelling = matchesRegex(anyParameters, request.path)
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
@@ -30,10 +30,10 @@ export function explainRemovedHeaders(
   { steps }: ExplanationDraft,
   route: SentRoute,
   rule: Route,
-  { headers }: Request,
+  { headers }: ReplayRequest,
 ): void {
   for (const name of route.requestHeadersToRemove.filter((each) => headers.has(each))) {
-    const reason = rule.requestHeaders?.remove.includes(name) ? undefined : reasonOfRemoval(name);
+    const reason = rule.requestHeaders?.remove.includes(name) ? undefined : headerRemovalReason(name);
     if (reason) steps.push({ label: "header", text: `${name} is removed, because ${reason}` });
   }
 }
@@ -43,7 +43,7 @@ export function explainIgnoredExceptions(
   context: ExplainContext,
   draft: ExplanationDraft,
   filters: readonly RequestFilter[],
-  request: Request,
+  request: ReplayRequest,
 ) {
   for (const own of filters) {
     const { filter, origin, except } = own;
@@ -58,14 +58,14 @@ export function explainIgnoredExceptions(
   }
 }
 
-const withheld = (except: readonly FilterException[], { path }: Request): readonly string[] =>
-  except.some((each) => each.path) && !isUnambiguousPath(path) && matchesRegex(disguisesOf(except), path)
+const withheld = (except: readonly FilterException[], { path }: ReplayRequest): readonly string[] =>
+  except.some((each) => each.path) && !isUnambiguousPath(path) && matchesRegex(ambiguousPathsPattern(except), path)
     ? ["adds no credential, because the backend may read the path as an excepted one"]
     : [];
 
-function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, request: Request): readonly string[] {
+function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, request: ReplayRequest): readonly string[] {
   const { path, methods, clients, hostnames, routes } = entry;
-  const takes = (match: PathMatch) => takesPath(match, request.path.replace(/\?.*/, ""));
+  const takes = (match: PathMatch) => matchesPath(match, request.path.replace(/\?.*/, ""));
   if ((clients ?? hostnames) || (path && !takes(path)) || methods?.includes(request.method) === false) return [];
   const because = (cause: string) => [`ignores its exception, because ${cause}`];
   const rewritten = [...(entry.unless ?? []), ...(entry.detours ?? []).map(({ shown }) => shown)];
@@ -73,7 +73,7 @@ function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, requ
     return because("the rule could route the request to a guarded path or backend");
   const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
     matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;
-  return Object.values(routes ? {} : extraTestsOf(entry, filter)).flatMap(({ cause, tests }) =>
+  return Object.values(routes ? {} : exceptionHeaderTests(entry, filter)).flatMap(({ cause, tests }) =>
     tests.some(fails) ? because(cause) : [],
   );
 }

@@ -21,7 +21,7 @@ import {
   CannotSay,
   followRoute,
   readListener,
-  type Request,
+  type ReplayRequest,
   selectRoute,
   selectVirtualHost,
   terminalFilterOf,
@@ -87,10 +87,10 @@ export function mayConnect(caller: Caller, cluster: string): boolean {
   return port === undefined || explainCaller(caller, port);
 }
 
-export type Received = { readonly request: Request; readonly response?: LocalResponse };
+export type Received = { readonly request: ReplayRequest; readonly response?: LocalResponse };
 
 /** Runs what the receiver does with a request: it checks the caller, and then runs the filters of the Service. */
-export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: Request): Received {
+export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: ReplayRequest): Received {
   const { context, draft } = caller;
   const hasRequests = port.carries === "requests";
   if (!explainCaller(caller, port)) {

@@ -1,4 +1,10 @@
-import { compareSpecificity, covers, meshSettingsOf, ownerOfHost, problemsIn } from "../../gatewayapi/index.ts";
+import {
+  compareSpecificity,
+  coversHostname,
+  meshSettingsOf,
+  ownerOfHost,
+  problemsOfConditions,
+} from "../../gatewayapi/index.ts";
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
 import { explainAddressLists } from "./address-lists.ts";
 import { describeCluster, shareLabel } from "./backends.ts";
@@ -32,9 +38,9 @@ import {
   type AcceptedConnection,
   addHeader,
   CannotSay,
-  type Headers,
+  type HeaderLines,
   readListener,
-  type Request,
+  type ReplayRequest,
   selectVirtualHost,
   type WeightedClusterName,
   withoutPort,
@@ -132,20 +138,20 @@ function replayAt(
   return result;
 }
 
-const hostOf = ({ authority }: Request): string => withoutPort(authority).toLowerCase().replace(/\.$/, "");
+const hostOf = ({ authority }: ReplayRequest): string => withoutPort(authority).toLowerCase().replace(/\.$/, "");
 
 /** Returns a test for the virtual hosts that the request can reach. Others need not be built to explain it. */
 export function hostsNeededBy(question: RequestQuestion): (domain: string) => boolean {
   const target = parseQuestionUrl(question);
   const host = "kind" in target ? "" : hostOf(requestOf(question, target));
-  return (domain) => covers(domain, host);
+  return (domain) => coversHostname(domain, host);
 }
 
 function requestOf(
   { method, headers: lines, from }: RequestQuestion,
   { scheme, port, authority, path }: ParsedUrl,
-): Request {
-  const headers: Headers = new Map();
+): ReplayRequest {
+  const headers: HeaderLines = new Map();
   for (const [name, value] of lines.map(splitHeader)) addHeader(headers, name, value);
   const host = headers.get("host")?.join(",") ?? authority;
   headers.delete("host");
@@ -308,8 +314,8 @@ function explainEntryPoint(
 function explainBrokenListeners({ context, draft, position }: RequestContext, { listeners }: EntryPoint): void {
   for (const listener of listeners) {
     const { programmable, blocked, hostname = "*", name, conditions } = listener;
-    if (programmable ? !blocked || listener !== position.listener : !covers(hostname, position.host)) continue;
-    const problems = problemsIn(conditions).filter(({ isWarning }) => !isWarning);
+    if (programmable ? !blocked || listener !== position.listener : !coversHostname(hostname, position.host)) continue;
+    const problems = problemsOfConditions(conditions).filter(({ isWarning }) => !isWarning);
     requireRead(context, problems);
     for (const [message, reason] of new Map(problems.map((problem) => [problem.message, problem.reason])))
       draft.steps.push(

@@ -3,14 +3,14 @@ import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import {
   asService,
   backendsOfSlice,
+  type CauseSubject,
   definitionOf,
   describeBackend,
   formatBackendName,
   hasPortOf,
   hasTargets,
-  sliceOwners,
   parseBackendName,
-  type Subject,
+  sliceOwners,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
 import { createGraph, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -40,7 +40,7 @@ export type DanglingReferences = {
 type DanglingProblem = {
   readonly field?: string;
   readonly message: string;
-  readonly subject?: Subject;
+  readonly subject?: CauseSubject;
   /** Set if something that the author relies on has no effect. */
   readonly isError?: true;
 };

@@ -1,6 +1,6 @@
 import { fieldOf, type Fields, isFields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
-import { defaultRateLimitService, selects, sliceOwners } from "../../gatewayapi/index.ts";
+import { defaultRateLimitService, selectsLabels, sliceOwners } from "../../gatewayapi/index.ts";
 
 /** An object, or a field of it. */
 export type ObjectFieldRef = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
@@ -68,7 +68,7 @@ export function selectorReferences({ objects }: Store, key: string): readonly Ob
     // The selector of an invalid filter may have any kind.
     return [...(isStoredKind(kind) ? objects[kind].keys() : [])]
       .filter((each) => namespaceOf(each) === namespaceOf(key))
-      .filter((each) => selects(selector, objects[kind].get(each)?.metadata.labels))
+      .filter((each) => selectsLabels(selector, objects[kind].get(each)?.metadata.labels))
       .map((each) => ({ from, to: { kind, key: each }, fields: {} }));
   });
 }

@@ -1,7 +1,7 @@
 import { isWarningRule } from "../../core/ir/index.ts";
 import { isAnyAddress } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { describeProblem, type DesiredStatus, type ProxyState, type Subject } from "../../gatewayapi/index.ts";
+import { type CauseSubject, describeProblem, type DesiredStatus, type ProxyState } from "../../gatewayapi/index.ts";
 
 /** The state of one object, as commands such as `gatewright standalone` show it in their table and log. */
 export type Row = GatewayRow | RouteRow | OtherRow;
@@ -61,7 +61,7 @@ export type DisplayedProblem = {
   readonly reason?: string;
   readonly message: string;
   /** The referenced object, if the problem concerns one. */
-  readonly subject?: Subject;
+  readonly subject?: CauseSubject;
   /** Set if the object still works. */
   readonly isWarning?: boolean;
 };

@@ -4,7 +4,7 @@ import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds } from "../../core/store/index.ts";
-import { definitionOf, standInUid } from "../../gatewayapi/index.ts";
+import { definitionOf, placeholderUid } from "../../gatewayapi/index.ts";
 import { findReferences, type ObjectFieldRef, type ObjectReference } from "./references.ts";
 
 /** The certificate of stand-ins: a self-signed CA, valid from 1970 to 9999. Its private key is the number 1. */
@@ -148,7 +148,7 @@ export function createValidObject({ kind, key }: ObjectFieldRef, content: Fields
     name: key.slice(key.indexOf("/") + 1),
     ...(namespace && { namespace }),
     ...(labels && { labels }),
-    ...(kind === "HTTPFilter" && { uid: standInUid }),
+    ...(kind === "HTTPFilter" && { uid: placeholderUid }),
   };
   const { objects } = readObjects({ apiVersion: kinds[kind].apiVersion, kind, metadata, ...content });
   return objects.filter(isChange);

@@ -1,14 +1,20 @@
 // The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
 import { pathChangeOf, type PathMatch, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { type Case, pathsLeadingTo } from "../../access/index.ts";
-import { disguisesOf, inAnyCase, overridingHeadersOf, pathInAnyCase, unambiguousPath } from "../../filters/index.ts";
+import { type EffectCase, pathsLeadingTo } from "../../access/index.ts";
+import {
+  ambiguousPathsPattern,
+  inAnyCase,
+  overridingHeadersOf,
+  pathInAnyCase,
+  unambiguousPath,
+} from "../../filters/index.ts";
 import { echoedMethods, isByPath } from "../../xds/index.ts";
-import { all, always, any, type Condition, never, not, test } from "./condition.ts";
+import { all, always, any, never, not, type RequestCondition, test } from "./condition.ts";
 import type { ComparedFilter } from "./filters.ts";
 import { conditionOfPath } from "./matchers.ts";
 
 /** The requests of a route that its backend gets with one of these paths. */
-function arrivingAt(path: PathMatch, route: Route): Condition {
+function arrivingAt(path: PathMatch, route: Route): RequestCondition {
   const change = pathChangeOf(route);
   if (change === undefined) return conditionOfPath(pathInAnyCase(path));
   const leading = pathsLeadingTo(path, route.match.path, change);
@@ -25,7 +31,7 @@ export function withCredentialSkips(
   const when = any([
     test("method", "regex", echoedMethods),
     ...(except.some(({ path }) => path)
-      ? [all([not(test("path", "regex", unambiguousPath)), test("path", "regex", disguisesOf(except))])]
+      ? [all([not(test("path", "regex", unambiguousPath)), test("path", "regex", ambiguousPathsPattern(except))])]
       : []),
     ...except
       .filter(isByPath)
@@ -37,6 +43,6 @@ export function withCredentialSkips(
       ),
     ...overridingHeadersOf(except).map((name) => test(`header ${name}`, "regex", ".+")),
   ]);
-  const skip: Case = { when, shown: always, effect: "skipped", isUnusual: when !== always };
+  const skip: EffectCase = { when, shown: always, effect: "skipped", isUnusual: when !== always };
   return { ...described, cases: described.cases.toSpliced(-1, 0, skip) };
 }

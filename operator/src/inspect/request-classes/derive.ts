@@ -3,10 +3,19 @@
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { holds } from "../../core/conditions/index.ts";
+import { holdsForSample } from "../../core/conditions/index.ts";
 import { originToRef, routeKeyOf } from "../explain/index.ts";
 import { endpointSelection, upstreamCertificateOf } from "./backends.ts";
-import { all, always, any, type Condition, findRequest, not, type Sample, type Space } from "./condition.ts";
+import {
+  all,
+  always,
+  any,
+  findRequest,
+  not,
+  type RequestCondition,
+  type RequestSpace,
+  type SampleRequest,
+} from "./condition.ts";
 import type { Configuration } from "./configuration.ts";
 import { classesWithRegroupedCounters, rateLimitsOf, withRegroupedCounter } from "./rate-limit-counters.ts";
 import type { RequestOutcome } from "./outcome.ts";
@@ -20,13 +29,13 @@ import { requestSpaces } from "./space.ts";
 export type RequestClass = HostComparison & {
   readonly kind: "class";
   /** The exact set of requests. */
-  readonly when: Condition;
+  readonly when: RequestCondition;
   /** The set in the user's own terms. It may have more requests than `when`. */
-  readonly shown: Condition;
+  readonly shown: RequestCondition;
   /** The part of `when` that contains the sample request. */
-  readonly core: Condition;
-  readonly sample: Sample;
-  readonly space: Space;
+  readonly core: RequestCondition;
+  readonly sample: SampleRequest;
+  readonly space: RequestSpace;
   /** Set if hardly any client sends such requests. */
   readonly isUnusual: boolean;
   readonly routes: Pair<ConditionalRoute>;
@@ -41,8 +50,8 @@ export type RequestClass = HostComparison & {
 export type UndecidedClass = HostComparison & {
   readonly kind: "undecided";
   readonly reason: string;
-  readonly when: Condition;
-  readonly shown: Condition;
+  readonly when: RequestCondition;
+  readonly shown: RequestCondition;
   readonly outcomes: readonly RequestOutcome[];
 };
 
@@ -144,9 +153,9 @@ const isRefusal = ({ isAdded }: ConditionalRoute, { outcome }: OutcomeCase): boo
   isAdded && outcome.rule === undefined;
 
 /** A policy denies its paths case-insensitively, although only one spelling is shown. We prefer a request with that one. */
-function usualRequestOf(when: Condition, shown: Condition, space: Space) {
+function usualRequestOf(when: RequestCondition, shown: RequestCondition, space: RequestSpace) {
   const first = findRequest(when, space);
-  const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holds(shown, first);
+  const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holdsForSample(shown, first);
   const asShown = isOtherCase ? findRequest(all([when, shown]), space) : first;
   return { usual: asShown ?? first, isShown: asShown !== undefined };
 }

@@ -1,9 +1,17 @@
 // Puts a class of requests into words.
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { all, type Condition, findRequest, not, operandsOf, type Space, type Test } from "./condition.ts";
+import {
+  all,
+  findRequest,
+  not,
+  operandsOf,
+  type PartTest,
+  type RequestCondition,
+  type RequestSpace,
+} from "./condition.ts";
 import type { RequestClass, UndecidedClass } from "./derive.ts";
-import { everyPath } from "./matchers.ts";
+import { anyPathTest } from "./matchers.ts";
 import type { HostComparison } from "./listener-hosts.ts";
 
 export type RequestsDescription = {
@@ -33,7 +41,7 @@ export function urlOriginOf(
 
 export const isHttpLocation = ({ listenerHost }: HostComparison): boolean => listenerHost.scheme.startsWith("http");
 
-function mayHold(condition: Condition, space: Space | undefined): boolean {
+function mayHold(condition: RequestCondition, space: RequestSpace | undefined): boolean {
   try {
     return space === undefined || findRequest(condition, space) !== undefined;
   } catch (error) {
@@ -49,15 +57,15 @@ function mayHold(condition: Condition, space: Space | undefined): boolean {
 export const hasOnlyOddPaths = ({ shown, space, outcomes }: RequestClass): boolean =>
   outcomes[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
 
-const isPath = (part: Condition): part is Test => part.kind === "test" && part.on === "path";
+const isPath = (part: RequestCondition): part is PartTest => part.kind === "test" && part.on === "path";
 
-const narrowness = ({ by, value }: Test): number =>
+const narrowness = ({ by, value }: PartTest): number =>
   by === "exact" ? Number.MAX_SAFE_INTEGER : by === "regex" ? literalPrefix(value).length + 0.5 : value.length;
 
-const conditionKey = (condition: Condition): string => JSON.stringify(condition);
+const conditionKey = (condition: RequestCondition): string => JSON.stringify(condition);
 
 /** How the paths of an unusual class differ from the one that is shown. */
-function spellingOf(of: RequestClass | UndecidedClass, { value }: Test): readonly string[] {
+function spellingOf(of: RequestClass | UndecidedClass, { value }: PartTest): readonly string[] {
   const [sent = ""] = (of.kind === "class" && of.isUnusual && of.sample.get("path")) || [];
   if (sent.includes(";") && !value.includes(";")) return ['path with ";"'];
   return !sent.startsWith(value) && sent.toLowerCase().startsWith(value.toLowerCase()) ? ["path in another case"] : [];
@@ -67,8 +75,8 @@ export function describeRequests(of: RequestClass | UndecidedClass): RequestsDes
   const { listenerHost } = of;
   const space = of.kind === "class" ? of.space : undefined;
   const parts = [...new Map(operandsOf("all", of.shown).map((part) => [conditionKey(part), part])).values()];
-  const wanted = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(everyPath));
-  const [path = everyPath] = wanted.filter(isPath).toSorted((left, right) => narrowness(right) - narrowness(left));
+  const wanted = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(anyPathTest));
+  const [path = anyPathTest] = wanted.filter(isPath).toSorted((left, right) => narrowness(right) - narrowness(left));
   const [sampleHost] = (of.kind === "class" && of.sample.get("host")) || [];
   const isOneHost = wanted.some((part) => part.kind === "test" && part.on === "host" && part.by === "exact");
   const origin = urlOriginOf(of, (isOneHost && sampleHost) || listenerHost.host);
@@ -96,14 +104,15 @@ export function describeRequests(of: RequestClass | UndecidedClass): RequestsDes
 
 /** Leaves out the exceptions that concern none of the requests, or that a wider one covers. */
 function listExceptions(
-  wanted: Condition,
-  unwanted: readonly Condition[],
+  wanted: RequestCondition,
+  unwanted: readonly RequestCondition[],
   known: ReadonlySet<string>,
-  space: Space | undefined,
+  space: RequestSpace | undefined,
 ): readonly string[] {
-  const listed: Condition[] = [];
+  const listed: RequestCondition[] = [];
   // Envoy tries the narrow routes first, so the wide ones are at the end.
-  const isNew = (part: Condition) => !known.has(conditionKey(part)) && conditionKey(part) !== conditionKey(everyPath);
+  const isNew = (part: RequestCondition) =>
+    !known.has(conditionKey(part)) && conditionKey(part) !== conditionKey(anyPathTest);
   // A class of unusual paths has the same match as the rule that takes the usual paths. That rule is not listed as an
   // exception.
   const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
@@ -119,8 +128,8 @@ function listExceptions(
   }
 }
 
-function describeCondition(condition: Condition): string {
-  const nested = (part: Condition) =>
+function describeCondition(condition: RequestCondition): string {
+  const nested = (part: RequestCondition) =>
     part.kind === "all" || part.kind === "any" ? `(${describeCondition(part)})` : describeCondition(part);
   switch (condition.kind) {
     case "test":
@@ -134,7 +143,7 @@ function describeCondition(condition: Condition): string {
   }
 }
 
-function describeTest({ on, by, value }: Test): string {
+function describeTest({ on, by, value }: PartTest): string {
   if (by === "range") return `from ${value}`;
   if (by === "present") return on;
   if (on === "path") return { exact: `exactly ${value}`, segments: value, prefix: `${value}…`, regex: `~${value}` }[by];

@@ -1,7 +1,7 @@
 // Chooses the request that stands for a class, with the engine of `explain`, and writes it as a curl command.
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { FilterChain } from "../../core/ir/index.ts";
-import { addHeader, CannotSay, type Request } from "../../core/replay/index.ts";
+import { addHeader, CannotSay, type ReplayRequest } from "../../core/replay/index.ts";
 import { tryFindRequest } from "../../core/conditions/index.ts";
 import {
   findMismatch,
@@ -13,7 +13,15 @@ import {
   selectVirtualHost,
   terminalFilterOf,
 } from "../explain/index.ts";
-import { all, always, type Condition, type Sample, type Space, test, testsIn } from "./condition.ts";
+import {
+  all,
+  always,
+  type RequestCondition,
+  type RequestSpace,
+  type SampleRequest,
+  test,
+  testsIn,
+} from "./condition.ts";
 import type { RequestClass } from "./derive.ts";
 import { isHttpLocation, urlOriginOf } from "./describe.ts";
 import { mostRevealingRequests } from "./policies.ts";
@@ -27,14 +35,14 @@ export type Example = {
   readonly from?: string;
 };
 
-const valueOf = (sample: Sample, subject: string): string => sample.get(subject)?.[0] ?? "";
+const valueOf = (sample: SampleRequest, subject: string): string => sample.get(subject)?.[0] ?? "";
 
-const pairsOf = (sample: Sample, part: string): readonly (readonly [name: string, value: string])[] =>
+const pairsOf = (sample: SampleRequest, part: string): readonly (readonly [name: string, value: string])[] =>
   [...sample].flatMap(([subject, values]) =>
     subject.startsWith(`${part} `) ? values.map((value) => [subject.slice(part.length + 1), value] as const) : [],
   );
 
-function pathOf(sample: Sample): string {
+function pathOf(sample: SampleRequest): string {
   // Envoy would resolve a dot segment with parameters, unless its dots are encoded.
   const path = valueOf(sample, "path").replaceAll(/(?<=\/)\.\.?(?=;)/g, (dots) => "%2e".repeat(dots.length));
   const query = pairsOf(sample, "query").map((pair) => pair.join("="));
@@ -75,7 +83,7 @@ export function formatExample(of: RequestClass, sample = of.sample): Example {
 }
 
 export type ChosenExample = {
-  readonly sample: Sample;
+  readonly sample: SampleRequest;
   /**
    * Whether the replay gave the two versions a different backend, path, header or response for this request. Undefined
    * if it cannot tell.
@@ -95,7 +103,7 @@ export function chooseExample(of: RequestClass): ChosenExample {
     (aspect) => of.outcomes[0].aspects[aspect].id !== of.outcomes[1].aspects[aspect].id,
   );
   const ofCors = hasOtherFilters ? origins.slice(0, 1).map((origin) => test("header origin", "exact", origin)) : [];
-  const narrow = (condition: Condition, wishes: readonly Condition[]) =>
+  const narrow = (condition: RequestCondition, wishes: readonly RequestCondition[]) =>
     wishes.map((wish) => all([condition, wish])).find((each) => tryFind(each, of.space)) ?? condition;
   const best = narrow(narrow(of.core, mostRevealingRequests(of.outcomes)), ofCors);
   let first: ChosenExample | undefined;
@@ -110,7 +118,7 @@ export function chooseExample(of: RequestClass): ChosenExample {
   return first ?? { sample: of.sample, differs: undefined };
 }
 
-function tryFind(condition: Condition, space: Space): Sample | undefined {
+function tryFind(condition: RequestCondition, space: RequestSpace): SampleRequest | undefined {
   const found = tryFindRequest(condition, space);
   return typeof found === "string" ? undefined : found;
 }
@@ -128,8 +136,8 @@ function managerOf({ configuration, listener }: SelectedChain, chain: FilterChai
   return managers.set(chain, { ...handler.manager, httpFilters: [], routeSpecifier }).get(chain);
 }
 
-function requestOf(listenerHost: ListenerHost, sample: Sample): Request {
-  const headers: Request["headers"] = new Map();
+function requestOf(listenerHost: ListenerHost, sample: SampleRequest): ReplayRequest {
+  const headers: ReplayRequest["headers"] = new Map();
   for (const [name, value] of pairsOf(sample, "header")) addHeader(headers, name, value);
   const client = valueOf(sample, "client");
   return {
@@ -147,7 +155,7 @@ function requestOf(listenerHost: ListenerHost, sample: Sample): Request {
 }
 
 /** What becomes of a request if no filter stops it, as a text to compare. Undefined if the replay cannot say. */
-function replay(selection: SelectedChain, listenerHost: ListenerHost, sample: Sample): string | undefined {
+function replay(selection: SelectedChain, listenerHost: ListenerHost, sample: SampleRequest): string | undefined {
   const { configuration, listener, chain } = selection;
   if (listener === undefined || chain?.http === undefined) return "no HTTP";
   try {

@@ -6,18 +6,23 @@ import {
   type Matcher_MatcherList_Predicate as Predicate,
   Matcher_MatcherList_PredicateSchema as PredicateSchema,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { type ExceptedDetour, type FilterException, type RequestFilter, seenFrom } from "../../core/ir/index.ts";
+import {
+  type ExceptionBypass,
+  type FilterException,
+  type RequestFilter,
+  withRuleExceptions,
+} from "../../core/ir/index.ts";
 import { CannotSay, unpack } from "../../core/replay/index.ts";
 import { matchesExceptions } from "../../xds/index.ts";
-import { all, always, any, type Condition, type Described, not, test } from "./condition.ts";
+import { all, always, any, type DescribedCondition, not, type RequestCondition, test } from "./condition.ts";
 import { conditionOfPath, conditionOfRule } from "./matchers.ts";
 import { hostTest } from "./space.ts";
 
 const noRule = { kind: "", namespace: "", name: "" };
 
-/** One for each entry of the filter's `except`. A listener's filter with entries for some routes must come from `wayOf`. */
-export const exceptionConditions = (filter: RequestFilter): readonly Described[] =>
-  (seenFrom(noRule, filter).except ?? []).map((entry) => ({
+/** One for each entry of the filter's `except`. A listener's filter with entries for some routes must come from `filterPathOf`. */
+export const exceptionConditions = (filter: RequestFilter): readonly DescribedCondition[] =>
+  (withRuleExceptions(noRule, filter).except ?? []).map((entry) => ({
     when:
       Object.keys(entry).length === 0
         ? always
@@ -25,7 +30,14 @@ export const exceptionConditions = (filter: RequestFilter): readonly Described[]
     shown: asWritten(entry),
   }));
 
-const asWritten = ({ hostnames, path, methods, clients, unless = [], detours = [] }: FilterException): Condition =>
+const asWritten = ({
+  hostnames,
+  path,
+  methods,
+  clients,
+  unless = [],
+  detours = [],
+}: FilterException): RequestCondition =>
   all([
     hostnames ? any(hostnames.map(hostTest)) : always,
     path ? conditionOfPath(path) : always,
@@ -37,11 +49,11 @@ const asWritten = ({ hostnames, path, methods, clients, unless = [], detours = [
     ...detours.map(({ shown, shownOpen = [] }) => not(all([requestsOf(shown), ...shownOpen.map(requestsOf).map(not)]))),
   ]);
 
-const requestsOf = (shown: ExceptedDetour["shown"]) => conditionOfRule({ ...shown, headers: [], queryParams: [] });
+const requestsOf = (shown: ExceptionBypass["shown"]) => conditionOfRule({ ...shown, headers: [], queryParams: [] });
 
 const subjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));
 
-function predicateToCondition({ matchType: type }: Predicate): Condition {
+function predicateToCondition({ matchType: type }: Predicate): RequestCondition {
   if (type.case === "andMatcher") return all(type.value.predicate.map(predicateToCondition));
   if (type.case === "orMatcher") return any(type.value.predicate.map(predicateToCondition));
   if (type.case === "notMatcher") return not(predicateToCondition(type.value));

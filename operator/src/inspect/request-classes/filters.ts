@@ -2,19 +2,19 @@
 import { type Cause, filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
   asksServer,
-  type Case,
-  circumstancesOf,
-  type Effects,
-  effectsOf,
+  type ClientNetwork,
+  type EffectCase,
+  guardContextOf,
+  type GuardEffects,
+  guardEffectsOf,
   guardsOfUnroutedPaths,
   knowsSentPaths,
-  type Network,
   only,
-  assuming,
-  unseenRewritesOf,
+  uncheckedRewritesOf,
+  withAssumptions,
 } from "../../access/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { forwardAuth, isOf, shortNameOf, traitsOf } from "../../filters/index.ts";
+import { forwardAuth, isFilterOf, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { originToRef } from "../explain/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import { type ComparedBackend, toComparedBackend } from "./backends.ts";
@@ -23,9 +23,9 @@ import type { Configuration } from "./configuration.ts";
 import { exceptionConditions } from "./exceptions.ts";
 import { fingerprint } from "./fingerprint.ts";
 
-export { type Effect, only } from "../../access/index.ts";
+export { type GuardEffect, only } from "../../access/index.ts";
 
-export type ComparedFilter = Effects & {
+export type ComparedFilter = GuardEffects & {
   /** In the form `HTTPFilter demo/login (oidc)`. */
   readonly name: string;
   readonly type: string;
@@ -49,7 +49,7 @@ const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, 
 export function describeFilter(
   configuration: Configuration,
   filter: RequestFilter,
-  network: Network = {},
+  network: ClientNetwork = {},
 ): ComparedFilter {
   const known = described.get(configuration) ?? new WeakMap<RequestFilter, Map<string, ComparedFilter>>();
   const [variants, id] = [known.get(filter) ?? new Map<string, ComparedFilter>(), JSON.stringify(network)];
@@ -65,7 +65,7 @@ const ignoredMembers = Object.fromEntries(
     .map((name) => [name, undefined]),
 );
 
-function describe(configuration: Configuration, filter: RequestFilter, network: Network): ComparedFilter {
+function describe(configuration: Configuration, filter: RequestFilter, network: ClientNetwork): ComparedFilter {
   const { origin, servers, config } = filter;
   const ref = origin && originToRef(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
@@ -73,7 +73,10 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     return { name, type: name, ref, id: name, isGuard: true, cases: only("unknown") };
   }
   const type = shortNameOf(filter.filter);
-  const own = effectsOf(filter, circumstancesOf(configuration.store.objects.HTTPFilter.get(ref?.key ?? ""), network));
+  const own = guardEffectsOf(
+    filter,
+    guardContextOf(configuration.store.objects.HTTPFilter.get(ref?.key ?? ""), network),
+  );
   const pages =
     traitsOf(filter).replacesResponses && servers?.[0] && toComparedBackend(configuration, servers[0].cluster);
   const calls = servers?.map(({ cluster, authority }) => [toComparedBackend(configuration, cluster)?.id, authority]);
@@ -84,7 +87,7 @@ function describe(configuration: Configuration, filter: RequestFilter, network: 
     id: fingerprint([
       { ...filter, ...ignoredMembers },
       calls,
-      isOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
+      isFilterOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
     ]),
     isGuard: own.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
@@ -109,7 +112,7 @@ export function assumingSentPaths(
   host: VirtualHost | undefined,
   route: Route,
 ): (filter: ComparedFilter) => ComparedFilter {
-  const unseen = host ? unseenRewritesOf(host, route) : [];
+  const unseen = host ? uncheckedRewritesOf(host, route) : [];
   const alone = host && guardsOfUnroutedPaths(host, route);
   const types = unseen
     .flatMap(({ other, shared, others }) => [...shared, ...others, ...serversInPlaceOf(other, route)])
@@ -117,13 +120,13 @@ export function assumingSentPaths(
     .map(({ filter }) => shortNameOf(filter));
   return (filter) =>
     types.includes(filter.type) || ((unseen.length > 0 || alone) && filter.type === "program")
-      ? { ...filter, cases: filter.cases.map((each) => assuming([knowsSentPaths], each)) }
+      ? { ...filter, cases: filter.cases.map((each) => withAssumptions([knowsSentPaths], each)) }
       : filter;
 }
 
 /** Puts the cases in which a request skips the filter before its other ones. */
-export const afterExceptions = (filter: RequestFilter, cases: readonly Case[]): readonly Case[] =>
-  reachable([...exceptionConditions(filter).map((each): Case => ({ ...each, effect: "skipped" })), ...cases]);
+export const afterExceptions = (filter: RequestFilter, cases: readonly EffectCase[]): readonly EffectCase[] =>
+  reachable([...exceptionConditions(filter).map((each): EffectCase => ({ ...each, effect: "skipped" })), ...cases]);
 
-const reachable = (cases: readonly Case[]): readonly Case[] =>
+const reachable = (cases: readonly EffectCase[]): readonly EffectCase[] =>
   cases.slice(0, cases.findIndex(({ when }) => when === always) + 1).filter(({ when }) => when !== never);

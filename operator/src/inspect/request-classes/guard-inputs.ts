@@ -1,6 +1,6 @@
 // A guard sees a request as the filters before it have left it. So an edit can disable a guard without touching it.
-import { filtersOnWay, type RequestFilter } from "../../core/ir/index.ts";
-import { headersOf, traitsOf } from "../../filters/index.ts";
+import { filtersToBackend, type RequestFilter } from "../../core/ir/index.ts";
+import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import type { RequestClass } from "./derive.ts";
 import { describeFilter } from "./filters.ts";
 import type { AppliedFilter, RequestOutcome } from "./outcome.ts";
@@ -13,7 +13,9 @@ function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, 
   if (host === undefined) return new Map();
   const all = () =>
     host.routes.flatMap((route) =>
-      route.action.kind === "forward" ? route.action.backends.flatMap((each) => filtersOnWay(host, route, each)) : [],
+      route.action.kind === "forward"
+        ? route.action.backends.flatMap((each) => filtersToBackend(host, route, each))
+        : [],
     );
   const filters = known.get(host) ?? new Map(all().map((each) => [describeFilter(configuration, each).id, each]));
   known.set(host, filters);
@@ -22,9 +24,9 @@ function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, 
 
 function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | undefined): boolean {
   if (filter === undefined) return false;
-  const { writes = [], writesUnnamed, removesUnnamed } = headersOf(filter) ?? {};
+  const { writes = [], writesUnnamed, removesUnnamed } = headerUseOf(filter) ?? {};
   const { writesMetadata, provides, changesAnyHeader } = traitsOf(filter);
-  const reads = (guard && headersOf(guard)?.reads) ?? (() => true);
+  const reads = (guard && headerUseOf(guard)?.reads) ?? (() => true);
   return (
     Boolean(writesUnnamed ?? removesUnnamed ?? writesMetadata ?? provides ?? changesAnyHeader) || writes.some(reads)
   );
@@ -48,18 +50,18 @@ export const reorderedNote = "the filters run in another order, which may or may
 export function changedGuardInputs(of: RequestClass): readonly string[] {
   const { outcomes, selected } = of;
   const chains = mapPair(outcomes, filterChainsOf);
-  const ahead = (way: readonly AppliedFilter[], guard: AppliedFilter) =>
-    way.slice(
+  const ahead = (path: readonly AppliedFilter[], guard: AppliedFilter) =>
+    path.slice(
       0,
-      way.findIndex(({ id }) => id === guard.id),
+      path.findIndex(({ id }) => id === guard.id),
     );
   const warnings = ([0, 1] as const).flatMap((side) =>
-    chains[side].flatMap((way) =>
-      way.flatMap((guard) => {
+    chains[side].flatMap((path) =>
+      path.flatMap((guard) => {
         const others = chains[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
         if (!guard.isGuard || others.length === 0) return [];
         const filterOf = ({ id }: AppliedFilter) => filtersAt(selected[side]).get(id);
-        return ahead(way, guard)
+        return ahead(path, guard)
           .filter(
             ({ id, isGuard }) =>
               !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)),

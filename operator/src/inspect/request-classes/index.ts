@@ -10,7 +10,7 @@
 // member of the IR until rule-outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks
 // both directions on a real Envoy.
 export { splitClusterWeight } from "./backends.ts";
-export { always, type Condition, holds, type Sample, testsIn } from "./condition.ts";
+export { always, holdsForSample, type RequestCondition, type SampleRequest, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";
 export { deriveChanges, deriveServed, type RequestClass, type UndecidedClass } from "./derive.ts";
 export { describeRequests, hasOnlyOddPaths } from "./describe.ts";

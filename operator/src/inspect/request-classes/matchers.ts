@@ -1,7 +1,7 @@
 export {
+  anyPathTest,
   conditionOfMatch,
   conditionOfPath,
   conditionOfRule,
-  everyPath,
   preflight,
 } from "../../core/conditions/index.ts";

@@ -1,10 +1,10 @@
 // What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
 import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
-import { type Access, codeRefuses, type Judgement, verdictOn } from "../../access/index.ts";
+import { accessVerdictOf, type ClientAccess, codeRefuses, type Judgement } from "../../access/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import type { ComparedBackend } from "./backends.ts";
-import type { ComparedFilter, Effect } from "./filters.ts";
+import type { ComparedFilter, GuardEffect } from "./filters.ts";
 
 export const aspects = [
   "status",
@@ -67,11 +67,11 @@ export type RequestOutcome = {
   readonly id: string;
 };
 
-export const shareAccess = ({ filters }: TrafficShare): Access => verdictOn(filters).access;
+export const shareAccess = ({ filters }: TrafficShare): ClientAccess => accessVerdictOf(filters).access;
 
 /** The assumptions on which the guards of a share depend. */
 export const guardAssumptions = ({ filters }: TrafficShare): readonly string[] =>
-  verdictOn(filters).doubted.flatMap(({ effect, premises }) =>
+  accessVerdictOf(filters).doubted.flatMap(({ effect, premises }) =>
     effect === "guards" ? premises.map(({ text }) => text) : [],
   );
 
@@ -82,7 +82,7 @@ export const isProgram = ({ effect, premises = [] }: AppliedFilter): boolean =>
 export const guardsOf = ({ filters }: TrafficShare): readonly AppliedFilter[] =>
   filters.filter(({ isGuard }) => isGuard);
 
-const effectSuffixes: Partial<Record<Effect, string>> = { restricts: ", which lets unauthenticated clients pass" };
+const effectSuffixes: Partial<Record<GuardEffect, string>> = { restricts: ", which lets unauthenticated clients pass" };
 
 const settingOf = ({ name, id, effect }: AppliedFilter): ComparedSetting =>
   comparedSetting(name + (effectSuffixes[effect] ?? ""), id);

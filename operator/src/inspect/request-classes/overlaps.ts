@@ -1,4 +1,4 @@
-import { operandsOf, type Test } from "./condition.ts";
+import { operandsOf, type PartTest } from "./condition.ts";
 import type { ConditionalRoute } from "./routes.ts";
 
 export type RouteIndex = {
@@ -12,10 +12,10 @@ export type RouteIndex = {
 };
 
 /** The first exact value, other than its path, that a route matches. */
-const firstExactTest = (route: ConditionalRoute | undefined): Test | undefined =>
+const firstExactTest = (route: ConditionalRoute | undefined): PartTest | undefined =>
   route &&
   operandsOf("all", route.when).find(
-    (part): part is Test => part.kind === "test" && part.by === "exact" && part.on !== "path",
+    (part): part is PartTest => part.kind === "test" && part.by === "exact" && part.on !== "path",
   );
 
 /** Finds overlapping routes without comparing all pairs. */

@@ -1,17 +1,17 @@
 // `rbac` decides by the client's address and headers. Classes are not split on these, since a reader wants to see
 // "guarded", not a class for each range. But two policies that admit the same clients count as equal.
-import { all, always, any, type Condition, never, not } from "./condition.ts";
+import { all, always, any, never, not, type RequestCondition } from "./condition.ts";
 import { type AppliedFilter, createRequestOutcome, type RequestOutcome, type TrafficShare } from "./outcome.ts";
 import { mapPair, type Pair } from "./listener-hosts.ts";
 
-const exactlyOne = ([left, right]: Pair<Condition>): Condition =>
+const exactlyOne = ([left, right]: Pair<RequestCondition>): RequestCondition =>
   any([all([left, not(right)]), all([not(left), right])]);
 
-const admitted = ({ filters, refusedBy }: TrafficShare): Condition =>
+const admitted = ({ filters, refusedBy }: TrafficShare): RequestCondition =>
   refusedBy ? never : all(filters.flatMap(({ admits }) => admits?.when ?? []));
 
 /** The requests that best show a difference: those that only one version admits, and then those that both admit. */
-export function mostRevealingRequests(outcomes: Pair<RequestOutcome>): readonly Condition[] {
+export function mostRevealingRequests(outcomes: Pair<RequestOutcome>): readonly RequestCondition[] {
   const both = mapPair(outcomes, ({ shares }) => any(shares.map(admitted)));
   return both.every((each) => each === always) ? [always] : [exactlyOne(both), all(both), always];
 }
@@ -22,7 +22,7 @@ const isDecided = ({ admits }: AppliedFilter): boolean => admits?.isExact === tr
  * For each filter that is not a policy, the requests that the policies before it admit; and last, the requests that all
  * policies admit.
  */
-function checkpoints(share: TrafficShare): readonly Condition[] {
+function checkpoints(share: TrafficShare): readonly RequestCondition[] {
   const upTo = (end: number) =>
     all(
       share.filters
@@ -38,7 +38,7 @@ function checkpoints(share: TrafficShare): readonly Condition[] {
  * The requests whose outcome differs. It leaves out those that policies refuse in both versions, and, if only policies
  * differ, those that pass in both. It matters whether a policy refuses a request before or after another filter.
  */
-export function affectedRequests(outcomes: Pair<RequestOutcome>): Condition {
+export function affectedRequests(outcomes: Pair<RequestOutcome>): RequestCondition {
   const [before, after] = mapPair(outcomes, ({ shares }) => (shares.length === 1 ? shares[0] : undefined));
   if (before === undefined || after === undefined || ![...before.filters, ...after.filters].some(isDecided))
     return always;

@@ -1,4 +1,4 @@
-import { headersOf, traitsOf } from "../../filters/index.ts";
+import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import { testsIn } from "./condition.ts";
 import type { RequestClass } from "./derive.ts";
 import { describeFilter } from "./filters.ts";
@@ -30,7 +30,7 @@ function findCause({ selected, siblings }: RequestClass): string | undefined {
     const program = host?.rerouting && filtersOfChain(selection).find(({ type }) => type === "program");
     if (program) return `${program.name} may move requests to another rule`;
     for (const filter of host?.filters ?? []) {
-      const { writes = [], writesUnnamed, removesUnnamed } = headersOf(filter) ?? {};
+      const { writes = [], writesUnnamed, removesUnnamed } = headerUseOf(filter) ?? {};
       const changesAny = writesUnnamed ?? removesUnnamed ?? traitsOf(filter).changesAnyHeader;
       const subject = tested.find((on) => changesAny ?? writes.includes(on.replace("header ", "")));
       if (subject) return `${describeFilter(configuration, filter).name} may change the ${subject} before routing`;

@@ -8,10 +8,16 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { routesServedOn, type PlannedRoute, planRoutes } from "../../access/index.ts";
-import { isStandIn, pathChangeOf, type Route as Rule, type RouteTable, wayOf } from "../../core/ir/index.ts";
+import {
+  filterPathOf,
+  isSubstituteResponse,
+  pathChangeOf,
+  type Route as Rule,
+  type RouteTable,
+} from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { ignoringParameters, markOf, markPrefix, skippingParameters } from "../../filters/index.ts";
+import { ignoringParameters, markPrefix, skipMarkOfFilter, skippingParameters } from "../../filters/index.ts";
 import {
   ambiguousPathRoute,
   buildMatch,
@@ -21,23 +27,31 @@ import {
   isForUploads,
 } from "../../xds/index.ts";
 import { originToRef, readRouteTable, readVirtualHost, resourcesSentTo } from "../explain/index.ts";
-import { all, always, any, type Condition, type Described, operandsOf, type Space } from "./condition.ts";
+import {
+  all,
+  always,
+  any,
+  type DescribedCondition,
+  operandsOf,
+  type RequestCondition,
+  type RequestSpace,
+} from "./condition.ts";
 import { exceptionConditions } from "./exceptions.ts";
 import { comparedSetting } from "./outcome.ts";
-import { conditionOfMatch, conditionOfRule, everyPath } from "./matchers.ts";
+import { anyPathTest, conditionOfMatch, conditionOfRule } from "./matchers.ts";
 import {
   localReplyPlans,
   type OutcomeCase,
   outcomeOfConnections,
   planShares,
-  splitByFilterCases,
   toMatchedRule,
   withPreflights,
 } from "./rule-outcomes.ts";
+import { splitByFilterCases } from "./filter-cases.ts";
 import { remainingSettings } from "./remainder.ts";
 import type { ListenerHost, SelectedChain } from "./listener-hosts.ts";
 
-export type ConditionalRoute = Described & {
+export type ConditionalRoute = DescribedCondition & {
   /** Its name in Envoy. Empty for the requests that no route takes. */
   readonly name: string;
   /** Equal for routes with the same match. */
@@ -53,7 +67,7 @@ export type ConditionalRoute = Described & {
 export function routesAt(
   selection: SelectedChain,
   listenerHost: ListenerHost,
-  space: Space,
+  space: RequestSpace,
   tables: DecodedTables,
 ): readonly ConditionalRoute[] {
   const last = (outcomes: readonly OutcomeCase[]): ConditionalRoute => ({
@@ -61,7 +75,7 @@ export function routesAt(
     key: "",
     start: "",
     when: always,
-    shown: everyPath,
+    shown: anyPathTest,
     isAdded: false,
     outcomes,
   });
@@ -86,7 +100,7 @@ export function routesAt(
       // The filter for dot segments runs before those of the listener.
       const before = route === dotSegmentsRoute ? { ...selection, host: undefined } : selection;
       const outcomes = splitByFilterCases(undefined, localReplyPlans(before, status), when, space);
-      return [{ ...common, shown: everyPath, isAdded: status === 400 || status === 403, outcomes }];
+      return [{ ...common, shown: anyPathTest, isAdded: status === 400 || status === 403, outcomes }];
     }
     // A copy of a route for upgrades, sessions or CORS origins precedes the rule's own route, and behaves as the rule
     // says.
@@ -123,7 +137,7 @@ function routeOfStep(
   sent: SentRoute,
   { index, route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
   common: Pick<ConditionalRoute, "name" | "when" | "start">,
-  space: Space,
+  space: RequestSpace,
 ): ConditionalRoute {
   const skipping = skippingOf(selection, route, sent);
   const when = all([common.when, skipping.when]);
@@ -141,16 +155,16 @@ function routeOfStep(
 }
 
 /** The requests that have the marks which this route of a rule matches. */
-function skippingOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): Described {
+function skippingOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): DescribedCondition {
   const marks = new Set(match?.filterState.map(({ key }) => key));
-  const { listener: ofListener } = wayOf(host ?? {}, rule);
-  const gates = [...marks].flatMap((mark) => ofListener.find((each) => markOf(each) === mark) ?? []);
-  const inForm = (form: keyof Described) =>
+  const { listener: ofListener } = filterPathOf(host ?? {}, rule);
+  const gates = [...marks].flatMap((mark) => ofListener.find((each) => skipMarkOfFilter(each) === mark) ?? []);
+  const inForm = (form: keyof DescribedCondition) =>
     all(gates.map((gate) => any(exceptionConditions(gate).map((each) => each[form]))));
   return { when: inForm("when"), shown: inForm("shown") };
 }
 
-const conjunctKeys = (match: Condition): readonly string[] =>
+const conjunctKeys = (match: RequestCondition): readonly string[] =>
   operandsOf("all", match).map((part) => JSON.stringify(part));
 
 function outcomesOfRule(
@@ -158,7 +172,7 @@ function outcomesOfRule(
   { action }: SentRoute,
   stated: Rule,
   { when, isAdded }: Pick<ConditionalRoute, "when" | "isAdded">,
-  space: Space,
+  space: RequestSpace,
 ): readonly OutcomeCase[] {
   const { name, origin, match } = stated;
   // A rule that Envoy would reject is sent as one that returns 500.
@@ -166,14 +180,14 @@ function outcomesOfRule(
   const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
   const route = isRejected ? failing : stated;
   const { rule, reason } = toMatchedRule(selection, originToRef(origin), name);
-  const remainder = isStandIn(route.action) ? [] : remainingSettings(selection.host, route);
+  const remainder = isSubstituteResponse(route.action) ? [] : remainingSettings(selection.host, route);
   const own = planShares(selection, route, reason, isAdded).map((plan) => ({
     ...plan,
     settings: { ...plan.settings, remainder: [...(plan.settings.remainder ?? []), ...remainder] },
   }));
   const outcomes = (plans: Parameters<typeof splitByFilterCases>[1] = own) =>
     splitByFilterCases(rule, plans, when, space);
-  return isStandIn(route.action) ? outcomes() : withPreflights(selection, route, outcomes);
+  return isSubstituteResponse(route.action) ? outcomes() : withPreflights(selection, route, outcomes);
 }
 
 export type DecodedTables = Map<RouteTable, RouteConfiguration>;
@@ -209,7 +223,7 @@ function sentRoutes({ configuration, chain, host }: SelectedChain, tables: Decod
 const skippedSlash = skippingParameters("/");
 const skippedEnd = ignoringParameters("")?.slice("(?:".length) ?? "";
 
-function commonPathPrefix(when: Condition): string {
+function commonPathPrefix(when: RequestCondition): string {
   const [path] = operandsOf("all", when);
   if (path?.kind !== "test") return "";
   const { by, value } = path;

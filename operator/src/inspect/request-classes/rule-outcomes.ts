@@ -1,15 +1,14 @@
 // What a rule does with its requests. Exceptions and policies of its filters divide them further.
 import {
-  type Case,
-  circumstancesOf,
-  effectsOf,
-  everywhere,
+  type ClientNetwork,
+  clientNetworkOf,
+  forAllRequests,
   formatRange,
+  guardContextOf,
+  guardEffectsOf,
   judgeAddressList,
   judgeClientValidation,
   type Judgement,
-  type Network,
-  networkOf,
 } from "../../access/index.ts";
 import {
   type AddressList,
@@ -18,29 +17,28 @@ import {
   type Cause,
   causesOf,
   type FilterChain,
-  filtersOnWay,
+  filterPathOf,
+  filtersInOrder,
+  filtersToBackend,
   formatHashSources,
   type ForwardAction,
   gatewayOf,
   isGuardedLater,
   isGuardExtension,
-  isStandIn,
+  isSubstituteResponse,
   keyOfOrigin,
   type RequestFilter,
   type Route,
-  sequenceOf,
   type TrafficExtension,
   useKey,
-  wayOf,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { CannotSay } from "../../core/replay/index.ts";
-import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isOf } from "../../filters/index.ts";
+import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isFilterOf } from "../../filters/index.ts";
 import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { connectionWinner, originToRef, problemsOfRule, routeLabel, rulesAtGateway } from "../explain/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import { type ComparedBackend, splitClusterWeight, toComparedBackend } from "./backends.ts";
-import { all, always, any, type Condition, type Described, findRequest, not, type Space, test } from "./condition.ts";
+import { all, always, any, type DescribedCondition, not, type RequestCondition, test } from "./condition.ts";
 import { withCredentialSkips } from "./credentials.ts";
 import { afterExceptions, assumingSentPaths, type ComparedFilter, describeFilter, only } from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
@@ -64,7 +62,7 @@ import {
 } from "./settings.ts";
 import type { SelectedChain } from "./listener-hosts.ts";
 
-export type OutcomeCase = Described & {
+export type OutcomeCase = DescribedCondition & {
   readonly outcome: RequestOutcome;
   /** Set for CORS preflights that Envoy answers. */
   readonly isPreflight?: boolean;
@@ -74,7 +72,7 @@ export type OutcomeCase = Described & {
 };
 
 /** A share before we know which of its filters apply. */
-type SharePlan = Omit<TrafficShare, "filters"> & {
+export type SharePlan = Omit<TrafficShare, "filters"> & {
   readonly filters: readonly ComparedFilter[];
   /** The settings that also apply to a filter's refusal. Only a route that forwards has any. */
   readonly ofResponses?: readonly ComparedSetting[];
@@ -83,11 +81,11 @@ type SharePlan = Omit<TrafficShare, "filters"> & {
 const addressListsAt = ({ listener, chain }: Pick<SelectedChain, "listener" | "chain">) =>
   (listener?.udp ?? chain?.tcp)?.addressLists ?? [];
 
-function networkAt({ configuration: { ir, isAssumed }, listener }: SelectedChain): Network {
+function networkAt({ configuration: { ir, isAssumed }, listener }: SelectedChain): ClientNetwork {
   const key = listener && gatewayOf(listener.proxy);
   return key === undefined || isAssumed?.({ kind: "Gateway", key })
     ? {}
-    : networkOf(listener?.clients, ir.proxies.get(key));
+    : clientNetworkOf(listener?.clients, ir.proxies.get(key));
 }
 
 /** The guards of a whole filter chain: address lists, client certificates and TrafficExtensions. */
@@ -107,7 +105,7 @@ export function filtersOfChain({ configuration, listener, chain }: SelectedChain
 function clientCertificates(chain: FilterChain | undefined): readonly ComparedFilter[] {
   const clients = chain?.tls?.clients;
   if (clients === undefined) return [];
-  const [name, cases] = ["client certificate", everywhere(judgeClientValidation(clients))];
+  const [name, cases] = ["client certificate", forAllRequests(judgeClientValidation(clients))];
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
@@ -123,7 +121,7 @@ function describeExtension(
   const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined, except: undefined };
   const isDeclared = isDeclaredGuard(store.objects.TrafficExtension.get(ref.key));
   const gate = guardingGate(extension.origin, standIn?.except);
-  const { cases } = effectsOf(gate, { ...circumstancesOf(undefined, networkAt(selection)), isDeclared });
+  const { cases } = guardEffectsOf(gate, { ...guardContextOf(undefined, networkAt(selection)), isDeclared });
   return {
     name: `${ref.kind} ${ref.key}`,
     type: "program",
@@ -146,7 +144,7 @@ const describeAll = (
   filters: readonly RequestFilter[] = [],
 ): readonly ComparedFilter[] =>
   filters.flatMap((filter) => {
-    if (isOf(extensionMark, filter) || isOf(extensionGate, filter)) {
+    if (isFilterOf(extensionMark, filter) || isFilterOf(extensionGate, filter)) {
       const key = keyOfOrigin(filter.origin);
       const own = listener?.extensions?.find(({ ofService, skipKey }) => (ofService?.key ?? skipKey) === key);
       return own ? describeExtension({ configuration, listener }, own, filter) : [];
@@ -196,7 +194,7 @@ export function planShares(
   isLiteral: boolean,
 ): readonly SharePlan[] {
   const { action, match, overrides = [] } = route;
-  const ofRule = sequenceOf(wayOf(selection.host ?? {}, route));
+  const ofRule = filtersInOrder(filterPathOf(selection.host ?? {}, route));
   const first = [
     ...commonFilters(selection),
     ...overrides.map(({ origin, extension, config, filterName }): ComparedFilter => {
@@ -236,7 +234,7 @@ export function planShares(
         ...end,
         settings: {
           filters:
-            isStandIn(action) && route.cors
+            isSubstituteResponse(action) && route.cors
               ? [...ofHeaders, comparedSetting("adds response header vary: Origin")]
               : ofResponses,
         },
@@ -256,7 +254,7 @@ export function planShares(
   const shares = backends.flatMap((own) => {
     const denials = denialsOf(selection, route, own.cluster);
     if (denials.length > 0) return [failed(own.weight / total, denials)];
-    const filterPath = selection.host ? filtersOnWay(selection.host, route, own) : [];
+    const filterPath = selection.host ? filtersToBackend(selection.host, route, own) : [];
     const host = own.hostRewrite ?? action.rewrite?.host;
     const settings = {
       rewrites: [
@@ -366,7 +364,7 @@ export function outcomeOfConnections(selection: SelectedChain, host: string, por
   const whole = (rule: MatchedRule | undefined, shares: readonly SharePlan[]) => ({
     when: always,
     shown: always,
-    outcome: createRequestOutcome(rule, apply(shares, new Map())),
+    outcome: createRequestOutcome(rule, applyEffects(shares, new Map())),
   });
   if (chain === undefined && service !== undefined) {
     const name = `Service ${service}:${port}, without Envoy`;
@@ -391,7 +389,10 @@ export function outcomeOfConnections(selection: SelectedChain, host: string, por
 }
 
 /** Leaves out the filters that are skipped, and ends a share at a filter that refuses it. */
-const apply = (plans: readonly SharePlan[], effects: ReadonlyMap<ComparedFilter, Judgement>): readonly TrafficShare[] =>
+export const applyEffects = (
+  plans: readonly SharePlan[],
+  effects: ReadonlyMap<ComparedFilter, Judgement>,
+): readonly TrafficShare[] =>
   plans.map((plan) => {
     const applied = plan.filters
       .map((filter) => ({ ...filter, ...(effects.get(filter) ?? filter.cases[0] ?? { effect: "unknown" as const }) }))
@@ -418,46 +419,7 @@ const apply = (plans: readonly SharePlan[], effects: ReadonlyMap<ComparedFilter,
     };
   });
 
-/** The most outcomes that one rule may have. */
-const maxOutcomes = 500;
-
-type FilterCaseSplit = Described & { readonly effects: ReadonlyMap<ComparedFilter, Case> };
-
-/** Divides the requests that meet `match` by the cases of the filters that they pass. */
-export function splitByFilterCases(
-  rule: MatchedRule | undefined,
-  plans: readonly SharePlan[],
-  match: Condition,
-  space: Space,
-): readonly OutcomeCase[] {
-  const filters = [...new Set(plans.flatMap((plan) => plan.filters))];
-  let divisions: readonly FilterCaseSplit[] = [{ when: always, shown: always, effects: new Map() }];
-  for (const filter of filters.filter(({ cases }) => cases.length > 1)) {
-    divisions = divisions.flatMap((division) =>
-      filter.cases.flatMap((own, index): readonly FilterCaseSplit[] => {
-        const earlier = filter.cases.slice(0, index);
-        const narrow = (form: keyof Described) =>
-          all([
-            division[form],
-            own[form],
-            ...earlier.flatMap((each) => (form === "shown" && each.isUnusual ? [] : not(each[form]))),
-          ]);
-        const when = narrow("when");
-        if (findRequest(all([match, when]), space) === undefined) return [];
-        return [{ when, shown: narrow("shown"), effects: new Map([...division.effects, [filter, own]]) }];
-      }),
-    );
-    if (divisions.length > maxOutcomes) throw new CannotSay(`more than ${maxOutcomes} combinations of exceptions`);
-  }
-  return divisions.map(({ when, shown, effects }) => ({
-    when,
-    shown,
-    isUnusual: effects.values().some(({ isUnusual }) => isUnusual),
-    outcome: createRequestOutcome(rule, apply(plans, effects)),
-  }));
-}
-
-/** Envoy answers the CORS preflights for a rule with `cors`, so that they reach no backend. */
+/** Envoy responds to the CORS preflights for a rule with `cors`, so that they reach no backend. */
 export function withPreflights(
   selection: SelectedChain,
   { cors }: Route,
@@ -473,7 +435,7 @@ export function withPreflights(
   const origins = cors.allowOrigins.map((origin) =>
     origin === "*" ? "https://any.example" : origin.replaceAll("*", "any"),
   );
-  const narrow = (condition: Condition, isPreflight: boolean) => (each: OutcomeCase) => ({
+  const narrow = (condition: RequestCondition, isPreflight: boolean) => (each: OutcomeCase) => ({
     ...each,
     when: all([each.when, condition]),
     shown: isPreflight ? all([each.shown, condition]) : each.shown,
@@ -487,7 +449,7 @@ const within = (ranges: readonly AddressRange[]) =>
   any(ranges.map((range) => test("client", "range", formatRange(range))));
 
 /** Describes the `rbac` filter of a TCP, TLS or UDP port. */
-function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, network: Network): ComparedFilter {
+function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, network: ClientNetwork): ComparedFilter {
   const { action, ranges, except } = list;
   const ref = originToRef(origin);
   return {
@@ -496,7 +458,7 @@ function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, n
     ref,
     id: fingerprint([list]),
     isGuard: true,
-    cases: everywhere(judgeAddressList({ origin, ...list }, isUdp, network)),
+    cases: forAllRequests(judgeAddressList({ origin, ...list }, isUdp, network)),
     admits: { when: any([within(except), action === "allow" ? within(ranges) : not(within(ranges))]), isExact: true },
   };
 }

@@ -1,13 +1,13 @@
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, escapedSlash } from "../../filters/index.ts";
-import { type Condition, not, type Space, type Test, test } from "./condition.ts";
-import { everyPath } from "./matchers.ts";
+import { not, type PartTest, type RequestCondition, type RequestSpace, test } from "./condition.ts";
+import { anyPathTest } from "./matchers.ts";
 import type { HostComparison } from "./listener-hosts.ts";
 
 /** The client's address, unless a class needs another. It is from a range that is reserved for documentation. */
 export const usualClient = "203.0.113.1";
 
-export const hostTest = (host: string): Test =>
+export const hostTest = (host: string): PartTest =>
   host.startsWith("*") ? test("host", "regex", `.+${escapeRegex(host.slice(1))}`) : test("host", "exact", host);
 
 /** Dot segments and escapes of unreserved characters, which Envoy removes before routing. */
@@ -18,8 +18,8 @@ const unnormalized = String.raw`.*/\.\.?(?:/.*)?|.*%(?i:00|2[de]|3[0-9]|[46][1-9
  * or kept slashes, methods in lower case, and headers that are repeated with different values.
  */
 export function requestSpaces({ listenerHost, selected }: HostComparison): {
-  readonly usual: Space;
-  readonly all: Space;
+  readonly usual: RequestSpace;
+  readonly all: RequestSpace;
 } {
   const managers = selected.map(({ chain }) => chain?.http);
   const removed = [
@@ -30,7 +30,7 @@ export function requestSpaces({ listenerHost, selected }: HostComparison): {
   const defaults = new Map(
     Object.entries({ path: ["/"], method: ["GET"], host: [listenerHost.exampleHost], client: [usualClient] }),
   );
-  const hostLimits = (): readonly Condition[] => [
+  const hostLimits = (): readonly RequestCondition[] => [
     hostTest(listenerHost.host),
     ...[...listenerHost.hosts]
       .filter(
@@ -41,12 +41,12 @@ export function requestSpaces({ listenerHost, selected }: HostComparison): {
       )
       .map((other) => not(hostTest(other))),
   ];
-  function create(isUsual: boolean): Space {
-    const limits: Readonly<Record<string, readonly Condition[]>> = {
-      path: [everyPath, not(test("path", "regex", [...removed, ...(isUsual ? [anyParameters] : [])].join("|")))],
+  function create(isUsual: boolean): RequestSpace {
+    const limits: Readonly<Record<string, readonly RequestCondition[]>> = {
+      path: [anyPathTest, not(test("path", "regex", [...removed, ...(isUsual ? [anyParameters] : [])].join("|")))],
       method: [test("method", "regex", isUsual ? "[A-Z][-A-Z]*" : "[A-Za-z][-A-Za-z]*")],
     };
-    const limitsOf = (subject: string): readonly Condition[] => {
+    const limitsOf = (subject: string): readonly RequestCondition[] => {
       if (subject.startsWith("query ")) return [not(test(subject, "regex", ".*[ #&].*"))];
       return subject === "host" ? hostLimits() : (limits[subject] ?? []);
     };

@@ -1,5 +1,5 @@
 // What kind of change a class of requests undergoes.
-import { filtersOnWay } from "../../core/ir/index.ts";
+import { filtersToBackend } from "../../core/ir/index.ts";
 import { originToRef } from "../explain/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import {
@@ -165,7 +165,7 @@ function policiesBeforeRewrite({
     const { key, field } = originToRef(origin);
     if (action.kind !== "forward" || !action.rewrite?.path) return [];
     if (key !== later.rule?.ref.key || field !== later.rule.ref.field) return [];
-    const filterChain = action.backends.flatMap((backend) => filtersOnWay(host, route, backend));
+    const filterChain = action.backends.flatMap((backend) => filtersToBackend(host, route, backend));
     return filterChain.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
   });
   const names = outer
@@ -194,7 +194,7 @@ function guardedBackends(configuration: Configuration): ReadonlyMap<string, stri
   for (const host of [...virtualHosts.keys()].flatMap((key) => virtualHosts.get(key) ?? []))
     for (const route of host.routes)
       for (const backend of route.action.kind === "forward" ? route.action.backends : []) {
-        const guard = filtersOnWay(host, route, backend)
+        const guard = filtersToBackend(host, route, backend)
           .map((filter) => describeFilter(configuration, filter))
           .find(({ cases }) => cases.some(({ effect }) => effect === "guards"));
         if (guard === undefined) continue;

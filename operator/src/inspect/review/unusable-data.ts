@@ -1,6 +1,6 @@
 // Renderers mask the data of Secrets, and other tools fill them in later. Masked data would make a listener or a guard
 // invalid, and so hide its routes from a review. The review therefore treats such data as encrypted.
-import { fieldsOf, remembering } from "../../core/lib/index.ts";
+import { fieldsOf, memoize } from "../../core/lib/index.ts";
 import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
 import { kindAndKey } from "./assumptions.ts";
 import { createTranslator, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
@@ -71,7 +71,7 @@ export function createLenientTranslator(
   sources: readonly ReviewSource[],
   options: ReviewOptions,
 ): (source: ReviewSource) => ReviewVersion {
-  const asWritten = remembering(createTranslator(sources, options));
+  const asWritten = memoize(createTranslator(sources, options));
   const unusable = unusableData(sources.map((source) => asWritten(source)));
   if (unusable.size === 0) return asWritten;
   const hide = (source: ReviewSource) => withoutData(source, unusable);

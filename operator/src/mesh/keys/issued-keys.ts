@@ -15,8 +15,8 @@ import {
   type Logger,
   messageOf,
   onEachTick,
-  type Resource,
-  type Term,
+  type TimePeriod,
+  type XdsResource,
 } from "../../core/lib/index.ts";
 import type { OwnSecrets, SecretsClient } from "../../serve/ads/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
@@ -42,10 +42,10 @@ const renewalMs = 8 * 3_600_000;
  * The key of one SPIFFE ID. `resource` is undefined until the key is first issued, and `validity` is undefined while
  * the key waits to be issued.
  */
-type IssuedKey = { readonly id: string; resource?: Resource; validity?: Term | undefined };
+type IssuedKey = { readonly id: string; resource?: XdsResource; validity?: TimePeriod | undefined };
 
 /** An expired validity period, for a key that could not be issued, so that the next tick tries again. */
-const overdue: Term = { fromMs: 0, untilMs: 0 };
+const overdue: TimePeriod = { fromMs: 0, untilMs: 0 };
 
 type KeyHolder = SecretsClient & { readonly keys: Map<string, IssuedKey> };
 

@@ -2,17 +2,17 @@ import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:cry
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
-  ageOf,
   type Clock,
   createBackoff,
   isDue,
   isIssuedBy,
+  lifetimeElapsed,
   type Logger,
   messageOf,
   Sensitive,
   systemClock,
-  termOf,
   tickMs,
+  validityPeriodOf,
 } from "../../core/lib/index.ts";
 import {
   type CertificateReply,
@@ -82,7 +82,7 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   }
 
   const isValid = ({ authorities }: SharedFiles): boolean =>
-    nodeOf(pair) !== undefined && ageOf(pair, now()) < 1 && isIssuedBy(pair, authorities);
+    nodeOf(pair) !== undefined && lifetimeElapsed(pair, now()) < 1 && isIssuedBy(pair, authorities);
 
   async function exchange(shared: SharedFiles): Promise<CertificateReply> {
     const { publicKey, privateKey } = generateKeyPairSync("ec", {
@@ -115,7 +115,7 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   /** Renews the certificate if that is due. Resolves to the delay before the next check. */
   async function check(): Promise<number> {
     const shared = await readShared();
-    if (isValid(shared) && !isDue(termOf(pair, renewalFraction), now())) {
+    if (isValid(shared) && !isDue(validityPeriodOf(pair, renewalFraction), now())) {
       problem = undefined;
       return tickMs;
     }

@@ -3,10 +3,10 @@ import {
   allowsPlainHttp,
   fieldOf,
   isListedHost,
-  machineAuthorities,
   messageOf,
-  trusting,
+  secureContextWith,
   type Sensitive,
+  systemCaBundle,
 } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { createDestinationResolver, type DestinationRules } from "./destination.ts";
@@ -61,8 +61,8 @@ let systemTrust: SecureContext | undefined;
 
 const trustWith = (authorities: readonly string[]): SecureContext =>
   authorities.length === 0
-    ? (systemTrust ??= trusting([machineAuthorities()]))
-    : trusting([machineAuthorities(), ...authorities]);
+    ? (systemTrust ??= secureContextWith([systemCaBundle()]))
+    : secureContextWith([systemCaBundle(), ...authorities]);
 
 /**
  * A client for URLs that users supply. It looks up each host once, checks all its addresses against

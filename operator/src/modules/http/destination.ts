@@ -11,11 +11,11 @@ import {
   coversServer,
   createAddressGuard,
   type ForwardProxy,
+  hostAndPortOf,
   isListedHost,
   loopbackDomains,
   messageOf,
   metadataServers,
-  serverOf,
 } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 
@@ -68,7 +68,7 @@ export function createDestinationResolver(rules: DestinationRules): (url: URL) =
   }
 
   async function addressesOf(url: URL, advice = ""): Promise<readonly string[]> {
-    const { hostname } = serverOf(url);
+    const { hostname } = hostAndPortOf(url);
     try {
       return isIP(hostname) === 0 ? await resolve(hostname) : [hostname];
     } catch (error) {
@@ -92,7 +92,7 @@ export function createDestinationResolver(rules: DestinationRules): (url: URL) =
     const name = `.${url.hostname.replace(/\.+$/, "")}`;
     if ([...metadataServers, ...loopbackDomains].some((domain) => name.endsWith(`.${domain}`)))
       throw forbidden(url, "the forward proxy itself, or its metadata service");
-    if (isIP(serverOf(url).hostname) === 0 && !mayProxyResolve(url))
+    if (isIP(hostAndPortOf(url).hostname) === 0 && !mayProxyResolve(url))
       return { proxy, addresses: check(url, await addressesOf(url, proxyAdvice(url))) };
     check(url, await Promise.race([addressesOf(url).catch(() => []), setTimeout(lookupMs, [], { ref: false })]));
     return { proxy, addresses: [] };

@@ -1,4 +1,4 @@
-import { type Clock, growingPause, retry } from "../../core/lib/index.ts";
+import { backoffDelay, type Clock, retry } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 
 export type RetryContext = { readonly clock: Clock; readonly signal: AbortSignal };
@@ -15,6 +15,6 @@ export const withRetries = <T>(action: () => Promise<T>, context: RetryContext):
       if (!(error instanceof ModuleFault) || !error.isPassing || failures + 1 === maxAttempts) throw error;
       // If the server asks for a long wait, give up here. The caller reports the failure, and retries later.
       if (error.retryAfterMs > backoff.maxMs) throw error;
-      return { kind: "again", afterMs: Math.max(growingPause(failures, backoff), error.retryAfterMs) };
+      return { kind: "again", afterMs: Math.max(backoffDelay(failures, backoff), error.retryAfterMs) };
     }
   }, context);

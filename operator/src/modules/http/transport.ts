@@ -4,7 +4,7 @@ import { isIP, type LookupFunction, type Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { setTimeout } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext } from "node:tls";
-import { type ForwardProxy, messageOf, serverOf } from "../../core/lib/index.ts";
+import { type ForwardProxy, hostAndPortOf, messageOf } from "../../core/lib/index.ts";
 import { proxyAdvice, type ResolvedDestination } from "./destination.ts";
 
 export type ServerTls = Pick<
@@ -61,7 +61,8 @@ export const sendRequest: Transport = async (request) => {
   // ourselves.
   if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(blameProxy);
   const socket = await openTunnel(proxy, request).catch(blameProxy);
-  const createConnection = () => (isTls ? connect({ socket, ...tlsNamesOf(serverOf(url).hostname), ...tls }) : socket);
+  const createConnection = () =>
+    isTls ? connect({ socket, ...tlsNamesOf(hostAndPortOf(url).hostname), ...tls }) : socket;
   return exchange(open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }), request);
 };
 
@@ -133,7 +134,7 @@ async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<So
 
 async function tunnelTo(address: string | undefined, proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
   const { url, stallMs } = request;
-  const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${serverOf(url).port}`;
+  const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${hostAndPortOf(url).port}`;
   const sent = requestToProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
   const [{ statusCode = 0 }, socket] = await new Promise<[IncomingMessage, Socket]>((resolve, reject) => {
     sent.on("connect", (response, opened) => resolve([response, opened]));

@@ -1,7 +1,7 @@
 export { createChainFilters } from "./chain-filters.ts";
-export { createRegistration, type Registration } from "./registration.ts";
+export { createRegistration, type WebhookRegistration } from "./registration.ts";
 export { createReviewer, type Reviewer } from "./reviewer.ts";
 export { type AdmissionServer, createAdmissionServer, type ReviewOutcome } from "./server.ts";
 export { createTrustedCredentials } from "./trusted-credentials.ts";
-export { configurationName, serverNameIn, service } from "./webhook.ts";
+export { configurationName, serverNameIn, webhookService } from "./webhook.ts";
 export { createExtensionRoots } from "./extension-roots.ts";

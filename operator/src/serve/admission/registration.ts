@@ -1,3 +1,4 @@
+import { lifetimeElapsed, splitCertificates } from "../../cluster/identity/index.ts";
 import {
   apiFailure,
   type ApiServer,
@@ -11,7 +12,7 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import {
   type Clock,
-  createRivals,
+  createRevertBackoff,
   deepEqual,
   fieldOf,
   fieldsOf,
@@ -20,8 +21,7 @@ import {
   textOf,
 } from "../../core/lib/index.ts";
 import type { Change, StoredKinds } from "../../core/store/index.ts";
-import { createCaBundle } from "./ca-bundle.ts";
-import { configurationName, service, webhookFor, withAdditions } from "./webhook.ts";
+import { configurationName, webhookFor, webhookService, withAdditions } from "./webhook.ts";
 
 export type RegistrationOptions = {
   readonly api: ApiServer;
@@ -49,7 +49,7 @@ export type RegistrationOptions = {
   readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "close">;
 };
 
-export type Registration = {
+export type WebhookRegistration = {
   /** Receives created, updated and deleted objects. */
   readonly observe: (changes: readonly Change[]) => void;
   /** Call it when the leader, the CAs, the watched namespaces or the set of operators has changed. */
@@ -63,42 +63,42 @@ const group = { group: "admissionregistration.k8s.io", version: "v1", plural: "v
  * How long we wait after our Service has a ready endpoint, because kube-proxy learns of it a moment later than we do.
  */
 const spreadMs = 2_000;
-/** The pause between two writes. */
-const pauseMs = 1_000;
+/** The delay between two writes. */
+const writeIntervalMs = 1_000;
 const retryMs = 5_000;
 /** How often to check whether the CA bundle has changed. */
-const lookMs = 600_000;
+const checkIntervalMs = 600_000;
 
 /**
  * Registers the webhook, but only once the operator is reachable: otherwise the API server would reject HTTPFilters
  * that are installed together with the operator. The installer creates the ValidatingWebhookConfiguration, so that an
  * uninstall removes it; this code writes only its field `webhooks`.
  */
-export function createRegistration(options: RegistrationOptions): Registration {
+export function createRegistration(options: RegistrationOptions): WebhookRegistration {
   const { api, namespace, isServed, authorities, isLeader, isFirst, onBelieved, logger, clock, now } = options;
   const name = configurationName(namespace);
   const bundleOf = createCaBundle(now);
-  const rivals = createRivals(now);
+  const revertBackoff = createRevertBackoff(now);
   const slices = new Set<string>();
   let configuration: RawObject | undefined;
   let isReachable = false;
   let cancelReachable: (() => void) | undefined;
   let isWriting = false;
-  let cancelPause: (() => void) | undefined;
+  let cancelDelay: (() => void) | undefined;
   let cancelRestore: (() => void) | undefined;
   /** The last webhook that this replica has written, without what others have added to it (see `withAdditions`). */
   let written: unknown;
   let isClosed = false;
-  let cancelLook = clock.after(lookMs, look);
+  let cancelCheck = clock.after(checkIntervalMs, check);
 
-  function look(): void {
-    cancelLook = clock.after(lookMs, look);
+  function check(): void {
+    cancelCheck = clock.after(checkIntervalMs, check);
     update();
   }
 
-  const standing = (): readonly unknown[] => listOf(configuration?.["webhooks"]);
-  const standingBundle = (): string | undefined => {
-    const text = textOf(fieldOf(fieldOf(standing()[0], "clientConfig"), "caBundle"));
+  const registered = (): readonly unknown[] => listOf(configuration?.["webhooks"]);
+  const registeredBundle = (): string | undefined => {
+    const text = textOf(fieldOf(fieldOf(registered()[0], "clientConfig"), "caBundle"));
     return text === "" ? undefined : Buffer.from(text, "base64").toString();
   };
 
@@ -106,23 +106,23 @@ export function createRegistration(options: RegistrationOptions): Registration {
     cancelRestore?.();
     if (isClosed || isWriting || configuration === undefined || !isLeader()) return;
     const watched = options.watched?.();
-    const isToStand = isServed && (watched !== undefined || isFirst());
-    if (isToStand && standing().length === 0 && !isReachable) return;
-    const ours = isToStand
-      ? webhookFor(namespace, bundleOf(authorities(), standingBundle() ?? ""), watched)
+    const isWanted = isServed && (watched !== undefined || isFirst());
+    if (isWanted && registered().length === 0 && !isReachable) return;
+    const ours = isWanted
+      ? webhookFor(namespace, bundleOf(authorities(), registeredBundle() ?? ""), watched)
       : undefined;
-    const webhooks = ours === undefined ? [] : [withAdditions(ours, standing()[0])];
-    if (deepEqual(webhooks, standing())) return;
+    const webhooks = ours === undefined ? [] : [withAdditions(ours, registered()[0])];
+    if (deepEqual(webhooks, registered())) return;
     // If we revert somebody's change, back off, so as not to fight another controller. A write for new CAs or
     // namespaces goes out at once.
     const isRestoring = deepEqual(ours, written);
-    const delayMs = isRestoring ? rivals.delayOf(name) : 0;
+    const delayMs = isRestoring ? revertBackoff.delayOf(name) : 0;
     if (delayMs > 0) return void (cancelRestore = clock.after(delayMs, update));
     isWriting = true;
     void write(configuration, webhooks).then((isDone) => {
       if (isDone) written = ours;
-      if (isDone && isRestoring) rivals.note(name);
-      cancelPause = clock.after(isDone ? pauseMs : retryMs, () => {
+      if (isDone && isRestoring) revertBackoff.note(name);
+      cancelDelay = clock.after(isDone ? writeIntervalMs : retryMs, () => {
         isWriting = false;
         update();
       });
@@ -132,27 +132,30 @@ export function createRegistration(options: RegistrationOptions): Registration {
   async function write(before: RawObject, webhooks: readonly object[]): Promise<boolean> {
     const { resourceVersion } = before.metadata;
     try {
-      const answer = await api.request({
+      const response = await api.request({
         method: "PATCH",
         path: resourcePath({ ...group, name }),
         query: { fieldManager: "gatewright" },
         contentType: "application/merge-patch+json",
         body: { metadata: { resourceVersion }, webhooks },
       });
-      if (isSuccess(answer)) {
-        tellOf(before, webhooks);
+      if (isSuccess(response)) {
+        logFailure(before, webhooks);
         return true;
       }
       // After a conflict or deletion, the watch delivers the new state.
-      if (answer.status !== 409 && answer.status !== 404)
-        logger.warn({ configuration: name, failure: apiFailure(answer) }, "the admission webhook cannot be registered");
+      if (response.status !== 409 && response.status !== 404)
+        logger.warn(
+          { configuration: name, failure: apiFailure(response) },
+          "the admission webhook cannot be registered",
+        );
     } catch (error) {
       if (!(error instanceof ApiUnreachableError)) throw error;
     }
     return false;
   }
 
-  function tellOf(before: RawObject, webhooks: readonly object[]): void {
+  function logFailure(before: RawObject, webhooks: readonly object[]): void {
     const [then] = listOf(before["webhooks"]);
     const [after] = webhooks;
     if (after === undefined) return logger.info({ configuration: name }, "the admission webhook is not used any more");
@@ -165,7 +168,7 @@ export function createRegistration(options: RegistrationOptions): Registration {
 
   function note(object: RawObject | undefined): void {
     configuration = object;
-    onBelieved(standingBundle());
+    onBelieved(registeredBundle());
   }
 
   const watching = (options.watch ?? createListWatch)({
@@ -196,8 +199,8 @@ export function createRegistration(options: RegistrationOptions): Registration {
   function noteSlice(key: string, object: StoredKinds["EndpointSlice"] | undefined): void {
     const isOurs =
       object?.metadata.namespace === namespace &&
-      object.metadata.labels?.["kubernetes.io/service-name"] === service.name &&
-      object.ports?.some((port) => port.name === service.portName) === true;
+      object.metadata.labels?.["kubernetes.io/service-name"] === webhookService.name &&
+      object.ports?.some((port) => port.name === webhookService.portName) === true;
     if (isOurs && object.endpoints?.some(({ conditions }) => conditions?.ready !== false) === true) slices.add(key);
     else slices.delete(key);
   }
@@ -205,11 +208,11 @@ export function createRegistration(options: RegistrationOptions): Registration {
   return {
     observe,
     update,
-    isRegistered: () => standing().length > 0,
+    isRegistered: () => registered().length > 0,
     close: () => {
       isClosed = true;
-      cancelLook();
-      cancelPause?.();
+      cancelCheck();
+      cancelDelay?.();
       cancelRestore?.();
       cancelReachable?.();
       watching.close();
@@ -223,3 +226,34 @@ const fixedPartOf = (webhook: unknown): unknown => ({
   clientConfig: { ...fieldsOf(fieldOf(webhook, "clientConfig")), caBundle: undefined },
   namespaceSelector: undefined,
 });
+
+/** How long the previous CAs stay trusted: ample time for all replicas to present certificates from the new CA. */
+const overlapMs = 3_600_000;
+
+/**
+ * Returns a function that builds the webhook's CA bundle from the `wanted` CAs and the `registered` bundle. Previous
+ * CAs stay in it for an hour, so that requests succeed while replicas switch to a new CA.
+ */
+function createCaBundle(now: () => number): (wanted: string, registered: string) => string {
+  /** When each CA was first found to be outdated. */
+  const outdated = new Map<string, number>();
+  return (wanted, registered) => {
+    const authorities = new Set(splitCertificates(wanted));
+    for (const pem of authorities) outdated.delete(pem);
+    const kept = splitCertificates(registered).filter((pem) => {
+      if (authorities.has(pem) || !isReadable(pem)) return false;
+      const since = outdated.get(pem) ?? now();
+      outdated.set(pem, since);
+      return now() < since + overlapMs && lifetimeElapsed(pem, now()) < 1;
+    });
+    return [...authorities, ...kept].join("");
+  };
+}
+
+function isReadable(pem: string): boolean {
+  try {
+    return Number.isFinite(lifetimeElapsed(pem, 0));
+  } catch {
+    return false;
+  }
+}

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { createChainFilters } from "./chain-filters.ts";
 import { createExtensionRoots } from "./extension-roots.ts";
-import { review } from "./review.ts";
+import { reviewAdmission } from "./review.ts";
 import { filterWith, mutation, reviewOf } from "./testing/reviews.ts";
 
 const surroundings = { rootNamespace: "gatewright-system", otherRoots: ["edge"], chainFilters: [] };
-const ask = (question: unknown) => review(JSON.stringify(question), surroundings);
+const ask = (question: unknown) => reviewAdmission(JSON.stringify(question), surroundings);
 const typeUrl = "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute";
 const bad = {
   filter: "envoy.filters.http.header_mutation",
@@ -77,7 +77,7 @@ describe("review()", () => {
 
   it("stores a filter that no class allows, with a warning that names the setting", () => {
     const answerWith = (allowedFilters: readonly string[] | undefined, spec: object = fault) =>
-      review(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;
+      reviewAdmission(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;
     const warning =
       "spec.filter: no GatewayClass allows envoy.filters.http.fault; add it to spec.extensionFilters.alsoAllowed in the MeshConfig of a class";
     assert.deepEqual(answerWith([]), allowed({ warnings: [warning] }));
@@ -121,7 +121,7 @@ describe("review()", () => {
           },
         },
       ]);
-      return review(JSON.stringify(reviewOf(object)), {
+      return reviewAdmission(JSON.stringify(reviewOf(object)), {
         ...surroundings,
         extensionRoots: roots.list(["gatewright-system"]),
       })?.answer;
@@ -197,7 +197,7 @@ describe("review()", () => {
     const change = (object: HTTPFilter | undefined) =>
       chains.observe([{ kind: "HTTPFilter", key: "team-a/m", object }]);
     const outcomeOf = (object: HTTPFilter, old?: HTTPFilter) =>
-      review(JSON.stringify(reviewOf(object, old)), { ...surroundings, chainFilters: chains.list() })?.outcome;
+      reviewAdmission(JSON.stringify(reviewOf(object, old)), { ...surroundings, chainFilters: chains.list() })?.outcome;
     const [web, grpc, whole] = [chain("b", "web"), chain("b", "grpc"), chain("b")];
     change(chain("m", "web"));
     assert.deepEqual(
@@ -301,12 +301,12 @@ describe("review()", () => {
     const object = `{"metadata":{"name":"f","namespace":"a"},"spec":${spec}}`;
     const request = `{"uid":"u-1","operation":"UPDATE","kind":{"group":"config.aether.io","kind":"HTTPFilter"},"object":${object},"oldObject":${object}}`;
     const text = `{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":${request}}`;
-    const answer = review(text, surroundings);
+    const answer = reviewAdmission(text, surroundings);
     assert.match(JSON.stringify(answer?.answer), /nested more than/);
   });
 
   it("returns undefined for text that is not an AdmissionReview", () => {
     for (const text of ["", "{}", "[]", '{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview"}', "null"])
-      assert.equal(review(text, surroundings), undefined, text);
+      assert.equal(reviewAdmission(text, surroundings), undefined, text);
   });
 });

@@ -14,16 +14,16 @@ import { readClusterObject } from "../../cluster/source/kubernetes/index.ts";
 import { storedKindOf, storedKinds, unreadFieldsOf } from "../../core/store/index.ts";
 import { ruleOfWarning, unknownAcknowledgements } from "../../gatewayapi/index.ts";
 import {
-  isValidated,
-  validate,
-  type ValidatedKind,
-  type Validation,
+  type AdmissionResult,
   type FieldMessage,
-  type Surroundings,
+  isValidated,
+  validateChange,
+  type ValidatedKind,
+  type ValidationContext,
 } from "./validators.ts";
 
 /** The result of an AdmissionReview. */
-export type Reviewed = {
+export type CompletedReview = {
   /** Undefined for kinds that the webhook does not validate. */
   readonly kind?: ValidatedKind;
   readonly outcome: "allowed" | "refused";
@@ -36,17 +36,17 @@ const apiVersion = "admission.k8s.io/v1";
 const maxComparedDepth = 500;
 
 /**
- * Answers an AdmissionReview. Returns undefined for any other text.
+ * Responds to an AdmissionReview. Returns undefined for any other text.
  * https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#webhook-request-and-response
  */
-export function review(text: string, surroundings: Surroundings): Reviewed | undefined {
+export function reviewAdmission(text: string, surroundings: ValidationContext): CompletedReview | undefined {
   const request = requestIn(text);
   const uid = request?.["uid"];
   if (request === undefined || typeof uid !== "string") return undefined;
   const kind = kindOf(request);
   const { object, oldObject } = request;
   if (kind === undefined || !isFields(object))
-    return { ...(kind && { kind }), outcome: "allowed", answer: answerOf({ uid, allowed: true }) };
+    return { ...(kind && { kind }), outcome: "allowed", answer: reviewWith({ uid, allowed: true }) };
   const { problems, warnings } = leavesSpec(object, oldObject)
     ? { problems: [], warnings: [] }
     : validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
@@ -56,10 +56,11 @@ export function review(text: string, surroundings: Surroundings): Reviewed | und
     ...unknownAcknowledgements(object),
     ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : []),
   ];
-  const said = all.length > 0 && { warnings: all.map(describe) };
-  if (problems.length === 0) return { kind, outcome: "allowed", answer: answerOf({ uid, allowed: true, ...said }) };
+  const messages = all.length > 0 && { warnings: all.map(describe) };
+  if (problems.length === 0)
+    return { kind, outcome: "allowed", answer: reviewWith({ uid, allowed: true, ...messages }) };
   const status = statusOf(kind, object, problems, isFields(oldObject) ? [] : consequenceFor(object));
-  return { kind, outcome: "refused", answer: answerOf({ uid, allowed: false, status, ...said }) };
+  return { kind, outcome: "refused", answer: reviewWith({ uid, allowed: false, status, ...messages }) };
 }
 
 function requestIn(text: string): Fields | undefined {
@@ -69,7 +70,7 @@ function requestIn(text: string): Fields | undefined {
   return isFields(parsed["request"]) ? parsed["request"] : undefined;
 }
 
-const answerOf = (response: object) => ({ apiVersion, kind: "AdmissionReview", response });
+const reviewWith = (response: object) => ({ apiVersion, kind: "AdmissionReview", response });
 
 /**
  * The kind of the object to validate, if any. Only creations and updates are reviewed; subresources such as status are
@@ -117,9 +118,13 @@ type Proposal = {
   readonly isNew: boolean;
 };
 
-function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surroundings: Surroundings): Validation {
+function validateObject(
+  kind: ValidatedKind,
+  { object, isNew }: Proposal,
+  surroundings: ValidationContext,
+): AdmissionResult {
   const { name, namespace, creationTimestamp, ...metadata } = fieldsOf(object["metadata"]);
-  const reading = readClusterObject(kind, {
+  const parsed = readClusterObject(kind, {
     ...object,
     metadata: {
       ...metadata,
@@ -130,11 +135,11 @@ function validateObject(kind: ValidatedKind, { object, isNew }: Proposal, surrou
       resourceVersion: "",
     },
   });
-  if (reading.kind === "problems") return { problems: reading.problems.map((message) => ({ message })), warnings: [] };
+  if (parsed.kind === "problems") return { problems: parsed.problems.map((message) => ({ message })), warnings: [] };
   // The API server has already checked the object against the cluster's CRDs. So if it has fields that we cannot read,
   // those CRDs are from another release.
-  const unread = reading.change.object === undefined ? [] : unreadFieldsOf(reading.change.object);
-  if (unread.length === 0) return validate(reading.change, surroundings);
+  const unread = parsed.change.object === undefined ? [] : unreadFieldsOf(parsed.change.object);
+  if (unread.length === 0) return validateChange(parsed.change, surroundings);
   // Unknown fields only get a warning, since a newer replica or another controller may know them.
   return unread.every(({ reason }) => reason === "UnknownField")
     ? { problems: [], warnings: unread }

@@ -1,18 +1,18 @@
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { type Clock, messageOf } from "../../core/lib/index.ts";
-import type { Surroundings } from "./validators.ts";
-import type { Report, ReviewRequest, ThreadMessage } from "./review-thread.ts";
-import { review, type Reviewed } from "./review.ts";
+import type { ValidationContext } from "./validators.ts";
+import type { ReviewRequest, ReviewResult, ThreadMessage } from "./review-thread.ts";
+import { type CompletedReview, reviewAdmission } from "./review.ts";
 
 export type ReviewerOptions = {
-  readonly surroundings: () => Surroundings;
+  readonly surroundings: () => ValidationContext;
   readonly clock: Clock;
 };
 
 export type Reviewer = {
   /** Resolves to undefined if the text is not an AdmissionReview. Rejects on a timeout or if the worker fails. */
-  readonly review: (text: Buffer) => Promise<Reviewed | undefined>;
+  readonly review: (text: Buffer) => Promise<CompletedReview | undefined>;
   /** Whether the worker thread for large reviews is running. */
   readonly hasThread: () => boolean;
   readonly close: () => Promise<void>;
@@ -28,23 +28,23 @@ const deadlineMs = 10_000;
 /** How long an idle worker thread is kept. It takes some 50 MiB, and about a second of CPU to start again. */
 const idleMs = 60_000;
 
-type Job = {
+type ReviewJob = {
   readonly request: ReviewRequest;
   readonly cancelDeadline: () => void;
-  readonly resolve: (report: Report) => void;
+  readonly resolve: (report: ReviewResult) => void;
   readonly reject: (error: Error) => void;
 };
 
-/** Answers small AdmissionReviews inline, and large ones sequentially in a worker thread. */
+/** Handles small AdmissionReviews inline, and large ones sequentially in a worker thread. */
 export function createReviewer({ surroundings, clock }: ReviewerOptions): Reviewer {
-  const waiting: Job[] = [];
+  const waiting: ReviewJob[] = [];
   let thread: Worker | undefined;
   /**
    * A thread gets no review while it starts, so that no timeout can end it. On a busy node, each retry would otherwise
    * start from scratch.
    */
   let hasStarted = false;
-  let current: Job | undefined;
+  let current: ReviewJob | undefined;
   let cancelIdle: (() => void) | undefined;
 
   function next(): void {
@@ -91,7 +91,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     });
   }
 
-  function refuse({ cancelDeadline, reject }: Job, error: Error): void {
+  function refuse({ cancelDeadline, reject }: ReviewJob, error: Error): void {
     cancelDeadline();
     reject(error);
   }
@@ -105,7 +105,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     await stopped?.terminate();
   }
 
-  function giveUp(job: Job): void {
+  function giveUp(job: ReviewJob): void {
     const error = new Error("it took too long");
     if (job === current) return fail(error);
     waiting.splice(waiting.indexOf(job), 1);
@@ -114,10 +114,10 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
 
   return {
     review: async (text) => {
-      if (text.length <= maxInlineBytes) return review(text.toString(), surroundings());
-      return await new Promise<Report>((resolve, reject) => {
+      if (text.length <= maxInlineBytes) return reviewAdmission(text.toString(), surroundings());
+      return await new Promise<ReviewResult>((resolve, reject) => {
         const cancelDeadline = clock.after(deadlineMs, () => giveUp(job));
-        const job: Job = { request: { text, surroundings: surroundings() }, cancelDeadline, resolve, reject };
+        const job: ReviewJob = { request: { text, surroundings: surroundings() }, cancelDeadline, resolve, reject };
         waiting.push(job);
         if (current === undefined) next();
       });

@@ -10,7 +10,7 @@ export type AdmissionServerOptions = {
   readonly reviewer: Pick<Reviewer, "review">;
   readonly logger: Logger;
   readonly clock: Clock;
-  /** Called with each review that was answered, or could not be. */
+  /** Called with each review that got a response, or failed. */
   readonly onReviewed?: (kind: string, outcome: ReviewOutcome, durationMs: number) => void;
 };
 
@@ -37,14 +37,14 @@ const maxConnections = 256;
 const keepAliveMs = 150_000;
 const requestTimeoutMs = 15_000;
 
-type Answer = { readonly status: number; readonly body: string; readonly isJson?: true };
+type WebhookResponse = { readonly status: number; readonly body: string; readonly isJson?: true };
 
 /** Serves the webhook: TLS without client certificates, since API servers have none for it. It reveals nothing and changes nothing. */
 export function createAdmissionServer(options: AdmissionServerOptions): AdmissionServer {
   const { credentials, reviewer, logger, clock, onReviewed } = options;
   const server = createServer(contextOf(credentials), (request, response) => {
-    void answer(request)
-      .catch((error: unknown): Answer => {
+    void respond(request)
+      .catch((error: unknown): WebhookResponse => {
         logger.error({ err: error }, "an object could not be validated");
         return { status: 500, body: "the object could not be validated: see the log of the operator" };
       })
@@ -69,7 +69,7 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
     response.end(isJson ? body : `${body}\n`);
   }
 
-  async function answer(request: IncomingMessage): Promise<Answer> {
+  async function respond(request: IncomingMessage): Promise<WebhookResponse> {
     if ((request.url ?? "").split("?")[0] !== reviewPath) return { status: 404, body: "not found" };
     if (request.method !== "POST") return { status: 405, body: "only POST" };
     const begun = performance.now();
@@ -89,15 +89,15 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
     }
   }
 
-  async function validate(text: Buffer, begun: number): Promise<Answer> {
-    const tell = (kind: string, outcome: ReviewOutcome) => onReviewed?.(kind, outcome, performance.now() - begun);
+  async function validate(text: Buffer, begun: number): Promise<WebhookResponse> {
+    const record = (kind: string, outcome: ReviewOutcome) => onReviewed?.(kind, outcome, performance.now() - begun);
     try {
       const reviewed = await reviewer.review(text);
       if (reviewed === undefined) return { status: 400, body: "it must be an AdmissionReview of admission.k8s.io/v1" };
-      tell(reviewed.kind ?? "", reviewed.outcome);
+      record(reviewed.kind ?? "", reviewed.outcome);
       return { status: 200, body: JSON.stringify(reviewed.answer), isJson: true };
     } catch (error) {
-      tell("", "failed");
+      record("", "failed");
       throw error;
     }
   }

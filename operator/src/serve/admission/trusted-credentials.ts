@@ -23,7 +23,7 @@ const spreadMs = 5_000;
 export function createTrustedCredentials({ issued, clock, now }: TrustedCredentialsOptions): TrustedCredentials {
   const listeners = new Set<() => void>();
   let current = issued.material();
-  let isTold = false;
+  let hasBundle = false;
   /**
    * `latest` is the CA bundle in the webhook's registration now. `settled` is the last bundle that all API servers have
    * had time to receive.
@@ -56,14 +56,14 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
       },
     },
     believe: (caBundle) => {
-      if (isTold && caBundle === latest) return;
+      if (hasBundle && caBundle === latest) return;
       latest = caBundle;
       cancel?.();
       // Give API servers time to receive a changed bundle. The first bundle that we hear of needs no wait: it was
       // stored before we started.
-      if (isTold && caBundle !== undefined) cancel = clock.after(spreadMs, settle);
+      if (hasBundle && caBundle !== undefined) cancel = clock.after(spreadMs, settle);
       else settle();
-      isTold = true;
+      hasBundle = true;
     },
     close: () => {
       stopListening();

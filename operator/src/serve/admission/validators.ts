@@ -1,5 +1,5 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { validateExtension, validateFilter, validateMeshConfig, notAllowedWords } from "../../gatewayapi/index.ts";
+import { notAllowedMessage, validateExtension, validateFilter, validateMeshConfig } from "../../gatewayapi/index.ts";
 import { type Change, isStoredKind, type StoredKind, type StoredKinds, storedKinds } from "../../core/store/index.ts";
 import { checkExtension, deprecatedFields } from "../../xds/index.ts";
 
@@ -11,14 +11,14 @@ export type FieldMessage = {
   readonly reason?: string;
 };
 
-export type Validation = {
+export type AdmissionResult = {
   /** Problems that make the object unusable for every GatewayClass. Any of them rejects the object. */
   readonly problems: readonly FieldMessage[];
   readonly warnings: readonly FieldMessage[];
 };
 
 /** The inputs of validation besides the object. */
-export type Surroundings = {
+export type ValidationContext = {
   /** This operator's own namespace. */
   readonly rootNamespace: string;
   /** The namespaces of the other operators in the cluster. */
@@ -31,12 +31,12 @@ export type Surroundings = {
   readonly allowedFilters?: readonly string[] | undefined;
 };
 
-const nothing: Validation = { problems: [], warnings: [] };
+const nothing: AdmissionResult = { problems: [], warnings: [] };
 
-type Validator = (change: Change, surroundings: Surroundings) => Validation;
+type KindValidator = (change: Change, surroundings: ValidationContext) => AdmissionResult;
 
 /** Whether a change creates or updates an object of this kind. */
-const brings = <Kind extends StoredKind>(
+const isUpsertOf = <Kind extends StoredKind>(
   change: Change,
   kind: Kind,
 ): change is Change & { readonly object: StoredKinds[Kind] } => change.kind === kind && change.object !== undefined;
@@ -44,10 +44,10 @@ const brings = <Kind extends StoredKind>(
 const validatorOf =
   <Kind extends StoredKind>(
     kind: Kind,
-    validate: (object: StoredKinds[Kind], surroundings: Surroundings) => Validation,
-  ): Validator =>
+    validateChange: (object: StoredKinds[Kind], surroundings: ValidationContext) => AdmissionResult,
+  ): KindValidator =>
   (change, surroundings) =>
-    brings(change, kind) ? validate(change.object, surroundings) : nothing;
+    isUpsertOf(change, kind) ? validateChange(change.object, surroundings) : nothing;
 
 /** The kinds that the webhook validates, each with the function that translation also uses. */
 const validators = {
@@ -59,7 +59,7 @@ const validators = {
   TrafficExtension: validatorOf("TrafficExtension", (extension, { rootNamespace, extensionRoots = [rootNamespace] }) =>
     validateExtension(extension, extensionRoots),
   ),
-} as const satisfies Partial<Record<StoredKind, Validator>>;
+} as const satisfies Partial<Record<StoredKind, KindValidator>>;
 
 export type ValidatedKind = keyof typeof validators;
 export const isValidated = (kind: StoredKind): kind is ValidatedKind => Object.hasOwn(validators, kind);
@@ -68,10 +68,10 @@ export const validatedKinds: readonly ValidatedKind[] = Object.keys(storedKinds)
   .filter(isValidated);
 
 /** Validates an object before it is stored. */
-export const validate = (change: Change, surroundings: Surroundings): Validation =>
+export const validateChange = (change: Change, surroundings: ValidationContext): AdmissionResult =>
   isValidated(change.kind) ? validators[change.kind](change, surroundings) : nothing;
 
-function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: Surroundings): Validation {
+function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: ValidationContext): AdmissionResult {
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = validateFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
@@ -81,7 +81,7 @@ function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }
   const message = "is deprecated in Envoy's API: a later version of Envoy may refuse it";
   const { filter: name } = filter.spec;
   const isNotAllowed = config !== undefined && name !== undefined && allowedFilters?.includes(name) === false;
-  const notAllowed = isNotAllowed ? [{ field: "spec.filter", message: notAllowedWords(name) }] : [];
+  const notAllowed = isNotAllowed ? [{ field: "spec.filter", message: notAllowedMessage(name) }] : [];
   return {
     problems,
     warnings: [...warnings, ...notAllowed, ...deprecated.map((path) => ({ field: `spec.${path}`, message }))],

@@ -9,17 +9,17 @@ import { reviewPath } from "./server.ts";
 export const configurationName = (namespace: string): string => `gatewright-operator-${namespace}`;
 
 /** The installer's Service, through which the API server reaches the operator. */
-export const service = { name: "gatewright", port: 9443, portName: "webhook" } as const;
+export const webhookService = { name: "gatewright", port: 9443, portName: "webhook" } as const;
 
 /** The name that clients verify in the server's certificate. */
-export const serverNameIn = (namespace: string): string => `${service.name}.${namespace}.svc`;
+export const serverNameIn = (namespace: string): string => `${webhookService.name}.${namespace}.svc`;
 
 /** The webhook's name, which users see in each refusal. */
 const name = "admission.gatewright.dev";
 
 const byName = { key: "kubernetes.io/metadata.name", operator: "In" } as const;
 
-export type Webhook = ReturnType<typeof webhookFor>;
+export type WebhookSpec = ReturnType<typeof webhookFor>;
 
 /**
  * The webhook's registration. All fields are set, even to their defaults, so that it can be compared with the stored
@@ -31,7 +31,7 @@ export type Webhook = ReturnType<typeof webhookFor>;
 export const webhookFor = (namespace: string, caBundle: string, watched?: readonly string[]) => ({
   name,
   clientConfig: {
-    service: { namespace, name: service.name, path: reviewPath, port: service.port },
+    service: { namespace, name: webhookService.name, path: reviewPath, port: webhookService.port },
     caBundle: Buffer.from(caBundle).toString("base64"),
   },
   rules: [...new Set(validatedKinds.map((kind) => kinds[kind].group))].map((group) => ({
@@ -66,7 +66,7 @@ export const webhookFor = (namespace: string, caBundle: string, watched?: readon
  * Our webhook with what others have added to the stored one: selectors, conditions and further fields. Platforms such
  * as AKS exempt their namespaces this way, and would add their selector again at once if we removed it.
  */
-export function withAdditions(webhook: Webhook, stored: unknown): Fields {
+export function withAdditions(webhook: WebhookSpec, stored: unknown): Fields {
   const { matchExpressions, ...selector } = fieldsOf(fieldOf(stored, "namespaceSelector"));
   const expressions = replaced(
     listOf(matchExpressions),

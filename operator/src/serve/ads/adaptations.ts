@@ -1,5 +1,5 @@
 import type { Adaptation } from "../../core/lib/index.ts";
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
 /** The adaptations of single clients, by node ID and by who has set them. */
@@ -30,7 +30,7 @@ export const forProxy = (key: string, adaptations: readonly Adaptation[]): reado
   adaptations.filter(({ proxy = key }) => proxy === key);
 
 /** The variant of a resource after all adaptations that select it. */
-export const adapted = (adaptations: readonly Adaptation[], type: ResourceType, shared: Resource): Resource =>
+export const adapted = (adaptations: readonly Adaptation[], type: ResourceType, shared: XdsResource): XdsResource =>
   adaptations.reduce(
     (resource, each) =>
       each.type === type && (each.name ?? shared.name) === shared.name ? each.apply(resource) : resource,

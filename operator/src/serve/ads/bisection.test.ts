@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { Bisection } from "./bisection.ts";
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import { makeResource } from "./testing/content.ts";
 
-const named = (...names: string[]): Resource[] => names.map((name) => makeResource("virtualHost", name));
-const namesOf = (resources: readonly Resource[]): string[] => resources.map(({ name }) => name);
+const named = (...names: string[]): XdsResource[] => names.map((name) => makeResource("virtualHost", name));
+const namesOf = (resources: readonly XdsResource[]): string[] => resources.map(({ name }) => name);
 
 type Client = (group: readonly string[], accepted: ReadonlySet<string>) => boolean;
 

@@ -1,5 +1,5 @@
-import { halves, mentions } from "../../core/lib/index.ts";
-import type { Resource } from "./resource.ts";
+import { mentions, splitInHalves } from "../../core/lib/index.ts";
+import type { XdsResource } from "./resource.ts";
 
 /** An error that mentions more names than this does not say which resource is bad. */
 const maxMentioned = 8;
@@ -7,7 +7,7 @@ const maxMentioned = 8;
 /** Only this much of an error is searched for names; Envoy truncates it too. */
 const maxText = 8192;
 
-type Doubtful = { readonly resource: Resource; readonly message: string; readonly acceptedBefore: number };
+type SuspectResource = { readonly resource: XdsResource; readonly message: string; readonly acceptedBefore: number };
 
 /**
  * Finds the bad resources in a rejected response by sending parts of it: Envoy rejects a response as a whole.
@@ -16,17 +16,17 @@ type Doubtful = { readonly resource: Resource; readonly message: string; readonl
  * that was rejected on its own is tried again if others were accepted after it.
  */
 export class Bisection {
-  readonly #queue: (readonly Resource[])[];
-  #doubtful: Doubtful[] = [];
+  readonly #queue: (readonly XdsResource[])[];
+  #doubtful: SuspectResource[] = [];
   #accepted = 0;
   readonly #retried = new Set<string>();
 
-  constructor(rejected: readonly Resource[], message: string, isProven: (resource: Resource) => boolean) {
+  constructor(rejected: readonly XdsResource[], message: string, isProven: (resource: XdsResource) => boolean) {
     this.#queue = firstGroups(rejected, message, isProven);
   }
 
   /** The resources to send next; undefined when the search is over. */
-  get group(): readonly Resource[] | undefined {
+  get group(): readonly XdsResource[] | undefined {
     return this.#queue[0];
   }
 
@@ -39,19 +39,19 @@ export class Bisection {
   rejected(message: string): void {
     const group = this.#queue.shift() ?? [];
     const [only, ...others] = group;
-    if (others.length > 0) this.#queue.unshift(...halves(group));
+    if (others.length > 0) this.#queue.unshift(...splitInHalves(group));
     else if (only !== undefined) this.#doubtful.push({ resource: only, message, acceptedBefore: this.#accepted });
     this.#reconsider();
   }
 
-  /** Skips the current group without an answer, as when all its resources have changed since the search began. */
+  /** Skips the current group without an ACK or NACK, as when all its resources have changed since the search began. */
   skipped(): void {
     this.#queue.shift();
     this.#reconsider();
   }
 
   /** The resources that were rejected on their own; empty until the search is over. */
-  get culprits(): readonly { readonly resource: Resource; readonly message: string }[] {
+  get culprits(): readonly { readonly resource: XdsResource; readonly message: string }[] {
     return this.#queue.length === 0 ? this.#doubtful : [];
   }
 
@@ -68,16 +68,16 @@ export class Bisection {
 }
 
 function firstGroups(
-  rejected: readonly Resource[],
+  rejected: readonly XdsResource[],
   message: string,
-  isProven: (resource: Resource) => boolean,
-): (readonly Resource[])[] {
+  isProven: (resource: XdsResource) => boolean,
+): (readonly XdsResource[])[] {
   const text = message.slice(0, maxText);
   const named = rejected.filter((resource) => mentions(text, resource.name));
   // Resources that the error names are sent last, one by one: if the error is right, the search takes two responses.
   if (named.length > 0 && named.length <= maxMentioned && named.length < rejected.length)
     return [rejected.filter((resource) => !named.includes(resource)), ...named.map((resource) => [resource])];
   const proven = rejected.filter(isProven);
-  if (proven.length === 0 || proven.length === rejected.length) return halves(rejected);
-  return [proven, ...halves(rejected.filter((resource) => !isProven(resource)))];
+  if (proven.length === 0 || proven.length === rejected.length) return splitInHalves(rejected);
+  return [proven, ...splitInHalves(rejected.filter((resource) => !isProven(resource)))];
 }

@@ -2,15 +2,15 @@ import assert from "node:assert/strict";
 import { silentLogger } from "../../core/lib/index.ts";
 import { CollectionSession } from "./collection-session.ts";
 import type { DeltaRequest } from "./request.ts";
-import type { AppliedChange, Resource } from "./resource.ts";
+import type { AppliedChange, XdsResource } from "./resource.ts";
 
-const resource = (name: string): Resource => ({ name, version: "1", typeUrl: "scope", body: new Uint8Array() });
+const resource = (name: string): XdsResource => ({ name, version: "1", typeUrl: "scope", body: new Uint8Array() });
 const layout = (table: string) => ({
   tables: [table],
   members: () => [resource(`use-${table}`)],
   loaders: () => [resource(`load-${table}`)],
 });
-const changeOf = (before: Resource, after: Resource): AppliedChange => ({
+const changeOf = (before: XdsResource, after: XdsResource): AppliedChange => ({
   type: "route",
   name: after.name,
   before,

@@ -1,21 +1,21 @@
 import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
-import type { AppliedChange, Resource } from "./resource.ts";
+import type { AppliedChange, XdsResource } from "./resource.ts";
 
 export type CollectionOptions = Collections & {
   /** Sends a response and returns its nonce. */
-  readonly deliver: (resources: readonly Resource[], removed: readonly string[]) => string;
+  readonly deliver: (resources: readonly XdsResource[], removed: readonly string[]) => string;
 };
 
-type Options = CollectionOptions & {
+type CollectionSessionOptions = CollectionOptions & {
   readonly logger: Logger;
-  readonly published: (table: string) => Resource | undefined;
+  readonly published: (table: string) => XdsResource | undefined;
   readonly isSubscribed: (table: string) => boolean;
   /** Whether the client can route requests by this table. */
   readonly isLoaded: (table: string) => boolean;
 };
 
-type Subscription = {
+type CollectionSubscription = {
   /** The layout that the client has, by its first table, or `unknown`. Undefined until the client has members. */
   readonly layout: string | undefined;
   /** The names of the loaders that the client may have. */
@@ -31,16 +31,18 @@ type Subscription = {
  * removed tables.
  */
 export class CollectionSession {
-  readonly #options: Options;
-  readonly #subscriptions = new Map<string, Subscription>();
+  readonly #options: CollectionSessionOptions;
+  readonly #subscriptions = new Map<string, CollectionSubscription>();
   /** The collections that may need a response. */
   readonly #due = new Set<string>();
-  /** The nonces of loaders that the client has not answered. Until it does, it may still be dropping their tables. */
-  readonly #unanswered = new Set<string>();
+  /**
+   * The nonces of loaders that the client has not acknowledged. Until it does, it may still be dropping their tables.
+   */
+  readonly #unacknowledged = new Set<string>();
   /** The collections that the client has from an earlier connection. Undefined after `resume`. */
   #earlier: Set<string> | undefined = new Set();
 
-  constructor(options: Options) {
+  constructor(options: CollectionSessionOptions) {
     this.#options = options;
   }
 
@@ -49,7 +51,7 @@ export class CollectionSession {
     if (request.typeUrl !== this.#options.typeUrl || !("subscribe" in request)) return false;
     const { subscribe, unsubscribe, nonce, error } = request;
     if (error !== undefined) this.#options.logger.warn({ envoy: error }, "Envoy rejected a collection");
-    this.#unanswered.delete(nonce);
+    this.#unacknowledged.delete(nonce);
     for (const collection of unsubscribe) {
       this.#subscriptions.delete(collection);
       this.#earlier?.delete(collection);
@@ -62,8 +64,9 @@ export class CollectionSession {
   }
 
   /**
-   * Call it when the client has answered a response of any type, since it has repeated all its subscriptions by then. An
-   * Envoy that reconnects does not list the members that it has, but the route tables that it subscribes to show them.
+   * Call it when the client has acknowledged a response of any type, since it has repeated all its subscriptions by
+   * then. An Envoy that reconnects does not list the members that it has, but the route tables that it subscribes to
+   * show them.
    */
   resume(): void {
     const { layoutsOf, isSubscribed } = this.#options;
@@ -112,11 +115,11 @@ export class CollectionSession {
       if (loading === undefined) {
         const loaders = wanted.loaders();
         const nonce = deliver(loaders, []);
-        this.#unanswered.add(nonce);
+        this.#unacknowledged.add(nonce);
         this.#subscriptions.set(collection, { layout, leftovers: [...leftovers, ...namesOf(loaders)], loading: nonce });
         return "waiting";
       }
-      if (this.#unanswered.has(loading) || !wanted.tables.every(isLoaded)) return "waiting";
+      if (this.#unacknowledged.has(loading) || !wanted.tables.every(isLoaded)) return "waiting";
     }
     deliver(wanted.members(), [...new Set(leftovers)]);
     this.#subscriptions.set(collection, { layout: next, leftovers: [] });
@@ -124,7 +127,7 @@ export class CollectionSession {
   }
 
   /** If all tables have been removed, a client keeps its layout, and a new subscriber gets one whose tables still drain. */
-  #wanted(collection: string, { layout }: Subscription): CollectionLayout | undefined {
+  #wanted(collection: string, { layout }: CollectionSubscription): CollectionLayout | undefined {
     const { layoutsOf, published } = this.#options;
     const served = layoutsOf(collection).filter(({ tables }) => tables.every((table) => published(table)));
     const current = served.find(({ tables }) => !tables.some((table) => published(table)?.isDraining));
@@ -132,4 +135,4 @@ export class CollectionSession {
   }
 }
 
-const namesOf = (resources: readonly Resource[]): readonly string[] => resources.map(({ name }) => name);
+const namesOf = (resources: readonly XdsResource[]): readonly string[] => resources.map(({ name }) => name);

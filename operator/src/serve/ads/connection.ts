@@ -1,35 +1,41 @@
 import { type Logger, sumOf } from "../../core/lib/index.ts";
-import { type Call, type CallHandlers, type Peer, status } from "./grpc/index.ts";
-import type { Pipe } from "./outflow.ts";
+import { type CallHandlers, type GrpcCall, type GrpcPeer, grpcStatus } from "./grpc/index.ts";
+import type { ClientPipe } from "./outflow.ts";
 import type { Relay, Relayed } from "./relay.ts";
-import { decodeRequest, type Node } from "./request-decoding.ts";
-import type { Protocol, Stream } from "./stream.ts";
+import { type ClientNode, decodeRequest } from "./request-decoding.ts";
+import type { AdsStream } from "./stream.ts";
+import type { XdsProtocol } from "./request.ts";
 
-export type Admission =
-  | { readonly kind: "admitted"; readonly stream: Stream; readonly logger: Logger; readonly relay: Relay | undefined }
+export type ClientAdmission =
+  | {
+      readonly kind: "admitted";
+      readonly stream: AdsStream;
+      readonly logger: Logger;
+      readonly relay: Relay | undefined;
+    }
   | { readonly kind: "refused"; readonly message: string }
   /** The client is authorized, but must connect to another server. */
   | { readonly kind: "elsewhere"; readonly message: string };
 
-export type ConnectionOptions = {
-  readonly call: Call;
-  readonly protocol: Protocol;
+export type AdsConnectionOptions = {
+  readonly call: GrpcCall;
+  readonly protocol: XdsProtocol;
   readonly logger: Logger;
   /** Called once, with the first request. */
-  readonly admit: (node: Node, peer: Peer) => Admission;
+  readonly admit: (node: ClientNode, peer: GrpcPeer) => ClientAdmission;
   /** Called when a request has arrived; the caller then calls `serve`. A client is new until it is admitted. */
   readonly onRequest: (isNew: boolean) => void;
   /** Called once when the stream ends, for any reason. `stream` is undefined if the client was not admitted. */
-  readonly onEnd: (stream: Stream | undefined, reason: string) => void;
+  readonly onEnd: (stream: AdsStream | undefined, reason: string) => void;
 };
 
-export type Connection = {
+export type AdsConnection = {
   /** Handles the waiting requests and sends what is due. */
   readonly serve: () => void;
   readonly send: (bytes: Buffer) => void;
   /** Writes to the client directly, bypassing the relay, which may rewrite what goes through `send`. */
   readonly write: (bytes: Buffer) => void;
-  readonly end: Call["end"];
+  readonly end: GrpcCall["end"];
   /**
    * Ends the stream with an error. It also closes the connection, since a client can present another certificate only
    * on a new one.
@@ -47,9 +53,9 @@ export type Connection = {
 const maxWaiting = { requests: 16, bytes: 64 * 1024 };
 
 /** Connects a gRPC call to a stream: decodes requests, sends responses, and ends both together. */
-export function createConnection(options: ConnectionOptions, pipe: Pipe): Connection {
+export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe): AdsConnection {
   const { call, protocol, logger, admit, onRequest, onEnd } = options;
-  let admission: Extract<Admission, { kind: "admitted" }> | undefined;
+  let admission: Extract<ClientAdmission, { kind: "admitted" }> | undefined;
   let waiting: Buffer[] = [];
   let ended = false;
   let isPaused = false;
@@ -64,37 +70,38 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
     onEnd(admission?.stream, reason);
   }
 
-  const end: Call["end"] = (code, details, how) => {
+  const end: GrpcCall["end"] = (code, details, how) => {
     finish(details);
     call.end(code, details, how);
   };
 
   function refuse(message: string): void {
     finish(message);
-    call.end(status.permissionDenied, message, { closesConnection: true });
+    call.end(grpcStatus.permissionDenied, message, { closesConnection: true });
   }
 
   function fail(error: unknown): void {
     logger.error({ err: error }, "failed to serve an xDS client; this is a bug");
-    end(status.internal, "internal error");
+    end(grpcStatus.internal, "internal error");
   }
 
   function take(bytes: Buffer): void {
     const decoded = decodeRequest(protocol, bytes);
-    if (decoded.kind === "malformed") return end(status.invalidArgument, decoded.message);
+    if (decoded.kind === "malformed") return end(grpcStatus.invalidArgument, decoded.message);
     if (admission === undefined) {
       if (decoded.node === undefined || decoded.node.id === "")
-        return end(status.invalidArgument, "the first request has no node");
+        return end(grpcStatus.invalidArgument, "the first request has no node");
       const admitted = admit(decoded.node, call.peer());
       if (admitted.kind === "refused") return refuse(admitted.message);
-      if (admitted.kind === "elsewhere") return end(status.unavailable, admitted.message, { closesConnection: true });
+      if (admitted.kind === "elsewhere")
+        return end(grpcStatus.unavailable, admitted.message, { closesConnection: true });
       admission = admitted;
     }
     const { stream, logger: own, relay } = admission;
     relay?.observe(bytes);
     switch (stream.receive(decoded.request)) {
       case "too many":
-        return end(status.resourceExhausted, "too many requests before the first response");
+        return end(grpcStatus.resourceExhausted, "too many requests before the first response");
       case "ignored":
         own.debug({ typeUrl: decoded.request.typeUrl }, "sending nothing: this type is not supported");
         return;
@@ -132,8 +139,8 @@ export function createConnection(options: ConnectionOptions, pipe: Pipe): Connec
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
     if (relayed instanceof Promise) return void relayed.then(dispatch).catch(fail);
     if (ended) return;
-    // Feed the relay's NACK back as if Envoy had sent it. Do so in a microtask, because the stream expects an answer
-    // only after it has finished sending.
+    // Feed the relay's NACK back as if Envoy had sent it. Do so in a microtask, because the stream expects an ACK or
+    // NACK only after it has finished sending.
     if (relayed.kind === "reject") queueMicrotask(() => onMessage(relayed.request));
     if (relayed.kind !== "forward") return;
     pipe.wrote(relayed.framed.length);

@@ -14,7 +14,7 @@ export function* fieldsAt(message: Uint8Array, ...[wanted, ...rest]: readonly nu
 const decoder = new TextDecoder();
 
 /** The first value at a path of field numbers, as text. Empty if there is none. */
-export function textAt(message: Uint8Array, ...path: readonly number[]): string {
+export function stringFieldAt(message: Uint8Array, ...path: readonly number[]): string {
   const [first] = fieldsAt(message, ...path);
   return decoder.decode(first);
 }

@@ -7,9 +7,9 @@ import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send, startLoad } from "../../../../test/support/http-client.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import type { ResourceChange, Answer } from "./resource.ts";
+import type { ResourceChange, XdsAck } from "./resource.ts";
 import { resourceTypes } from "./resource-types.ts";
-import { type AdsServer, type Attendance, createAdsServer } from "./server.ts";
+import { type AdsServer, createAdsServer, type EnvoyListing } from "./server.ts";
 import {
   bootstrap,
   edsCluster,
@@ -31,12 +31,12 @@ describe("a real Envoy", function () {
   this.timeout(60_000);
   let folder: string;
   let socketPath: string;
-  let server: AdsServer & Attendance;
+  let server: AdsServer & EnvoyListing;
   let envoy: RunningEnvoy | undefined;
   let one: EchoBackend;
   let two: EchoBackend;
   let port: number;
-  let answers: Answer[];
+  let answers: XdsAck[];
 
   before(async () => {
     one = await startEchoBackend("one");
@@ -73,7 +73,7 @@ describe("a real Envoy", function () {
     envoy = await runEnvoy(bootstrap(socketPath, proxy, protocol));
   }
 
-  const saidOf = (change: ResourceChange): Answer["kind"] | undefined =>
+  const saidOf = (change: ResourceChange): XdsAck["kind"] | undefined =>
     answers.findLast(
       ({ type, resources }) =>
         type === change.type && resources.some(({ version }) => version === change.resource?.version),

@@ -2,7 +2,7 @@ import { type Clock, systemClock } from "../../core/lib/index.ts";
 import { encodeResponse } from "./response-encoding.ts";
 import type { ResponseContent } from "./type-session.ts";
 
-type Encoded = {
+type EncodedResponse = {
   readonly content: ResponseContent;
   readonly serial: number;
   readonly nonce: string;
@@ -16,7 +16,7 @@ const forgetAfterMs = 1_000;
 export class Fanout {
   readonly #nextSerial: () => number;
   readonly #clock: Clock;
-  readonly #recent = new Map<string, Encoded>();
+  readonly #recent = new Map<string, EncodedResponse>();
   #isForgetting = false;
   #isUsed = false;
 
@@ -29,7 +29,7 @@ export class Fanout {
    * Encodes a response, or reuses an equal one. `after` is the serial number of the stream's last response. Only later
    * responses are reused, so that a stream never sees a nonce twice.
    */
-  encode(content: ResponseContent, after: number): Encoded {
+  encode(content: ResponseContent, after: number): EncodedResponse {
     const key = `${content.type} ${content.form}`;
     const recent = this.#recent.get(key);
     if (recent !== undefined && recent.serial > after && sameContent(recent.content, content)) {

@@ -1,8 +1,8 @@
-import { type Have, awaiting } from "./have.ts";
-import type { Resource } from "./resource.ts";
+import { awaiting, type ClientVersion } from "./client-version.ts";
+import type { XdsResource } from "./resource.ts";
 import { routeTableOf, type Snapshot } from "./snapshot.ts";
 import type { TypeSession } from "./type-session.ts";
-import type { Desired, View } from "./view.ts";
+import type { ClientView, DesiredAction } from "./view.ts";
 
 /**
  * Decides when virtual hosts may be sent (VHDS). Envoy 1.40 behaves as follows:
@@ -16,7 +16,7 @@ import type { Desired, View } from "./view.ts";
  */
 export class HostDiscovery {
   readonly #snapshot: Snapshot;
-  readonly #view: View;
+  readonly #view: ClientView;
   readonly #routes: TypeSession;
   readonly #hosts: TypeSession;
   /** Route tables that Envoy has. */
@@ -24,7 +24,7 @@ export class HostDiscovery {
   /** Virtual hosts that Envoy claims to have, kept until it has said which route tables it has. */
   #claims = new Map<string, string>();
 
-  constructor(snapshot: Snapshot, view: View, routes: TypeSession, hosts: TypeSession) {
+  constructor(snapshot: Snapshot, view: ClientView, routes: TypeSession, hosts: TypeSession) {
     this.#snapshot = snapshot;
     this.#view = view;
     this.#routes = routes;
@@ -40,11 +40,11 @@ export class HostDiscovery {
    * Returns `seen`, the content of a virtual host that Envoy was meant to get, or undefined if Envoy lacks the host's
    * route table and so cannot have the host.
    */
-  given(name: string, seen: Resource | undefined): Resource | undefined {
+  given(name: string, seen: XdsResource | undefined): XdsResource | undefined {
     return this.#held.has(routeTableOf(name)) ? seen : undefined;
   }
 
-  desired(name: string, have: Have): Desired {
+  desired(name: string, have: ClientVersion): DesiredAction {
     const table = routeTableOf(name);
     if (!this.#held.has(table)) return "gone";
     const desired = this.#view.desired("virtualHost", name, have);

@@ -1,4 +1,4 @@
-import { type Call, type CallHandlers, frameMessage, status } from "./grpc/index.ts";
+import { type CallHandlers, frameMessage, type GrpcCall, grpcStatus } from "./grpc/index.ts";
 
 export const keysMethod = "/gatewright.v1.Keys/Fetch";
 
@@ -8,16 +8,16 @@ export const keysMethod = "/gatewright.v1.Keys/Fetch";
  * says that the fetch has failed. If the call ends without a response, Envoy fetches the keys itself.
  */
 export const keyMethods = (fetchKeys: (id: string) => Promise<string | undefined>) => ({
-  [keysMethod]: (call: Call): CallHandlers => {
+  [keysMethod]: (call: GrpcCall): CallHandlers => {
     let isAsked = false;
-    async function answer(id: string): Promise<void> {
+    async function respond(id: string): Promise<void> {
       isAsked = true;
       const keys = await fetchKeys(id);
       if (keys !== undefined) call.send(frameMessage(Buffer.from(keys)), () => undefined);
-      call.end(status.ok, "");
+      call.end(grpcStatus.ok, "");
     }
     return {
-      onMessage: (message) => void (isAsked || answer(message.toString())),
+      onMessage: (message) => void (isAsked || respond(message.toString())),
       onEnd: () => undefined,
       answersLater: () => isAsked,
     };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import { type Call, status } from "./grpc/index.ts";
+import { type GrpcCall, grpcStatus } from "./grpc/index.ts";
 import { createLogService, type LogRecord } from "./log-service.ts";
 
 const field = (number: number, ...parts: readonly Uint8Array[]) =>
@@ -16,7 +16,7 @@ function deliver(message: Uint8Array) {
   const result: { records: readonly LogRecord[]; code?: number } = { records: [] };
   service.onRecords((records) => (result.records = records));
   const ignore = () => undefined;
-  const call: Call = {
+  const call: GrpcCall = {
     peer: () => ({ address: "unknown", certificate: undefined }),
     end: (code) => (result.code = code),
     send: ignore,
@@ -31,13 +31,13 @@ function deliver(message: Uint8Array) {
 describe("the log service", () => {
   it("reads only the last records of a large batch", () => {
     const { records, code } = deliver(batch(1_000));
-    assert.deepEqual([code, records.length, records.at(-1)], [status.ok, 100, { path: "/999" }]);
+    assert.deepEqual([code, records.length, records.at(-1)], [grpcStatus.ok, 100, { path: "/999" }]);
   });
 
   it("ends the call for any damaged batch, and rejects one that is cut off", () => {
     const whole = batch(2);
     for (let at = 1; at < whole.length; at++) {
-      assert.equal(deliver(whole.subarray(0, at)).code, status.invalidArgument);
+      assert.equal(deliver(whole.subarray(0, at)).code, grpcStatus.invalidArgument);
       for (const byte of [0, 0x0b, 0x7f, 0xff]) assert.notEqual(deliver(whole.with(at, byte)).code, undefined);
     }
   });

@@ -1,13 +1,13 @@
-import { fieldsAt, textAt } from "./encoded-fields.ts";
-import { type Call, type CallHandlers, frameMessage, type Peer, status } from "./grpc/index.ts";
+import { fieldsAt, stringFieldAt } from "./encoded-fields.ts";
+import { type CallHandlers, frameMessage, type GrpcCall, type GrpcPeer, grpcStatus } from "./grpc/index.ts";
 
 /** The attributes of a line of an access log. */
 export type LogRecord = Readonly<Record<string, string>>;
 
 export type LogService = {
   /** The gRPC methods of this service, which go into the `methods` of the xDS server. */
-  readonly methods: Readonly<Record<string, (call: Call) => CallHandlers>>;
-  readonly onRecords: (listener: (records: readonly LogRecord[], peer: Peer) => void) => void;
+  readonly methods: Readonly<Record<string, (call: GrpcCall) => CallHandlers>>;
+  readonly onRecords: (listener: (records: readonly LogRecord[], peer: GrpcPeer) => void) => void;
 };
 
 /** Only this many records at the end of a batch are read, so that a flood of log lines costs little. */
@@ -16,13 +16,13 @@ const maxRecords = 100;
 /** Receives the access logs that Envoys send by OTLP. */
 export function createLogService(): LogService {
   const listeners: Parameters<LogService["onRecords"]>[0][] = [];
-  const receive = (call: Call): CallHandlers => ({
+  const receive = (call: GrpcCall): CallHandlers => ({
     onMessage: (message) => {
       const records = decodeRecords(message);
-      if (records === undefined) return call.end(status.invalidArgument, "malformed log records");
+      if (records === undefined) return call.end(grpcStatus.invalidArgument, "malformed log records");
       for (const listener of listeners) listener(records, call.peer());
       call.send(frameMessage(Buffer.alloc(0)), () => undefined);
-      call.end(status.ok, "");
+      call.end(grpcStatus.ok, "");
     },
     onEnd: () => undefined,
   });
@@ -42,8 +42,8 @@ function decodeRecords(request: Uint8Array): readonly LogRecord[] | undefined {
       .map((record) =>
         Object.fromEntries(
           fieldsAt(record, numbers.attributes).map((pair) => [
-            textAt(pair, numbers.key),
-            textAt(pair, numbers.value, numbers.stringValue),
+            stringFieldAt(pair, numbers.key),
+            stringFieldAt(pair, numbers.value, numbers.stringValue),
           ]),
         ),
       );

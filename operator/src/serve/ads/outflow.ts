@@ -14,7 +14,7 @@ export type OutflowOptions = {
   readonly onRoom: () => void;
 };
 
-export type Pipe = {
+export type ClientPipe = {
   readonly wrote: (bytes: number) => void;
   /** The network accepted this many bytes. */
   readonly drained: (bytes: number) => void;
@@ -26,7 +26,7 @@ export class Outflow {
   readonly #options: OutflowOptions;
   /** Unread bytes of all clients that are not slow. */
   #bytes = 0;
-  readonly #slow = new Set<Pipe>();
+  readonly #slow = new Set<ClientPipe>();
 
   constructor(options: OutflowOptions) {
     this.#options = options;
@@ -41,7 +41,7 @@ export class Outflow {
   }
 
   /** Starts to track what one client has not read yet. `onStuck` must close its connection. */
-  open(onStuck: (unreadBytes: number) => void): Pipe {
+  open(onStuck: (unreadBytes: number) => void): ClientPipe {
     const { clock, slowMs, stuckMs } = this.#options;
     let unread = 0;
     let cancel: (() => void) | undefined;
@@ -51,7 +51,7 @@ export class Outflow {
       if (!this.#slow.has(pipe)) this.#bytes += bytes;
     };
     const stuck = () => onStuck(unread);
-    const quicken = () => {
+    const markFast = () => {
       if (!this.#slow.delete(pipe)) return;
       this.#bytes += unread;
     };
@@ -65,7 +65,7 @@ export class Outflow {
       cancel?.();
       cancel = unread === 0 ? undefined : clock.after(slowMs, becomeSlow);
     };
-    const pipe: Pipe = {
+    const pipe: ClientPipe = {
       wrote: (bytes) => {
         if (isClosed) return;
         count(bytes);
@@ -73,7 +73,7 @@ export class Outflow {
       },
       drained: (bytes) => {
         if (isClosed) return;
-        quicken();
+        markFast();
         count(-bytes);
         watch();
         if (this.hasRoom) this.#options.onRoom();
@@ -81,7 +81,7 @@ export class Outflow {
       close: () => {
         if (isClosed) return;
         isClosed = true;
-        quicken();
+        markFast();
         count(-unread);
         watch();
         this.#options.onRoom();
@@ -90,3 +90,20 @@ export class Outflow {
     return pipe;
   }
 }
+
+export type AdsLimits = {
+  /**
+   * Sending pauses while clients have this many bytes unread, not counting slow clients (`slowMs`). Default: 32 MiB.
+   */
+  readonly maxBytesUnderWay: number;
+  /** A client that has read nothing for this time no longer holds up others. Default: 1,000. */
+  readonly slowMs: number;
+  /** A client that has read nothing for this time is disconnected. Default: 120,000. */
+  readonly stuckMs: number;
+};
+
+export const defaultLimits: AdsLimits = {
+  maxBytesUnderWay: 32 * 1024 * 1024,
+  slowMs: 1_000,
+  stuckMs: 120_000,
+};

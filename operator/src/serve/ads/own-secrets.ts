@@ -1,4 +1,4 @@
-import type { Desired } from "./view.ts";
+import type { DesiredAction } from "./view.ts";
 
 /** An admitted client, as its certificate proves it. */
 export type SecretsClient = {
@@ -15,6 +15,6 @@ export type SecretsClient = {
  */
 export type OwnSecrets = {
   /** The client's own secret of this name. Undefined if the name is that of an ordinary, shared secret. */
-  readonly get: (name: string) => Desired | undefined;
+  readonly get: (name: string) => DesiredAction | undefined;
   readonly close: () => void;
 };

@@ -1,19 +1,19 @@
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
 /** Lets a caller hold back resources on one stream, in addition to the order that rollouts enforce. */
-export type Policy = {
+export type StreamPolicy = {
   /** Whether a resource that is due has to wait. `had` is the client's version, if it has one. */
-  readonly holds: (type: ResourceType, resource: Resource, had: string | undefined) => boolean;
+  readonly holds: (type: ResourceType, resource: XdsResource, had: string | undefined) => boolean;
   /** Whether the client still runs old resources because new ones wait. Its clusters are kept meanwhile. */
   readonly isHolding: () => boolean;
   /**
    * Called with each rejected response. Returns true if the cause is temporary: the resources are then sent again, and
    * no object is blamed.
    */
-  readonly postpones: (type: ResourceType, resources: readonly Resource[], error: string) => boolean;
+  readonly postpones: (type: ResourceType, resources: readonly XdsResource[], error: string) => boolean;
   /** The client has accepted the resource, or rejected it for good. */
-  readonly answered: (type: ResourceType, resource: Resource, isAccepted: boolean) => void;
+  readonly answered: (type: ResourceType, resource: XdsResource, isAccepted: boolean) => void;
   readonly close: () => void;
 };
 
@@ -27,13 +27,13 @@ export type PolicyStream = {
    * Whether all changes are rolled out, and the client has not kept an old version because the new one was rejected.
    */
   readonly isSettled: () => boolean;
-  readonly published: (type: ResourceType) => readonly Resource[];
+  readonly published: (type: ResourceType) => readonly XdsResource[];
   /** Whether the client has sent any request for the type. */
   readonly hasAsked: (type: ResourceType) => boolean;
-  /** Whether the client has not yet received, or not yet answered, the published resource. */
+  /** Whether the client has not yet received, or not yet acknowledged, the published resource. */
   readonly lacks: (type: ResourceType, name: string) => boolean;
-  /** All published resources of a type that the client has not yet received or answered. */
-  readonly lacking: (type: ResourceType) => IteratorObject<Resource>;
+  /** All published resources of a type that the client has not yet received or acknowledged. */
+  readonly lacking: (type: ResourceType) => IteratorObject<XdsResource>;
   /** Whether the client has just subscribed to the resource, and waits for it. */
   readonly awaits: (type: ResourceType, name: string) => boolean;
 };

@@ -1,13 +1,13 @@
-import { type Clock, growingPause, type Logger, rejectionMessage } from "../../core/lib/index.ts";
-import type { Resource } from "./resource.ts";
+import { backoffDelay, type Clock, type Logger, rejectionMessage } from "../../core/lib/index.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 
 /**
- * The pauses between retries. A kubelet needs up to two minutes to deliver a new file of a ConfigMap to a running pod.
+ * The delays between retries. A kubelet needs up to two minutes to deliver a new file of a ConfigMap to a running pod.
  */
-const pauses = { firstMs: 1_000, maxMs: 60_000 };
+const delays = { firstMs: 1_000, maxMs: 60_000 };
 
-type Options = {
+type PreferredListenerOptions = {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Sends the listeners that have a preferred form again. */
@@ -18,23 +18,23 @@ type Options = {
 
 /**
  * Gives one client the preferred form of its listeners. If the client cannot load that form, it gets the plain
- * listeners, and the preferred form is retried after growing pauses. A failed retry changes nothing, since Envoy keeps
+ * listeners, and the preferred form is retried after growing delays. A failed retry changes nothing, since Envoy keeps
  * the listener that it has.
  */
 export class PreferredListeners {
-  readonly #options: Options;
+  readonly #options: PreferredListenerOptions;
   #failures = 0;
   #error: string | undefined;
-  /** Set during a pause. */
-  #cancelPause: (() => void) | undefined;
+  /** Set while a retry is scheduled. */
+  #cancelDelay: (() => void) | undefined;
   /** The preferred forms in the last response with listeners. */
-  #sent: readonly NonNullable<Resource["preferred"]>[] = [];
+  #sent: readonly NonNullable<XdsResource["preferred"]>[] = [];
 
-  constructor(options: Options) {
+  constructor(options: PreferredListenerOptions) {
     this.#options = options;
   }
 
-  /** Why the client cannot load the preferred form. It stays set through pauses and tries, until one succeeds. */
+  /** Why the client cannot load the preferred form. It stays set through all retries, until one succeeds. */
   get error(): string | undefined {
     return this.#error;
   }
@@ -42,7 +42,7 @@ export class PreferredListeners {
   /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     if (content.type !== "listener") return content;
-    this.#sent = this.#cancelPause ? [] : content.resources.flatMap(({ preferred }) => preferred ?? []);
+    this.#sent = this.#cancelDelay ? [] : content.resources.flatMap(({ preferred }) => preferred ?? []);
     if (this.#sent.length === 0) return content;
     return { ...content, resources: content.resources.map((each) => ({ ...each, ...each.preferred })) };
   }
@@ -55,8 +55,8 @@ export class PreferredListeners {
     if (this.#failures === 0)
       logger.warn({ envoy }, "Envoy cannot load the module for split route tables; it gets whole tables until it can");
     this.#setError(envoy);
-    this.#cancelPause = clock.after(growingPause(this.#failures++, pauses), () => {
-      this.#cancelPause = undefined;
+    this.#cancelDelay = clock.after(backoffDelay(this.#failures++, delays), () => {
+      this.#cancelDelay = undefined;
       resend();
     });
     return true;
@@ -76,6 +76,6 @@ export class PreferredListeners {
   }
 
   close(): void {
-    this.#cancelPause?.();
+    this.#cancelDelay?.();
   }
 }

@@ -1,11 +1,11 @@
 import { Fanout } from "./fanout.ts";
-import { Publications } from "./publications.ts";
-import { type Rejection, Rejections } from "./rejections.ts";
-import type { Resource, ResourceChange, Answer } from "./resource.ts";
+import { PublicationQueue } from "./publications.ts";
+import { RejectedResources, type ResourceRejection } from "./rejections.ts";
+import type { ResourceChange, XdsAck, XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 import type { Searches } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
-import type { Stream } from "./stream.ts";
+import type { AdsStream } from "./stream.ts";
 
 /** The types whose rejection has effects that only an ACK ends. */
 const confirmedAgain: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint", "secret", "listener"]);
@@ -14,16 +14,16 @@ const confirmedAgain: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint"
  * One configuration, with the streams of all clients that are authorized for its key. In this folder, "proxy" means
  * this, and "client" a single Envoy.
  */
-export class Proxy {
+export class ProxyStreams {
   readonly key: string;
   readonly snapshot = new Snapshot();
-  readonly rejections = new Rejections();
+  readonly rejections = new RejectedResources();
   readonly fanout: Fanout;
   readonly searches: Searches;
-  readonly publications = new Publications();
-  readonly streams = new Set<Stream>();
+  readonly publications = new PublicationQueue();
+  readonly streams = new Set<AdsStream>();
 
-  constructor(key: string, nextSerial: () => number, createSearches: (proxy: Proxy) => Searches) {
+  constructor(key: string, nextSerial: () => number, createSearches: (proxy: ProxyStreams) => Searches) {
     this.key = key;
     this.fanout = new Fanout(nextSerial);
     this.searches = createSearches(this);
@@ -31,37 +31,37 @@ export class Proxy {
 
   /**
    * Applies changes; the caller then runs the streams. Returns undefined if nothing changed. Otherwise it returns the
-   * stored answers of those changes whose content was rejected before, or was the last to be accepted. Such content is
-   * not sent again, so no client would report it.
+   * stored ACKs and NACKs of those changes whose content was rejected before, or was the last to be accepted. Such
+   * content is not sent again, so no client would report it.
    */
-  apply(changes: readonly ResourceChange[]): readonly Answer[] | undefined {
+  apply(changes: readonly ResourceChange[]): readonly XdsAck[] | undefined {
     const first = !this.snapshot.published;
     const applied = this.snapshot.apply(changes);
     if (applied.length === 0 && !first) return undefined;
     this.publications.add(applied);
-    return applied.flatMap(({ type, after, good }): Answer[] => {
+    return applied.flatMap(({ type, after, good }): XdsAck[] => {
       if (after === undefined) return [];
       const rejection = this.rejections.get(type, after);
-      if (rejection !== undefined) return [this.#answer(rejection)];
+      if (rejection !== undefined) return [this.#acknowledge(rejection)];
       if (after.version !== good?.version || !confirmedAgain.has(type)) return [];
       return [{ kind: "accepted", proxy: this.key, type, resources: [nameAndVersion(after)], message: "" }];
     });
   }
 
   /** Records that a client rejected a resource. Returns undefined if that was known. */
-  reject(type: ResourceType, resource: Resource, message: string): Answer | undefined {
+  reject(type: ResourceType, resource: XdsResource, message: string): XdsAck | undefined {
     if (this.rejections.has(type, resource)) return undefined;
     // Other clients may have accepted this version, so each stream must check again what its client should have.
     for (const stream of this.streams) stream.reconsider(type, resource.name);
     this.rejections.add(type, resource, message);
-    return this.#answer({ type, name: resource.name, version: resource.version, message });
+    return this.#acknowledge({ type, name: resource.name, version: resource.version, message });
   }
 
   /**
    * Records that a client accepted resources. Returns those that another client had rejected, which can happen: a port
    * may be in use on one node only.
    */
-  accept(type: ResourceType, resources: readonly Resource[]): readonly Resource[] {
+  accept(type: ResourceType, resources: readonly XdsResource[]): readonly XdsResource[] {
     return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));
   }
 
@@ -72,20 +72,20 @@ export class Proxy {
   }
 
   /** The resources whose current content is rejected. */
-  rejected(): readonly Rejection[] {
+  rejected(): readonly ResourceRejection[] {
     return [...this.rejections.all()].filter(
       ({ type, name, version }) => this.snapshot.get(type, name)?.version === version,
     );
   }
 
-  #pardon(type: ResourceType, resource: Resource): boolean {
+  #pardon(type: ResourceType, resource: XdsResource): boolean {
     if (!this.rejections.has(type, resource)) return false;
     for (const stream of this.streams) stream.reconsider(type, resource.name);
     this.rejections.forget(type, resource);
     return true;
   }
 
-  #answer({ type, name, version, message }: Rejection): Answer {
+  #acknowledge({ type, name, version, message }: ResourceRejection): XdsAck {
     return { kind: "refused", proxy: this.key, type, resources: [{ name, version }], message };
   }
 }

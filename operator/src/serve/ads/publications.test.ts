@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Publications } from "./publications.ts";
+import { PublicationQueue } from "./publications.ts";
 import type { AppliedChange } from "./resource.ts";
 
 const change = (name: string): AppliedChange => ({
@@ -13,9 +13,9 @@ const change = (name: string): AppliedChange => ({
 const names = (publications: readonly (readonly AppliedChange[])[]) =>
   publications.map((changes) => changes.map(({ name }) => name).join());
 
-describe("Publications", () => {
+describe("PublicationQueue", () => {
   it("hands each reader the changes since it opened, once and in order", () => {
-    const publications = new Publications();
+    const publications = new PublicationQueue();
     publications.add([change("before")]);
     const early = publications.open();
     publications.add([change("a"), change("b")]);
@@ -27,7 +27,7 @@ describe("Publications", () => {
   });
 
   it("drops changes that every reader has taken", () => {
-    const publications = new Publications();
+    const publications = new PublicationQueue();
     const [quick, slow] = [publications.open(), publications.open()];
     for (const name of ["a", "b", "c"]) {
       publications.add([change(name)]);

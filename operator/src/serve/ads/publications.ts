@@ -1,13 +1,13 @@
 import type { AppliedChange } from "./resource.ts";
 
-type Entry = { readonly changes: readonly AppliedChange[]; left: number };
+type Publication = { readonly changes: readonly AppliedChange[]; left: number };
 
 /**
  * A queue of the changes that some streams of a proxy have not processed yet. Each stream reads it when its turn comes,
  * because applying a thousand changes to a thousand streams at once would block the process.
  */
-export class Publications {
-  readonly #entries: Entry[] = [];
+export class PublicationQueue {
+  readonly #entries: Publication[] = [];
   /** The number of the first entry that is kept. */
   #first = 0;
   #readers = 0;

@@ -1,4 +1,4 @@
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
 /**
@@ -6,7 +6,7 @@ import type { ResourceType } from "./resource-types.ts";
  */
 const maxRejections = 4096;
 
-export type Rejection = {
+export type ResourceRejection = {
   readonly type: ResourceType;
   readonly name: string;
   readonly version: string;
@@ -18,36 +18,36 @@ export type Rejection = {
  * What the clients of a proxy have rejected, by content. It is not sent again, even after a reconnect or when the
  * content comes back: rejecting a resource over and over can cost Envoy half a core.
  */
-export class Rejections {
-  readonly #byContent = new Map<string, Rejection>();
+export class RejectedResources {
+  readonly #byContent = new Map<string, ResourceRejection>();
 
   get size(): number {
     return this.#byContent.size;
   }
 
-  all(): Iterable<Rejection> {
+  all(): Iterable<ResourceRejection> {
     return this.#byContent.values();
   }
 
-  add(type: ResourceType, { name, version }: Resource, message: string): void {
-    this.#byContent.set(keyOf(type, name, version), { type, name, version, message });
+  add(type: ResourceType, { name, version }: XdsResource, message: string): void {
+    this.#byContent.set(rejectionKey(type, name, version), { type, name, version, message });
     for (const oldest of this.#byContent.keys()) {
       if (this.#byContent.size <= maxRejections) break;
       this.#byContent.delete(oldest);
     }
   }
 
-  has(type: ResourceType, resource: Resource): boolean {
+  has(type: ResourceType, resource: XdsResource): boolean {
     return this.get(type, resource) !== undefined;
   }
 
-  get(type: ResourceType, { name, version }: Resource): Rejection | undefined {
-    return this.#byContent.size === 0 ? undefined : this.#byContent.get(keyOf(type, name, version));
+  get(type: ResourceType, { name, version }: XdsResource): ResourceRejection | undefined {
+    return this.#byContent.size === 0 ? undefined : this.#byContent.get(rejectionKey(type, name, version));
   }
 
-  forget(type: ResourceType, { name, version }: Resource): void {
-    this.#byContent.delete(keyOf(type, name, version));
+  forget(type: ResourceType, { name, version }: XdsResource): void {
+    this.#byContent.delete(rejectionKey(type, name, version));
   }
 }
 
-const keyOf = (type: ResourceType, name: string, version: string): string => `${type} ${version} ${name}`;
+const rejectionKey = (type: ResourceType, name: string, version: string): string => `${type} ${version} ${name}`;

@@ -1,5 +1,5 @@
-import type { Node } from "./request-decoding.ts";
-import type { Protocol } from "./stream.ts";
+import type { ClientNode } from "./request-decoding.ts";
+import type { XdsProtocol } from "./request.ts";
 
 /** Adapts the responses, which all clients of a proxy share, to one client. */
 export type Relay = {
@@ -18,8 +18,8 @@ export type Relayed =
 
 export type RelayClient = {
   readonly proxy: string;
-  readonly node: Node;
-  readonly protocol: Protocol;
+  readonly node: ClientNode;
+  readonly protocol: XdsProtocol;
   /** Sends a response of the relay's own. */
   readonly send: (framed: Buffer) => void;
   /** Ends the stream. Envoy keeps its configuration, reconnects, and gets the resources whose versions differ. */

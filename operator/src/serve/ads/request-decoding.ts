@@ -5,17 +5,16 @@ import {
   DiscoveryRequestSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { messageOf } from "../../core/lib/index.ts";
-import type { DeltaRequest, SotwRequest } from "./request.ts";
-import type { Protocol } from "./stream.ts";
+import type { DeltaRequest, SotwRequest, XdsProtocol } from "./request.ts";
 
 /** The identity that Envoy sends in the first request of a stream. */
-export type Node = Pick<EnvoyNode, "id" | "cluster" | "userAgentVersionType" | "clientFeatures" | "metadata">;
+export type ClientNode = Pick<EnvoyNode, "id" | "cluster" | "userAgentVersionType" | "clientFeatures" | "metadata">;
 
-export type Decoded =
-  | { readonly kind: "request"; readonly request: DeltaRequest | SotwRequest; readonly node: Node | undefined }
+export type DecodedRequest =
+  | { readonly kind: "request"; readonly request: DeltaRequest | SotwRequest; readonly node: ClientNode | undefined }
   | { readonly kind: "malformed"; readonly message: string };
 
-export function decodeRequest(protocol: Protocol, bytes: Uint8Array): Decoded {
+export function decodeRequest(protocol: XdsProtocol, bytes: Uint8Array): DecodedRequest {
   try {
     return protocol === "delta" ? decodeDelta(bytes) : decodeSotw(bytes);
   } catch (error) {
@@ -24,7 +23,7 @@ export function decodeRequest(protocol: Protocol, bytes: Uint8Array): Decoded {
   }
 }
 
-function decodeDelta(bytes: Uint8Array): Decoded {
+function decodeDelta(bytes: Uint8Array): DecodedRequest {
   const message = fromBinary(DeltaDiscoveryRequestSchema, bytes);
   if (message.typeUrl === "") return withoutType;
   return {
@@ -41,7 +40,7 @@ function decodeDelta(bytes: Uint8Array): Decoded {
   };
 }
 
-function decodeSotw(bytes: Uint8Array): Decoded {
+function decodeSotw(bytes: Uint8Array): DecodedRequest {
   const message = fromBinary(DiscoveryRequestSchema, bytes);
   if (message.typeUrl === "") return withoutType;
   return {
@@ -56,4 +55,4 @@ function decodeSotw(bytes: Uint8Array): Decoded {
   };
 }
 
-const withoutType: Decoded = { kind: "malformed", message: "the request has no resource type" };
+const withoutType: DecodedRequest = { kind: "malformed", message: "the request has no resource type" };

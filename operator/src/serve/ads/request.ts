@@ -1,3 +1,5 @@
+export type XdsProtocol = "delta" | "sotw";
+
 /** Requests, independent of their encoding. */
 export type DeltaRequest = {
   readonly typeUrl: string;
@@ -16,4 +18,12 @@ export type SotwRequest = {
   readonly names: readonly string[];
   readonly nonce: string;
   readonly error: string | undefined;
+};
+
+const service = "/envoy.service.discovery.v3.AggregatedDiscoveryService";
+
+/** The methods of the aggregated discovery service, by protocol. */
+export const methodPaths: Readonly<Record<XdsProtocol, string>> = {
+  delta: `${service}/DeltaAggregatedResources`,
+  sotw: `${service}/StreamAggregatedResources`,
 };

@@ -1,7 +1,6 @@
 // Any bytes that a client sends are either decoded or end its stream.
 import assert from "node:assert/strict";
-import { toBinary } from "@bufbuild/protobuf";
-import { create } from "@bufbuild/protobuf";
+import { create, toBinary } from "@bufbuild/protobuf";
 import {
   DeltaDiscoveryRequestSchema,
   DiscoveryRequestSchema,
@@ -10,8 +9,8 @@ import fc from "fast-check";
 import { damaged, fuzz } from "../../../../test/support/fuzz.ts";
 import { Deframer, frameMessage } from "./grpc/framing.ts";
 import { decodeRequest } from "./request-decoding.ts";
-import { resourceTypes, traits } from "./resource-types.ts";
-import type { Protocol } from "./stream.ts";
+import { resourceTypes, typeTraits } from "./resource-types.ts";
+import type { XdsProtocol } from "./request.ts";
 import { makeResource } from "./testing/content.ts";
 import { Loopback } from "./testing/loopback.ts";
 
@@ -34,7 +33,7 @@ const name = fc.oneof(
 );
 const names = fc.array(name, { maxLength: 6 });
 const typeUrl = fc.oneof(
-  { weight: 8, arbitrary: fc.constantFrom(...resourceTypes.map((type) => traits[type].typeUrl)) },
+  { weight: 8, arbitrary: fc.constantFrom(...resourceTypes.map((type) => typeTraits[type].typeUrl)) },
   { weight: 1, arbitrary: fc.string() },
 );
 const common = {
@@ -43,7 +42,7 @@ const common = {
   errorDetail: fc.option(fc.record({ code: fc.integer(), message: fc.string() }), { nil: undefined }),
   node: fc.option(fc.record({ id: name, cluster: name }), { nil: undefined }),
 };
-const requests: Readonly<Record<Protocol, fc.Arbitrary<Uint8Array>>> = {
+const requests: Readonly<Record<XdsProtocol, fc.Arbitrary<Uint8Array>>> = {
   delta: fc
     .record({
       ...common,

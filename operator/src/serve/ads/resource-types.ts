@@ -17,8 +17,9 @@ export const resourceTypes = [
 /**
  * The steps in which a rollout sends a change. Resources come before those that refer to them:
  *
- * - `make`: clusters, endpoints and secrets. It ends when Envoy has answered and its new clusters have endpoints. The
- *   later steps end with Envoy's answers.
+ * - `make`: clusters, endpoints and secrets. It ends when Envoy has acknowledged them and its new clusters have
+ *   endpoints. The
+ *   later steps end with Envoy's ACKs or NACKs.
  * - `extend`: filter configurations. They precede listeners, because a listener that is added again while its old
  *   connections drain opens at once, with the filter configurations that Envoy still has.
  * - `listen`: listeners and new route tables.
@@ -26,15 +27,15 @@ export const resourceTypes = [
  * - `host`: virtual hosts.
  *
  * After the last step, clusters that no route uses any more are kept for `graceMs` and then removed. If Envoy does not
- * answer a step within `stepTimeoutMs`, the rollout continues but removes no clusters; the next one does.
+ * acknowledge a step within `stepTimeoutMs`, the rollout continues but removes no clusters; the next one does.
  *
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#eventual-consistency-considerations
  */
-export const steps = ["make", "extend", "listen", "route", "host"] as const;
+export const rolloutSteps = ["make", "extend", "listen", "route", "host"] as const;
 
-export type RolloutStep = (typeof steps)[number];
+export type RolloutStep = (typeof rolloutSteps)[number];
 
-type Traits = {
+type ResourceTypeTraits = {
   readonly typeUrl: string;
   readonly step: RolloutStep;
   /**
@@ -55,7 +56,7 @@ const prefix = "type.googleapis.com/";
 
 const discovery = `${prefix}envoy.config`;
 
-export const traits: Readonly<Record<ResourceType, Traits>> = {
+export const typeTraits: Readonly<Record<ResourceType, ResourceTypeTraits>> = {
   cluster: row(`${discovery}.cluster.v3.Cluster`, "make", { wildcard: true, goneEndsWaiting: true }),
   endpoint: row(`${discovery}.endpoint.v3.ClusterLoadAssignment`, "make", { wildcard: false, goneEndsWaiting: true }),
   secret: row(`${prefix}envoy.extensions.transport_sockets.tls.v3.Secret`, "make", {
@@ -68,11 +69,15 @@ export const traits: Readonly<Record<ResourceType, Traits>> = {
   virtualHost: row(`${discovery}.route.v3.VirtualHost`, "host", { wildcard: true, goneEndsWaiting: true }),
 };
 
-function row(typeUrl: string, step: RolloutStep, flags: Pick<Traits, "wildcard" | "goneEndsWaiting">): Traits {
+function row(
+  typeUrl: string,
+  step: RolloutStep,
+  flags: Pick<ResourceTypeTraits, "wildcard" | "goneEndsWaiting">,
+): ResourceTypeTraits {
   return { typeUrl, step, ...flags };
 }
 
-const byTypeUrl = new Map(resourceTypes.map((type) => [traits[type].typeUrl, type]));
+const byTypeUrl = new Map(resourceTypes.map((type) => [typeTraits[type].typeUrl, type]));
 
 export const typeOfUrl = (typeUrl: string): ResourceType | undefined => byTypeUrl.get(typeUrl);
 

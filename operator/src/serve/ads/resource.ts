@@ -1,13 +1,13 @@
-import type { Resource, ResourceType } from "../../core/lib/index.ts";
+import type { ResourceType, XdsResource } from "../../core/lib/index.ts";
 
-export type { Resource, ResourceChange, Answer } from "../../core/lib/index.ts";
+export type { ResourceChange, XdsAck, XdsResource } from "../../core/lib/index.ts";
 
 /** A change of a resource's version. */
 export type AppliedChange = {
   readonly type: ResourceType;
   readonly name: string;
-  readonly before: Resource | undefined;
+  readonly before: XdsResource | undefined;
   /** The version that was last accepted before this change. */
-  readonly good: Resource | undefined;
-  readonly after: Resource | undefined;
+  readonly good: XdsResource | undefined;
+  readonly after: XdsResource | undefined;
 };

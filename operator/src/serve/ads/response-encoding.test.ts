@@ -5,14 +5,14 @@ import {
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import { unframeMessage } from "./grpc/index.ts";
 import { encodeResponse } from "./response-encoding.ts";
-import { traits } from "./resource-types.ts";
+import { typeTraits } from "./resource-types.ts";
 
-const typeUrl = traits.virtualHost.typeUrl;
+const typeUrl = typeTraits.virtualHost.typeUrl;
 
-const arbitraryResource: fc.Arbitrary<Resource> = fc.record({
+const arbitraryResource: fc.Arbitrary<XdsResource> = fc.record({
   name: fc.string({ unit: "grapheme", minLength: 1 }),
   version: fc.string({ minLength: 1, maxLength: 11 }),
   typeUrl: fc.constant(typeUrl),
@@ -67,12 +67,12 @@ describe("encodeResponse", () => {
   });
 
   it("derives the version from the content", () => {
-    const versionOf = (...resources: Resource[]) =>
+    const versionOf = (...resources: XdsResource[]) =>
       fromBinary(
         DiscoveryResponseSchema,
         unframeMessage(encodeResponse({ type: "virtualHost", form: "whole", resources, removed: [] }, "n")),
       ).versionInfo;
-    const make = (name: string, version: string): Resource => ({ name, version, typeUrl, body: new Uint8Array() });
+    const make = (name: string, version: string): XdsResource => ({ name, version, typeUrl, body: new Uint8Array() });
     assert.equal(versionOf(make("a", "1"), make("b", "1")), versionOf(make("b", "1"), make("a", "1")));
     assert.notEqual(versionOf(make("a", "1")), versionOf(make("a", "2")));
     assert.notEqual(versionOf(make("a", "1")), versionOf());

@@ -1,8 +1,8 @@
+import { createHash } from "node:crypto";
 import { allocateFrame } from "./grpc/index.ts";
-import type { Resource } from "./resource.ts";
-import { traits } from "./resource-types.ts";
+import { typeTraits } from "./resource-types.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
-import { versionOf } from "./version.ts";
 
 // Responses are encoded by hand, so that each resource's bytes are copied only once. Field numbers are those of
 // envoy/service/discovery/v3/discovery.proto.
@@ -17,7 +17,7 @@ const sotwResponse = { versionInfo: 1, resources: 2, typeUrl: 4, nonce: 5 } as c
 /** Encodes a `DeltaDiscoveryResponse` or, for the other forms, a `DiscoveryResponse`, in its gRPC frame. */
 export function encodeResponse(content: ResponseContent, nonce: string): Buffer {
   return content.form === "delta"
-    ? encodeDelta(traits[content.type].typeUrl, content, nonce)
+    ? encodeDelta(typeTraits[content.type].typeUrl, content, nonce)
     : encodeSotw(content, nonce);
 }
 
@@ -30,7 +30,7 @@ export function encodeDelta(
   let size = fieldSize(utf8Size(typeUrl)) + fieldSize(utf8Size(nonce));
   for (const one of sizes) size += fieldSize(one);
   for (const name of removed) size += fieldSize(utf8Size(name));
-  const writer = new Writer(size);
+  const writer = new WireWriter(size);
   resources.forEach((resource, index) => {
     writer.head(deltaResponse.resources, sizes[index] ?? 0);
     writer.text(resourceFields.version, resource.version);
@@ -45,11 +45,11 @@ export function encodeDelta(
 }
 
 function encodeSotw({ type, resources }: ResponseContent, nonce: string): Buffer {
-  const { typeUrl } = traits[type];
-  const version = versionOf(resources);
+  const { typeUrl } = typeTraits[type];
+  const version = versionOfResources(resources);
   let size = fieldSize(utf8Size(version)) + fieldSize(utf8Size(typeUrl)) + fieldSize(utf8Size(nonce));
   for (const resource of resources) size += fieldSize(anySize(resource));
-  const writer = new Writer(size);
+  const writer = new WireWriter(size);
   writer.text(sotwResponse.versionInfo, version);
   for (const resource of resources) {
     writer.head(sotwResponse.resources, anySize(resource));
@@ -60,11 +60,11 @@ function encodeSotw({ type, resources }: ResponseContent, nonce: string): Buffer
   return writer.buffer;
 }
 
-function deltaResourceSize(resource: Resource): number {
+function deltaResourceSize(resource: XdsResource): number {
   return fieldSize(utf8Size(resource.version)) + fieldSize(anySize(resource)) + fieldSize(utf8Size(resource.name));
 }
 
-const anySize = ({ typeUrl, body }: Resource): number => fieldSize(utf8Size(typeUrl)) + fieldSize(body.length);
+const anySize = ({ typeUrl, body }: XdsResource): number => fieldSize(utf8Size(typeUrl)) + fieldSize(body.length);
 
 const utf8Size = (text: string): number => Buffer.byteLength(text);
 
@@ -77,7 +77,7 @@ function varintSize(value: number): number {
   return size;
 }
 
-class Writer {
+class WireWriter {
   readonly buffer: Buffer;
   #at: number;
 
@@ -98,10 +98,17 @@ class Writer {
     this.#at += this.buffer.write(text, this.#at);
   }
 
-  any({ typeUrl, body }: Resource): void {
+  any({ typeUrl, body }: XdsResource): void {
     this.text(any.typeUrl, typeUrl);
     this.head(any.value, body.length);
     this.buffer.set(body, this.#at);
     this.#at += body.length;
   }
+}
+
+/** A version for a set of resources, independent of their order. */
+export function versionOfResources(resources: readonly XdsResource[]): string {
+  const hash = createHash("sha256");
+  for (const line of resources.map(({ name, version }) => `${name}\n${version}\n`).sort()) hash.update(line);
+  return hash.digest("base64url").slice(0, 11);
 }

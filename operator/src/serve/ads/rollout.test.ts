@@ -20,7 +20,7 @@ function setUp() {
       removeClusters: () => undefined,
       sendDue: () => undefined,
       lastDue: () => 1,
-      isAnswered: () => !isBusy,
+      isAcknowledged: () => !isBusy,
       warming: new Set(),
     },
     { clock: { ...clock, now: () => nowMs }, logger: silentLogger, stepTimeoutMs: 10_000, graceMs: 5_000 },

@@ -1,13 +1,13 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
-import type { Resource } from "./resource.ts";
+import type { XdsResource } from "./resource.ts";
 import { routeTableOf } from "./snapshot.ts";
-import { resourceTypes, type ResourceType, type RolloutStep, steps, traits } from "./resource-types.ts";
+import { type ResourceType, resourceTypes, type RolloutStep, rolloutSteps, typeTraits } from "./resource-types.ts";
 
 /** What a rollout needs of its stream. */
 export type RolloutTarget = {
-  readonly contentOf: (type: ResourceType, name: string) => Resource | undefined;
+  readonly contentOf: (type: ResourceType, name: string) => XdsResource | undefined;
   /** Allows the client to get this content of a resource from now on. */
-  readonly reveal: (type: ResourceType, name: string, content: Resource | undefined) => void;
+  readonly reveal: (type: ResourceType, name: string, content: XdsResource | undefined) => void;
   /** Whether the resource was not published before the changes that wait for a rollout. */
   readonly isNew: (type: ResourceType, name: string) => boolean;
   /** Removes clusters, or calls `Rollouts.retire` again if they are still needed. */
@@ -15,7 +15,7 @@ export type RolloutTarget = {
   readonly sendDue: () => void;
   /** These two call the methods of the same name in the type's `TypeSession`. */
   readonly lastDue: (type: ResourceType) => number;
-  readonly isAnswered: (type: ResourceType, response: number) => boolean;
+  readonly isAcknowledged: (type: ResourceType, response: number) => boolean;
   /** Clusters that wait for their endpoints. */
   readonly warming: ReadonlySet<string>;
 };
@@ -23,16 +23,16 @@ export type RolloutTarget = {
 export type RolloutOptions = {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** How long a step waits for the client's answers before the next one starts. */
+  /** How long a step waits for the client's ACKs before the next one starts. */
   readonly stepTimeoutMs: number;
   /** How long clusters are kept after their last route, for requests that are still running. */
   readonly graceMs: number;
 };
 
-/** The longest pause between two rollouts. */
-const maxPauseMs = 250;
+/** The longest delay between two rollouts. */
+const maxDelayMs = 250;
 
-type Rollout = {
+type RunningRollout = {
   /**
    * Set for the first rollout of a stream, which sends no resource of a type before that type's step. Later rollouts
    * hold back only the resources that have changed.
@@ -40,21 +40,21 @@ type Rollout = {
   readonly isFirst: boolean;
   step: RolloutStep;
   /** The changes that the rollout reveals, with their content when it started. */
-  readonly contents: ReadonlyMap<ResourceType, ReadonlyMap<string, Resource | undefined>>;
+  readonly contents: ReadonlyMap<ResourceType, ReadonlyMap<string, XdsResource | undefined>>;
   /** Clusters that no route needs after this rollout. */
   readonly unused: Set<string>;
   /** Clusters of earlier rollouts whose grace period ended during this one. */
   readonly expired: Set<string>;
-  /** For each type, the response whose answer the step waits for. Filled when the step first checks its answers. */
+  /** For each type, the response whose ACK or NACK the step waits for. Filled when the step first checks for them. */
   awaited: Map<ResourceType, number>;
-  /** Clusters whose endpoints the step waits for; undefined until the client has answered the step's responses. */
+  /** Clusters whose endpoints the step waits for; undefined until the client has acknowledged the step's responses. */
   warming: Set<string> | undefined;
-  /** When the step after `make` began. The time that the rollout takes from then on decides the pause after it. */
+  /** When the step after `make` began. The time that the rollout takes from then on decides the delay after it. */
   routesSince: number | undefined;
   timedOut: boolean;
 };
 
-const startRollout = (start: Pick<Rollout, "isFirst" | "contents" | "unused">): Rollout => ({
+const startRollout = (start: Pick<RunningRollout, "isFirst" | "contents" | "unused">): RunningRollout => ({
   ...start,
   step: "make",
   expired: new Set(),
@@ -77,15 +77,15 @@ const startRollout = (start: Pick<Rollout, "isFirst" | "contents" | "unused">): 
 export class Rollouts {
   readonly #target: RolloutTarget;
   readonly #options: RolloutOptions;
-  #current: Rollout | undefined;
+  #current: RunningRollout | undefined;
   readonly #changed = new Map<ResourceType, Set<string>>();
   #unused = new Set<string>();
   /** Clusters in their grace period, with the function that stops its timer. */
   readonly #graces = new Map<Set<string>, () => void>();
   #cancelDeadline: (() => void) | undefined;
   #finished = 0;
-  #pauseUntil = 0;
-  #cancelPause: (() => void) | undefined;
+  #delayUntil = 0;
+  #cancelDelay: (() => void) | undefined;
 
   constructor(target: RolloutTarget, options: RolloutOptions) {
     this.#target = target;
@@ -98,7 +98,7 @@ export class Rollouts {
     return (
       this.#current === undefined ||
       !this.#current.isFirst ||
-      steps.indexOf(traits[type].step) <= steps.indexOf(this.#current.step)
+      rolloutSteps.indexOf(typeTraits[type].step) <= rolloutSteps.indexOf(this.#current.step)
     );
   }
 
@@ -140,10 +140,10 @@ export class Rollouts {
    * finish warming, so the step `make` also waits for the response with them.
    */
   asked(type: ResourceType): void {
-    if (this.#current?.step === "make" && traits[type].step === "make") this.#current.awaited.delete(type);
+    if (this.#current?.step === "make" && typeTraits[type].step === "make") this.#current.awaited.delete(type);
   }
 
-  /** Sends what is due and advances as far as the client's answers allow. */
+  /** Sends what is due and advances as far as the client's ACKs allow. */
   run(): void {
     this.#target.sendDue();
     while (this.#current !== undefined || this.#startNext()) {
@@ -157,13 +157,13 @@ export class Rollouts {
     this.#stopDeadline();
     for (const cancel of this.#graces.values()) cancel();
     this.#graces.clear();
-    this.#cancelPause?.();
+    this.#cancelDelay?.();
     this.#current = undefined;
   }
 
   #startNext(): boolean {
-    if ((this.#changed.size === 0 && this.#unused.size === 0) || this.#isPaused()) return false;
-    const contents = new Map<ResourceType, ReadonlyMap<string, Resource | undefined>>();
+    if ((this.#changed.size === 0 && this.#unused.size === 0) || this.#isDelayed()) return false;
+    const contents = new Map<ResourceType, ReadonlyMap<string, XdsResource | undefined>>();
     for (const [type, names] of this.#changed)
       contents.set(type, new Map([...names].map((name) => [name, this.#target.contentOf(type, name)])));
     this.#changed.clear();
@@ -177,37 +177,37 @@ export class Rollouts {
     return this.#options.clock.now?.() ?? 0;
   }
 
-  #isPaused(): boolean {
-    const pauseMs = this.#pauseUntil - this.#now();
-    if (pauseMs <= 0) return false;
-    this.#cancelPause ??= this.#options.clock.after(pauseMs, () => {
-      this.#cancelPause = undefined;
+  #isDelayed(): boolean {
+    const delayMs = this.#delayUntil - this.#now();
+    if (delayMs <= 0) return false;
+    this.#cancelDelay ??= this.#options.clock.after(delayMs, () => {
+      this.#cancelDelay = undefined;
       this.run();
     });
     return true;
   }
 
-  /** Whether the client has answered every response that the step waits for. */
+  /** Whether the client has acknowledged every response that the step waits for. */
   #isStepDone(): boolean {
     const current = this.#current;
     if (current === undefined) return true;
     for (const type of resourceTypes) {
-      if (traits[type].step !== current.step) continue;
+      if (typeTraits[type].step !== current.step) continue;
       const response = current.awaited.get(type) ?? this.#responseToAwait(current, type);
       current.awaited.set(type, response);
-      if (!this.#target.isAnswered(type, response)) return false;
+      if (!this.#target.isAcknowledged(type, response)) return false;
     }
     return current.step !== "make" || this.#isWarm(current);
   }
 
-  #responseToAwait(current: Rollout, type: ResourceType): number {
-    // Usually a step waits for answers only if this rollout has changed the type. It waits for all responses if routes
-    // are about to use new clusters, or if clusters are about to be removed.
+  #responseToAwait(current: RunningRollout, type: ResourceType): number {
+    // Usually a step waits for ACKs only if this rollout has changed the type. It waits for all responses if routes are
+    // about to use new clusters, or if clusters are about to be removed.
     const waits = current.isFirst || current.step === "make" || current.unused.size > 0 || current.contents.has(type);
     return waits ? this.#target.lastDue(type) : 0;
   }
 
-  #isWarm(current: Rollout): boolean {
+  #isWarm(current: RunningRollout): boolean {
     current.warming ??= new Set(this.#target.warming);
     for (const name of current.warming) {
       if (this.#target.warming.has(name)) return false;
@@ -220,18 +220,19 @@ export class Rollouts {
     const current = this.#current;
     if (current === undefined) return;
     this.#stopDeadline();
-    const next = steps[steps.indexOf(current.step) + 1];
+    const next = rolloutSteps[rolloutSteps.indexOf(current.step) + 1];
     if (next === undefined) return this.#finish(current);
     current.step = next;
     current.awaited = new Map();
     current.routesSince ??= this.#now();
     if (next === "listen") this.#revealNewTables(current);
     for (const [type, contents] of current.contents)
-      if (traits[type].step === next) for (const [name, content] of contents) this.#target.reveal(type, name, content);
+      if (typeTraits[type].step === next)
+        for (const [name, content] of contents) this.#target.reveal(type, name, content);
   }
 
   /** Sends new route tables before the listeners that switch to them: the client may still have an old version of the table. */
-  #revealNewTables({ contents }: Rollout): void {
+  #revealNewTables({ contents }: RunningRollout): void {
     const tables = new Set<string>();
     for (const [name, content] of contents.get("route") ?? []) {
       if (!this.#target.isNew("route", name)) continue;
@@ -242,12 +243,12 @@ export class Rollouts {
       if (tables.has(routeTableOf(name))) this.#target.reveal("virtualHost", name, content);
   }
 
-  #finish(current: Rollout): void {
+  #finish(current: RunningRollout): void {
     this.#current = undefined;
     this.#finished++;
     const { unused, expired, routesSince } = current;
     const now = this.#now();
-    if (!current.isFirst) this.#pauseUntil = now + Math.min(now - (routesSince ?? now), maxPauseMs);
+    if (!current.isFirst) this.#delayUntil = now + Math.min(now - (routesSince ?? now), maxDelayMs);
     // After a timeout, the client may still have routes to these clusters, so leave their removal to the next rollout.
     if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unused.add(cluster);
     else {
@@ -268,7 +269,7 @@ export class Rollouts {
     this.#graces.set(clusters, cancel);
   }
 
-  /** Continues without the client's answers after `stepTimeoutMs`. */
+  /** Continues without the client's ACKs after `stepTimeoutMs`. */
   #startDeadline(): void {
     this.#cancelDeadline ??= this.#options.clock.after(this.#options.stepTimeoutMs, () => {
       const current = this.#current;

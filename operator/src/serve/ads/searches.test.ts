@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { ScriptedProxy, Scripted, set, stepTimeoutMs } from "./testing/scripted.ts";
+import { ScriptedProxy, ScriptedStream, set, stepTimeoutMs } from "./testing/scripted.ts";
 
-const sent = (client: Scripted, name: string): number =>
+const sent = (client: ScriptedStream, name: string): number =>
   client.take().filter((response) => response.split(" ").slice(1).includes(name)).length;
 
 /**
  * Rejects every response with the bad cluster and accepts the others, until none is left. Returns how often the bad one
  * was sent.
  */
-function answer(client: Scripted, bad: string): number {
+function answer(client: ScriptedStream, bad: string): number {
   let times = 0;
   for (;;) {
     const responses = client.take();
@@ -24,10 +24,10 @@ function answer(client: Scripted, bad: string): number {
 
 const clusters = Array.from({ length: 32 }, (_, index) => `c${index}`);
 
-function open(count: number): { readonly proxy: ScriptedProxy; readonly clients: readonly Scripted[] } {
+function open(count: number): { readonly proxy: ScriptedProxy; readonly clients: readonly ScriptedStream[] } {
   const proxy = new ScriptedProxy();
   proxy.publish(...clusters.map((name) => set("cluster", name)));
-  const clients = Array.from({ length: count }, () => new Scripted("delta", proxy));
+  const clients = Array.from({ length: count }, () => new ScriptedStream("delta", proxy));
   for (const client of clients) client.ask("cluster");
   return { proxy, clients };
 }

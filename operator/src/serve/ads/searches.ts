@@ -12,17 +12,17 @@ export type OwnSearch = RunningSearch & { readonly end: () => void };
  */
 export class Searches {
   readonly #clock: Clock;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   readonly #onOver: () => void;
   readonly #running = new Map<ResourceType, RunningSearch>();
 
   /**
-   * A search ends after `patienceMs` at the latest, since its client may never answer. `onOver` is then called, as at
+   * A search ends after `timeoutMs` at the latest, since its client may never respond. `onOver` is then called, as at
    * any other end, and must let the waiting streams continue.
    */
-  constructor(clock: Clock, patienceMs: number, onOver: () => void) {
+  constructor(clock: Clock, timeoutMs: number, onOver: () => void) {
     this.#clock = clock;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = timeoutMs;
     this.#onOver = onOver;
   }
 
@@ -32,7 +32,7 @@ export class Searches {
 
   begin(type: ResourceType): OwnSearch {
     const search = { isOver: false, end: () => this.#end(type, search, cancel) };
-    const cancel = this.#clock.after(this.#patienceMs, search.end);
+    const cancel = this.#clock.after(this.#timeoutMs, search.end);
     if (!this.#running.has(type)) this.#running.set(type, search);
     return search;
   }

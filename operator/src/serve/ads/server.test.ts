@@ -6,30 +6,30 @@ import { type AddressInfo, connect as connectSocket, createServer, type Socket }
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { appending, systemClock } from "../../core/lib/index.ts";
-import { lobbySeats, seatMs } from "./lobby.ts";
+import { appendAdaptation, systemClock } from "../../core/lib/index.ts";
+import { firstRequestTimeoutMs, maxReadingCalls } from "./admission-queue.ts";
 import type { SecretsClient } from "./own-secrets.ts";
-import type { Answer } from "./resource.ts";
-import { traits } from "./resource-types.ts";
+import type { XdsAck } from "./resource.ts";
+import { typeTraits } from "./resource-types.ts";
 import {
   type AdsServer,
   type AdsServerOptions,
-  type Attendance,
-  createAdsServer,
   type ConnectionEvent,
+  createAdsServer,
+  type EnvoyListing,
 } from "./server.ts";
 import { makeResource } from "./testing/content.ts";
 import { FakeEnvoy } from "./testing/fake-envoy.ts";
 import { createManualClock } from "./testing/manual-clock.ts";
 import { createRecorder } from "../../core/lib/testing/index.ts";
-import { drop, set, versionOf } from "./testing/scripted.ts";
+import { drop, set, versionOfContent } from "./testing/scripted.ts";
 import { until } from "./testing/until.ts";
-import { connectEnvoy, decodeResponse, encodeRequest, type Node, Wire } from "./testing/wire.ts";
+import { connectEnvoy, decodeWireResponse, encodeRequest, Wire, type WireNode } from "./testing/wire.ts";
 
 const node = { id: "envoy-1", cluster: "team-a/gw" };
 
 const clusterRequest = {
-  typeUrl: traits.cluster.typeUrl,
+  typeUrl: typeTraits.cluster.typeUrl,
   subscribe: [],
   unsubscribe: [],
   initialVersions: new Map<string, string>(),
@@ -63,8 +63,8 @@ async function openRelay(port: number) {
 describe("the ADS server", () => {
   let folder: string;
   let address: string;
-  let server: AdsServer & Attendance;
-  let answers: Answer[];
+  let server: AdsServer & EnvoyListing;
+  let answers: XdsAck[];
   let connections: ConnectionEvent[];
   const clock = createManualClock();
   const recorder = createRecorder();
@@ -79,7 +79,7 @@ describe("the ADS server", () => {
     await server.listen(address);
   }
 
-  function connect(envoy: FakeEnvoy, from: Node = node): Wire {
+  function connect(envoy: FakeEnvoy, from: WireNode = node): Wire {
     const wire = connectEnvoy(address, envoy, from);
     wires.push(wire);
     return wire;
@@ -131,14 +131,14 @@ describe("the ADS server", () => {
 
   it("admits a crowd that has waited behind silent clients", async () => {
     await start();
-    for (let count = 0; count < lobbySeats; count++) open();
-    await until(() => clock.waiting() === lobbySeats);
-    for (let count = 0; count < 2 * lobbySeats; count++)
+    for (let count = 0; count < maxReadingCalls; count++) open();
+    await until(() => clock.waiting() === maxReadingCalls);
+    for (let count = 0; count < 2 * maxReadingCalls; count++)
       open().call.write(encodeRequest(clusterRequest, { ...node, id: `envoy-${count}` }));
     await new Promise((next) => setTimeout(next, 200));
     assert.equal(server.held().streams, 0);
-    clock.advance(seatMs);
-    await until(() => server.held().streams === 2 * lobbySeats);
+    clock.advance(firstRequestTimeoutMs);
+    await until(() => server.held().streams === 2 * maxReadingCalls);
   });
 
   for (const protocol of ["delta", "sotw"] as const)
@@ -227,7 +227,7 @@ describe("the ADS server", () => {
       const bad = new Wire(relay.address, "delta", (bytes) => {
         sends++;
         if (what !== "rejects all") return;
-        const { nonce } = decodeResponse("delta", bytes);
+        const { nonce } = decodeWireResponse("delta", bytes);
         bad.call.write(encodeRequest({ ...clusterRequest, nonce, error: "it rejects all" }, undefined));
       });
       wires.push(bad);
@@ -301,9 +301,9 @@ describe("the ADS server", () => {
   /** Subscribes to one resource, accepts every response, and collects the bodies. */
   function watch(type: "listener" | "extension" | "secret", name: string, id: string): readonly string[] {
     const bodies: string[] = [];
-    const request = { ...clusterRequest, typeUrl: traits[type].typeUrl };
+    const request = { ...clusterRequest, typeUrl: typeTraits[type].typeUrl };
     const wire = open((bytes) => {
-      const { resources, removed, nonce } = decodeResponse("delta", bytes);
+      const { resources, removed, nonce } = decodeWireResponse("delta", bytes);
       bodies.push(...resources.map(({ body }) => Buffer.from(body).toString()), ...removed.map(() => "removed"));
       wire.call.write(encodeRequest({ ...request, nonce }, undefined));
     });
@@ -317,8 +317,8 @@ describe("the ADS server", () => {
     const [own, other] = [watch("listener", "l", "one"), watch("listener", "l", "two")];
     await until(() => own.length === 1 && other.length === 1);
     const amendment = { type: "listener", name: "l", version: "1", body: Buffer.from("+") } as const;
-    server.adapt("two", "test", [appending("another/proxy", amendment)]);
-    server.adapt("one", "test", [appending(node.cluster, amendment)]);
+    server.adapt("two", "test", [appendAdaptation("another/proxy", amendment)]);
+    server.adapt("one", "test", [appendAdaptation(node.cluster, amendment)]);
     await until(() => own.length === 2);
     server.publish(node.cluster, [set("listener", "l", { edition: 2 })]);
     await until(() => own.length === 3 && other.length === 2);
@@ -336,7 +336,7 @@ describe("the ADS server", () => {
     await until(() => own.length === 1 && server.clients().every(({ isCurrent }) => isCurrent));
     server.publish(node.cluster, [drop("extension", "e")]);
     await until(() => server.clients().every(({ isCurrent }) => isCurrent));
-    server.adapt("one", "test", [appending(node.cluster, amendment)]);
+    server.adapt("one", "test", [appendAdaptation(node.cluster, amendment)]);
     server.publish(node.cluster, [set("extension", "e")]);
     await until(() => own.length === 2);
     assert.deepEqual(own, ["{}", "{}+"]);
@@ -392,7 +392,7 @@ describe("the ADS server", () => {
     const wire = connect(envoy);
     const rejected = () => answers.filter(({ kind }) => kind === "refused");
     await until(() => rejected().length === 1 && complete(envoy) && envoy.config.listener.has("m"));
-    const version = versionOf("listener", "bad", { bad: true });
+    const version = versionOfContent("listener", "bad", { bad: true });
     assert.deepEqual(rejected(), [
       {
         kind: "refused",
@@ -500,7 +500,7 @@ describe("the ADS server", () => {
       "without a node",
       encodeRequest(
         {
-          typeUrl: traits.cluster.typeUrl,
+          typeUrl: typeTraits.cluster.typeUrl,
           subscribe: [],
           unsubscribe: [],
           initialVersions: new Map(),
@@ -550,7 +550,7 @@ describe("the ADS server", () => {
     );
     const request = encodeRequest(
       {
-        typeUrl: traits.listener.typeUrl,
+        typeUrl: typeTraits.listener.typeUrl,
         subscribe: [],
         unsubscribe: [],
         initialVersions: has,

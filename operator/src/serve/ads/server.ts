@@ -2,46 +2,45 @@ import {
   type Adaptation,
   type Clock,
   type Collections,
-  type Fallback,
+  type ListenerFallback,
   type Logger,
-  systemClock,
   rejectionMessage,
+  systemClock,
   type TableSubscriptions,
-  tooOldWords,
+  tooOldMessage,
 } from "../../core/lib/index.ts";
 import { Adaptations, adapted, forProxy } from "./adaptations.ts";
-import { type Attendee, OldEnvoys, tooOldVersionOf } from "./attendance.ts";
-import { type Admission, type Connection, createConnection } from "./connection.ts";
-import { type AdsCounters, createCounters } from "./counters.ts";
-import { noteFailedHandshakes } from "./failed-handshakes.ts";
+import { type ConnectedEnvoy, OldEnvoys, tooOldVersionOf } from "./connected-envoys.ts";
+import { type AdsConnection, type ClientAdmission, createConnection } from "./connection.ts";
+import { type AdsCounters, createCounters, recordFailedHandshakes } from "./counters.ts";
 import {
-  type Call,
   type CallHandlers,
   createGrpcServer,
   type FindFile,
-  type Peer,
-  status,
+  type GrpcCall,
+  type GrpcPeer,
+  grpcStatus,
   type TlsCredentials,
 } from "./grpc/index.ts";
-import { Lobby } from "./lobby.ts";
-import { Outflow } from "./outflow.ts";
+import { AdmissionQueue } from "./admission-queue.ts";
+import { type AdsLimits, defaultLimits, Outflow } from "./outflow.ts";
 import type { OwnSecrets, SecretsClient } from "./own-secrets.ts";
-import type { Policy, PolicyStream } from "./policy.ts";
-import { nameAndVersion, Proxy } from "./proxy.ts";
-import type { Rejection } from "./rejections.ts";
+import type { PolicyStream, StreamPolicy } from "./policy.ts";
+import { nameAndVersion, ProxyStreams } from "./proxy.ts";
+import type { ResourceRejection } from "./rejections.ts";
 import type { Relay, RelayClient } from "./relay.ts";
-import type { Node } from "./request-decoding.ts";
-import type { ResourceChange, Answer } from "./resource.ts";
+import type { ClientNode } from "./request-decoding.ts";
+import type { ResourceChange, XdsAck } from "./resource.ts";
 import { encodeDelta } from "./response-encoding.ts";
 import { Searches } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
-import { methodPaths } from "./service.ts";
-import { type Protocol, Stream } from "./stream.ts";
+import { methodPaths, type XdsProtocol } from "./request.ts";
+import { AdsStream } from "./stream.ts";
 import type { ResponseContent } from "./type-session.ts";
-import { Turns } from "./turns.ts";
+import { StreamScheduler } from "./scheduler.ts";
 import { removeStaleSocket } from "./unix-socket.ts";
 
-export type AuthorizeRequest = { readonly nodeId: string; readonly nodeCluster: string; readonly peer: Peer };
+export type AuthorizeRequest = { readonly nodeId: string; readonly nodeCluster: string; readonly peer: GrpcPeer };
 
 export type Authorization =
   | {
@@ -67,11 +66,11 @@ export type AdsServerOptions = {
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
   readonly findFile?: FindFile;
   /** Other gRPC methods on the same port, by path. */
-  readonly methods?: Readonly<Record<string, (call: Call) => CallHandlers>>;
+  readonly methods?: Readonly<Record<string, (call: GrpcCall) => CallHandlers>>;
   /** Opens the `Relay` of each admitted client. Default: all clients get responses unchanged. */
   readonly openRelay?: (client: RelayClient) => Relay;
-  /** Opens the `Policy` of each admitted client. Default: only the steps of a rollout order its resources. */
-  readonly openPolicy?: (stream: PolicyStream) => Policy;
+  /** Opens the `StreamPolicy` of each admitted client. Default: only the steps of a rollout order its resources. */
+  readonly openPolicy?: (stream: PolicyStream) => StreamPolicy;
   /** Supplies the secrets that are made for one admitted client alone. Default: clients get only published secrets. */
   readonly openSecrets?: (client: SecretsClient) => OwnSecrets;
   readonly clock?: Clock;
@@ -79,33 +78,16 @@ export type AdsServerOptions = {
   readonly stepTimeoutMs?: number;
   /** How long a cluster is kept after the last route to it is removed. Default: 5,000. */
   readonly graceMs?: number;
-  /** How long the answer to a ping may take before the connection is closed. Default: 30,000. */
+  /** How long the reply to a ping may take before the connection is closed. Default: 30,000. */
   readonly keepaliveMs?: number;
   readonly limits?: Partial<AdsLimits>;
-};
-
-export type AdsLimits = {
-  /**
-   * Sending pauses while clients have this many bytes unread, not counting slow clients (`slowMs`). Default: 32 MiB.
-   */
-  readonly maxBytesUnderWay: number;
-  /** A client that has read nothing for this time no longer holds up others. Default: 1,000. */
-  readonly slowMs: number;
-  /** A client that has read nothing for this time is disconnected. Default: 120,000. */
-  readonly stuckMs: number;
-};
-
-const defaultLimits: AdsLimits = {
-  maxBytesUnderWay: 32 * 1024 * 1024,
-  slowMs: 1_000,
-  stuckMs: 120_000,
 };
 
 export type ConnectionEvent = {
   readonly kind: "connected" | "disconnected";
   readonly proxy: string;
   readonly nodeId: string;
-  readonly protocol: Protocol;
+  readonly protocol: XdsProtocol;
   /** How many streams the proxy has now. */
   readonly streams: number;
 };
@@ -114,12 +96,12 @@ export type ConnectionEvent = {
 export type AdsClient = {
   readonly proxy: string;
   readonly nodeId: string;
-  /** The client's address, as in `Peer`. */
+  /** The client's address, as in `GrpcPeer`. */
   readonly address: string;
-  /** Whether the client has answered every response, and none is pending. */
+  /** Whether the client has acknowledged every response, and none is pending. */
   readonly isCurrent: boolean;
   /** The resources that this client does not get, because a client of its proxy has rejected them. */
-  readonly rejected: readonly Rejection[];
+  readonly rejected: readonly ResourceRejection[];
 };
 
 export type AdsServer = {
@@ -138,13 +120,13 @@ export type AdsServer = {
   readonly remove: (proxy: string) => void;
   /** Sends a rejected resource again, if the cause was outside of it, such as a port in use. */
   readonly retry: (proxy: string, type: ResourceType, name: string) => void;
-  /** Calls `listener` asynchronously with every answer of a client. Returns a function that unsubscribes. */
-  readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
+  /** Calls `listener` asynchronously with every ACK and NACK of a client. Returns a function that unsubscribes. */
+  readonly onVerdict: (listener: (ack: XdsAck) => void) => () => void;
   /** Calls `listener` asynchronously when a client falls back from preferred listeners, and when it recovers or leaves. */
-  readonly onFallback: (listener: (fallback: Fallback) => void) => () => void;
+  readonly onFallback: (listener: (fallback: ListenerFallback) => void) => () => void;
   /**
-   * Returns a function that tells whether the proxy's clients have answered everything that was published before this
-   * call.
+   * Returns a function that tells whether the proxy's clients have acknowledged everything that was published before
+   * this call.
    */
   readonly barrier: (proxy: string) => () => boolean;
   readonly tableSubscriptions: TableSubscriptions;
@@ -167,7 +149,7 @@ export type AdsServer = {
   };
 };
 
-export type Attendance = { readonly attendees: () => readonly Attendee[] };
+export type EnvoyListing = { readonly attendees: () => readonly ConnectedEnvoy[] };
 
 /**
  * The largest request that we accept. Envoy lists everything that it has when it reconnects: 640 kB for 10,000
@@ -176,21 +158,21 @@ export type Attendance = { readonly attendees: () => readonly Attendee[] };
 const maxReceiveBytes = 64 * 1024 * 1024;
 
 /** Serves resources to Envoy over ADS, in the delta and the state-of-the-world protocol. */
-export function createAdsServer(options: AdsServerOptions): AdsServer & Attendance {
+export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyListing {
   const { logger, clock = systemClock, stepTimeoutMs = 10_000 } = options;
   const authorize = options.authorize ?? (({ nodeCluster }): Authorization => ({ kind: "proxy", key: nodeCluster }));
-  const proxies = new Map<string, Proxy>();
+  const proxies = new Map<string, ProxyStreams>();
   const adaptations = new Adaptations();
-  const connections = new Map<Stream, Connection>();
+  const connections = new Map<AdsStream, AdsConnection>();
   /** By node ID, the streams with the keys of their proxies. */
-  const streamsOfNodes = new Map<string, Map<Stream, string>>();
-  const identities = new WeakMap<Stream, Pick<AdsClient, "nodeId" | "address">>();
-  const calls = new WeakMap<Stream, Call>();
+  const streamsOfNodes = new Map<string, Map<AdsStream, string>>();
+  const identities = new WeakMap<AdsStream, Pick<AdsClient, "nodeId" | "address">>();
+  const calls = new WeakMap<AdsStream, GrpcCall>();
   const oldEnvoys = new OldEnvoys(clock);
-  const authorized = new WeakMap<Stream, AuthorizeRequest>();
+  const authorized = new WeakMap<AdsStream, AuthorizeRequest>();
   const counters = createCounters();
-  const answerListeners = new Set<(answer: Answer) => void>();
-  const fallbackListeners = new Set<(fallback: Fallback) => void>();
+  const ackListeners = new Set<(ack: XdsAck) => void>();
+  const fallbackListeners = new Set<(fallback: ListenerFallback) => void>();
   const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
   const connectionListeners = new Set<(event: ConnectionEvent) => void>();
   const limits = { ...defaultLimits, ...options.limits };
@@ -200,22 +182,22 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     maxBytes: limits.maxBytesUnderWay,
     onRoom: () => turns.resume(),
   });
-  const turns = new Turns<Connection>(
+  const turns = new StreamScheduler<AdsConnection>(
     (connection) => connection.serve(),
     () => outflow.hasRoom,
   );
-  const lobby = new Lobby(clock);
+  const admissionQueue = new AdmissionQueue(clock);
   let serial = 0;
   let awayReason: string | undefined;
 
-  function takeTurns(proxy: Pick<Proxy, "streams">): void {
+  function takeTurns(proxy: Pick<ProxyStreams, "streams">): void {
     turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
   }
 
-  function proxyOf(key: string): Proxy {
+  function proxyOf(key: string): ProxyStreams {
     const known = proxies.get(key);
     if (known !== undefined) return known;
-    const proxy = new Proxy(
+    const proxy = new ProxyStreams(
       key,
       () => ++serial,
       (own) => new Searches(clock, stepTimeoutMs, () => queueMicrotask(() => takeTurns(own))),
@@ -225,7 +207,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
   }
 
   /** Notifies listeners asynchronously, because they may publish, which must not happen while a stream is working. */
-  function tell<T>(listeners: ReadonlySet<(event: T) => void>, event: T): void {
+  function notify<T>(listeners: ReadonlySet<(event: T) => void>, event: T): void {
     if (listeners.size === 0) return;
     queueMicrotask(() => {
       for (const listener of listeners) {
@@ -239,13 +221,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
   }
 
   function openStream(
-    proxy: Proxy,
-    node: Node,
-    connection: Connection,
-    protocol: Protocol,
+    proxy: ProxyStreams,
+    node: ClientNode,
+    connection: AdsConnection,
+    protocol: XdsProtocol,
     own: Logger,
     provenNode: string | undefined,
-  ): Stream {
+  ): AdsStream {
     const ofCluster = options.adaptationsOf?.(node.cluster) ?? [];
     const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...ofCluster]);
     let lastSerial = 0;
@@ -269,7 +251,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     };
     // Collections exist in the delta protocol only.
     const collections = protocol === "delta" ? options.collections : undefined;
-    const stream: Stream = new Stream({
+    const stream: AdsStream = new AdsStream({
       protocol,
       snapshot: proxy.snapshot,
       rejections: proxy.rejections,
@@ -296,25 +278,25 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
         counters.types[type].acks++;
         // Report only the first ACK of each version: a thousand clients may accept it, and each report costs as much as
         // a translation.
-        const told = new Set([...news, ...proxy.accept(type, resources)]);
-        if (told.size === 0) return;
-        tell(answerListeners, {
+        const reported = new Set([...news, ...proxy.accept(type, resources)]);
+        if (reported.size === 0) return;
+        notify(ackListeners, {
           kind: "accepted",
           proxy: proxy.key,
           type,
-          resources: [...told].map(nameAndVersion),
+          resources: [...reported].map(nameAndVersion),
           message: "",
         });
       },
-      onUnknownTable: (name) => tell(tableListeners, { proxy: proxy.key, name }),
-      onFallback: () => tellFallback(proxy.key),
+      onUnknownTable: (name) => notify(tableListeners, { proxy: proxy.key, name }),
+      onFallback: () => notifyFallback(proxy.key),
       onNack: (type, words, sent) => {
         const message = rejectionMessage(words);
         counters.types[type].nacks++;
         own.debug({ type, envoy: message }, "Envoy rejected a response");
         // Envoy accepts a repeat of a rejected secret unchecked, so sending parts of the response may find none of them.
         if (type !== "secret" || sent.length < 2) return;
-        tell(answerListeners, {
+        notify(ackListeners, {
           kind: "refused",
           proxy: proxy.key,
           type,
@@ -324,14 +306,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       },
       onRejected: (type, resource, words) => {
         const message = rejectionMessage(words);
-        const answer = proxy.reject(type, resource, message);
-        if (answer === undefined) return;
+        const ack = proxy.reject(type, resource, message);
+        if (ack === undefined) return;
         counters.types[type].refused++;
         own.warn(
           { type, resource: resource.name, version: resource.version, envoy: message },
           "Envoy rejected a resource; it is not sent again until it changes",
         );
-        tell(answerListeners, answer);
+        notify(ackListeners, ack);
         // Other clients of the proxy may be waiting for this result.
         queueMicrotask(() => takeTurns(proxy));
       },
@@ -339,12 +321,12 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     return stream;
   }
 
-  function accept(call: Call, protocol: Protocol): CallHandlers {
-    let node: Node | undefined;
-    let proxy: Proxy | undefined;
+  function accept(call: GrpcCall, protocol: XdsProtocol): CallHandlers {
+    let node: ClientNode | undefined;
+    let proxy: ProxyStreams | undefined;
 
-    function admit(claimed: Node, peer: Peer): Admission {
-      lobby.leave(call);
+    function admit(claimed: ClientNode, peer: GrpcPeer): ClientAdmission {
+      admissionQueue.leave(call);
       if (awayReason !== undefined) return { kind: "elsewhere", message: awayReason };
       const request = { nodeId: claimed.id, nodeCluster: claimed.cluster, peer };
       const authorization = authorize(request);
@@ -356,7 +338,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       const from = { ...claimed, id: authorization.node ?? claimed.id };
       const tooOld = options.refusesOldEnvoys ? tooOldVersionOf(from) : undefined;
       if (tooOld !== undefined) {
-        const message = `this Envoy ${tooOldWords(tooOld)}`;
+        const message = `this Envoy ${tooOldMessage(tooOld)}`;
         counters.streams.refused++;
         if (oldEnvoys.add(authorization.key, from.id, tooOld))
           logger.warn({ proxy: authorization.key, node: from.id, reason: message }, "rejected an xDS client");
@@ -368,21 +350,21 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       const stream = openStream(proxy, from, connection, protocol, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
-      streamsOfNodes.set(from.id, (streamsOfNodes.get(from.id) ?? new Map<Stream, string>()).set(stream, proxy.key));
+      streamsOfNodes.set(from.id, (streamsOfNodes.get(from.id) ?? new Map<AdsStream, string>()).set(stream, proxy.key));
       identities.set(stream, { nodeId: from.id, address: peer.address });
       authorized.set(stream, request);
       calls.set(stream, call);
       counters.streams.open++;
       counters.streams.total++;
       own.info({ protocol, peer: peer.address }, "Envoy connected");
-      tellConnection("connected", proxy, from, protocol);
-      const reconnect = (reason: string) => connection.end(status.unavailable, reason);
+      notifyConnection("connected", proxy, from, protocol);
+      const reconnect = (reason: string) => connection.end(grpcStatus.unavailable, reason);
       const relay = options.openRelay?.({ proxy: proxy.key, node: from, protocol, reconnect, send: connection.write });
       return { kind: "admitted", stream, logger: own, relay };
     }
 
-    function onEnd(stream: Stream | undefined, reason: string): void {
-      lobby.leave(call);
+    function onEnd(stream: AdsStream | undefined, reason: string): void {
+      admissionQueue.leave(call);
       turns.drop(connection);
       if (stream === undefined) return;
       connections.delete(stream);
@@ -391,11 +373,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       proxy.streams.delete(stream);
       const ofNode = streamsOfNodes.get(node.id);
       if (ofNode?.delete(stream) && ofNode.size === 0) streamsOfNodes.delete(node.id);
-      if (stream.fallbackError !== undefined) tellFallback(proxy.key);
+      if (stream.fallbackError !== undefined) notifyFallback(proxy.key);
       // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
       if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);
       logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
-      tellConnection("disconnected", proxy, node, protocol);
+      notifyConnection("disconnected", proxy, node, protocol);
     }
 
     function onStuck(unreadBytes: number): void {
@@ -406,28 +388,33 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
 
     function onRequest(isNew: boolean): void {
       if (!isNew) return turns.take([connection]);
-      lobby.heard(call);
+      admissionQueue.heard(call);
       turns.takeNewcomer(connection);
     }
 
-    lobby.enter(call);
-    const connection: Connection = createConnection(
+    admissionQueue.enter(call);
+    const connection: AdsConnection = createConnection(
       { call, protocol, logger, admit, onEnd, onRequest },
       outflow.open(onStuck),
     );
     return connection.handlers;
   }
 
-  function tellConnection(kind: ConnectionEvent["kind"], proxy: Proxy, node: Node, protocol: Protocol): void {
-    tell(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, protocol, streams: proxy.streams.size });
+  function notifyConnection(
+    kind: ConnectionEvent["kind"],
+    proxy: ProxyStreams,
+    node: ClientNode,
+    protocol: XdsProtocol,
+  ): void {
+    notify(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, protocol, streams: proxy.streams.size });
   }
 
-  function tellFallback(key: string): void {
+  function notifyFallback(key: string): void {
     const errors = [...(proxies.get(key)?.streams ?? [])].flatMap(({ fallbackError }) => fallbackError ?? []);
-    tell(fallbackListeners, { proxy: key, error: errors.toSorted()[0] });
+    notify(fallbackListeners, { proxy: key, error: errors.toSorted()[0] });
   }
 
-  function drop(proxy: Proxy): void {
+  function drop(proxy: ProxyStreams): void {
     if (proxies.get(proxy.key) === proxy) proxies.delete(proxy.key);
   }
 
@@ -440,7 +427,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
     maxReceiveBytes,
     ...(options.findFile && { findFile: options.findFile }),
     keepaliveMs: options.keepaliveMs ?? 30_000,
-    onHandshakeFailure: noteFailedHandshakes(counters.failedHandshakes, logger, clock),
+    onHandshakeFailure: recordFailedHandshakes(counters.failedHandshakes, logger, clock),
   });
 
   return {
@@ -449,7 +436,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       const known = proxy.apply(changes);
       if (known === undefined) return logger.debug({ proxy: key }, "sending nothing: the publication has no changes");
       takeTurns(proxy);
-      for (const answer of known) tell(answerListeners, answer);
+      for (const ack of known) notify(ackListeners, ack);
     },
     adapt: (nodeId, owner, now) => {
       const before = adaptations.set(nodeId, owner, now);
@@ -469,14 +456,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       awayReason = reason;
       if (reason === undefined) return;
       for (const connection of connections.values())
-        connection.end(status.unavailable, reason, { closesConnection: true });
+        connection.end(grpcStatus.unavailable, reason, { closesConnection: true });
     },
     remove: (key) => {
       const proxy = proxies.get(key);
       if (proxy === undefined) return;
       proxies.delete(key);
       for (const stream of proxy.streams)
-        connections.get(stream)?.end(status.unavailable, "this proxy is no longer served");
+        connections.get(stream)?.end(grpcStatus.unavailable, "this proxy is no longer served");
     },
     retry: (key, type, name) => {
       const proxy = proxies.get(key);
@@ -484,7 +471,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       proxy.retry(type, name);
       takeTurns(proxy);
     },
-    onVerdict: (listener) => subscribe(answerListeners, listener),
+    onVerdict: (listener) => subscribe(ackListeners, listener),
     onFallback: (listener) => subscribe(fallbackListeners, listener),
     barrier: (key) => {
       const barriers = [...(proxies.get(key)?.streams ?? [])].map((stream) => stream.barrier());
@@ -500,7 +487,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & Attendan
       return server.listen(address, credentials);
     },
     close: async (graceMs) => {
-      for (const connection of connections.values()) connection.end(status.unavailable, "the server is shutting down");
+      for (const connection of connections.values())
+        connection.end(grpcStatus.unavailable, "the server is shutting down");
       await server.close(graceMs);
       oldEnvoys.close();
     },

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import type { Resource, ResourceChange } from "./resource.ts";
-import { type ResourceType, traits } from "./resource-types.ts";
-import { Stream } from "./stream.ts";
+import type { ResourceChange, XdsResource } from "./resource.ts";
+import { type ResourceType, typeTraits } from "./resource-types.ts";
+import { AdsStream } from "./stream.ts";
 import { graceMs, ScriptedProxy, stepTimeoutMs } from "./testing/scripted.ts";
 import type { ResponseContent } from "./type-session.ts";
 
@@ -15,7 +15,7 @@ type Content = { readonly lists: readonly string[]; readonly isBad: boolean };
 const [table, hosts] = ["t", ["t/a", "t/b", "t/c"]];
 const types = ["route", "virtualHost"] as const;
 
-const contentOf = ({ body }: Resource): Content => JSON.parse(Buffer.from(body).toString());
+const contentOf = ({ body }: XdsResource): Content => JSON.parse(Buffer.from(body).toString());
 
 function change(name: string, content: Content | undefined): ResourceChange {
   const type = name === table ? "route" : "virtualHost";
@@ -23,7 +23,7 @@ function change(name: string, content: Content | undefined): ResourceChange {
   const bodyWith = (lists: readonly string[]) => Buffer.from(JSON.stringify({ ...content, lists }));
   const compact = content.lists.length > 0 && { compact: { lists: content.lists, bodyWith } };
   const version = `${content.lists.join("")}${content.isBad}`;
-  return { type, name, resource: { name, version, typeUrl: traits[type].typeUrl, body: bodyWith([]), ...compact } };
+  return { type, name, resource: { name, version, typeUrl: typeTraits[type].typeUrl, body: bodyWith([]), ...compact } };
 }
 
 const anyContent = fc.record({ lists: fc.subarray(["x", "y"]), isBad: fc.nat(15).map((draw) => draw === 7) });
@@ -39,9 +39,9 @@ const anyStep = fc.oneof(
 
 /** Plays an Envoy, which applies the responses in the order in which they were sent. */
 class Client {
-  readonly has = new Map<string, Resource>();
+  readonly has = new Map<string, XdsResource>();
   readonly #proxy: ScriptedProxy;
-  #stream: Stream | undefined;
+  #stream: AdsStream | undefined;
   #inbox: ResponseContent[] = [];
 
   constructor(proxy: ScriptedProxy) {
@@ -52,7 +52,7 @@ class Client {
     const { snapshot, rejections, searches, publications, clock } = this.#proxy;
     this.#stream?.close();
     this.#inbox = [];
-    const stream: Stream = new Stream({
+    const stream: AdsStream = new AdsStream({
       snapshot,
       rejections,
       searches,
@@ -106,7 +106,7 @@ class Client {
 
   #say(type: ResourceType, more: object): void {
     const empty = { subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce: "", error: undefined };
-    this.#stream?.receive({ typeUrl: traits[type].typeUrl, ...empty, ...more });
+    this.#stream?.receive({ typeUrl: typeTraits[type].typeUrl, ...empty, ...more });
     this.run();
   }
 }

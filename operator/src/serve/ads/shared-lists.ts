@@ -1,20 +1,20 @@
 // Envoy gets a route table and its virtual hosts one by one, and a compact host works only while the table has its lists
 // of filters. This file keeps that true for one client: docs/adr/0131-shared-filters-stand-once.md
 import type { Logger } from "../../core/lib/index.ts";
-import { uncertain } from "./have.ts";
-import type { Resource } from "./resource.ts";
+import { uncertain } from "./client-version.ts";
+import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { routeTableOf } from "./snapshot.ts";
 import type { StreamParts } from "./stream-parts.ts";
 import type { ResponseContent } from "./type-session.ts";
 
-type Lists = readonly string[];
+type ListIds = readonly string[];
 
 type TableState = {
   /** The lists in the version that the client has accepted. */
-  held: Lists;
+  held: ListIds;
   /** The lists that each compact host of the client may use. */
-  readonly uses: Map<string, Lists>;
+  readonly uses: Map<string, ListIds>;
   /** A version whose compact form the client has rejected. */
   refused?: string;
 };
@@ -26,9 +26,9 @@ type TableState = {
 const separator = "~";
 
 /** All clients that get a form get the same object, so that their response is encoded once. */
-const forms = new WeakMap<Resource, Resource>();
+const forms = new WeakMap<XdsResource, XdsResource>();
 
-function compactForm(resource: Resource, lists: Lists): Resource {
+function compactForm(resource: XdsResource, lists: ListIds): XdsResource {
   const version = `${lists.join(separator)}${separator}${resource.version}`;
   const known = forms.get(resource);
   if (known?.version === version) return known;
@@ -41,9 +41,9 @@ function compactForm(resource: Resource, lists: Lists): Resource {
   return form;
 }
 
-const within = (lists: Lists, all: Lists): boolean => lists.every((each) => all.includes(each));
+const within = (lists: ListIds, all: ListIds): boolean => lists.every((each) => all.includes(each));
 
-const common = (lists: Lists, others: Lists): Lists => lists.filter((each) => others.includes(each));
+const common = (lists: ListIds, others: ListIds): ListIds => lists.filter((each) => others.includes(each));
 
 /**
  * Gives one client the compact forms of route tables and hosts. A host is compact only if the client has accepted a
@@ -58,8 +58,8 @@ export class SharedLists {
   /** The tables whose hosts may need another form. */
   readonly #unsettled = new Set<string>();
   /** The unanswered responses, as far as they concern `#tables`. */
-  #sentTables = new Map<string, { readonly table: Resource; readonly lists: Lists }>();
-  #sentHosts = new Map<string, Lists>();
+  #sentTables = new Map<string, { readonly table: XdsResource; readonly lists: ListIds }>();
+  #sentHosts = new Map<string, ListIds>();
   #hasSentOneTable = false;
 
   constructor(parts: StreamParts, logger: Logger) {
@@ -84,7 +84,7 @@ export class SharedLists {
   }
 
   /** Whether a table has to wait for its hosts. */
-  holds(table: Resource): boolean {
+  holds(table: XdsResource): boolean {
     const { hosts, sessions } = this.#parts;
     const state = this.#tables.get(table.name);
     if (state === undefined || !hosts.hasTable(table.name)) return false;
@@ -116,7 +116,7 @@ export class SharedLists {
     return { ...content, resources: resources.map((host) => this.#sendHost(host)) };
   }
 
-  #sendTable(table: Resource): Resource {
+  #sendTable(table: XdsResource): XdsResource {
     // The client has dropped the table that it had, with its hosts.
     if (!this.#parts.hosts.hasTable(table.name)) this.#forgetUses(table.name);
     if (table.compact === undefined && !this.#tables.has(table.name)) return table;
@@ -130,7 +130,7 @@ export class SharedLists {
     if (state !== undefined) this.#tables.set(table, { ...state, held: [], uses: new Map() });
   }
 
-  #sendHost(host: Resource): Resource {
+  #sendHost(host: XdsResource): XdsResource {
     const table = routeTableOf(host.name);
     const uses = this.#tables.get(table)?.uses;
     if (uses === undefined) return host;
@@ -225,22 +225,22 @@ export class SharedLists {
   }
 
   /** The lists that the client has in a table, and that no version in flight removes. */
-  #usable(name: string): Lists {
+  #usable(name: string): ListIds {
     const { held } = this.#stateOf(name);
     const due = this.#parts.view.shown("route", name);
     const kept = common(held, this.#sentTables.get(name)?.lists ?? held);
     return typeof due === "object" ? common(kept, this.#listsOf(due)) : kept;
   }
 
-  #isCompact({ name, version, compact }: Resource): boolean {
+  #isCompact({ name, version, compact }: XdsResource): boolean {
     return compact !== undefined && this.#tables.get(name)?.refused !== version;
   }
 
   /**
-   * The lists that the client has once it has answered for this table. Only dry runs are sent alone, and the client
+   * The lists that the client has once it has acknowledged this table. Only dry runs are sent alone, and the client
    * rejects all of those.
    */
-  #listsOf(table: Resource): Lists {
+  #listsOf(table: XdsResource): ListIds {
     if (table.isSentAlone) return this.#tables.get(table.name)?.held ?? [];
     return this.#isCompact(table) ? (table.compact?.lists ?? []) : [];
   }

@@ -1,15 +1,15 @@
-import type { AppliedChange, Resource, ResourceChange } from "./resource.ts";
+import type { AppliedChange, ResourceChange, XdsResource } from "./resource.ts";
 import { perType, type ResourceType } from "./resource-types.ts";
 
 /** The published resources of one proxy, and which of them some client has accepted. */
 export class Snapshot {
-  readonly #current = perType(() => new Map<string, Resource>());
+  readonly #current = perType(() => new Map<string, XdsResource>());
   /** Resources whose current version no client has accepted yet, with the version that was accepted last. */
-  readonly #unproven = perType(() => new Map<string, Resource | undefined>());
+  readonly #unproven = perType(() => new Map<string, XdsResource | undefined>());
   readonly #hosts = new Map<string, Set<string>>();
   #published = false;
 
-  /** Whether anything was published. Until then clients get no answer, not even an empty one. */
+  /** Whether anything was published. Until then clients get no response, not even an empty one. */
   get published(): boolean {
     return this.#published;
   }
@@ -37,22 +37,22 @@ export class Snapshot {
     return [{ type, name, before, good, after }];
   }
 
-  get(type: ResourceType, name: string): Resource | undefined {
+  get(type: ResourceType, name: string): XdsResource | undefined {
     return this.#current[type].get(name);
   }
 
   /** The version that was accepted last, which may be the current one. */
-  goodOf(type: ResourceType, name: string): Resource | undefined {
+  goodOf(type: ResourceType, name: string): XdsResource | undefined {
     const unproven = this.#unproven[type];
     return unproven.has(name) ? unproven.get(name) : this.#current[type].get(name);
   }
 
-  isProven(type: ResourceType, resource: Resource): boolean {
+  isProven(type: ResourceType, resource: XdsResource): boolean {
     return this.goodOf(type, resource.name)?.version === resource.version;
   }
 
   /** Records that a client accepted a resource. Returns false if that was known. */
-  accepted(type: ResourceType, resource: Resource): boolean {
+  accepted(type: ResourceType, resource: XdsResource): boolean {
     const unproven = this.#unproven[type];
     if (!unproven.has(resource.name)) return false;
     if (this.#current[type].get(resource.name)?.version === resource.version) return unproven.delete(resource.name);

@@ -3,13 +3,13 @@ import type { ResourceType } from "./resource-types.ts";
 import type { Rollouts } from "./rollout.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { TypeSession } from "./type-session.ts";
-import type { View } from "./view.ts";
+import type { ClientView } from "./view.ts";
 import type { Warming } from "./warming.ts";
 
 /** The parts of a stream's state that a client's requests can change. */
 export type StreamParts = {
   readonly snapshot: Snapshot;
-  readonly view: View;
+  readonly view: ClientView;
   readonly sessions: Readonly<Record<ResourceType, TypeSession>>;
   readonly hosts: HostDiscovery;
   readonly warming: Warming;

@@ -4,8 +4,8 @@ import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import type { ResourceChange } from "./resource.ts";
 import { type ResourceType, resourceTypes } from "./resource-types.ts";
 import { routeTableOf } from "./snapshot.ts";
-import { type Protocol } from "./stream.ts";
-import { type Content, makeResource } from "./testing/content.ts";
+import { type XdsProtocol } from "./request.ts";
+import { makeResource, type TestContent } from "./testing/content.ts";
 import { Loopback } from "./testing/loopback.ts";
 
 // After any sequence of publications, answers and reconnects, the client has what was published, except for what it
@@ -13,7 +13,7 @@ import { Loopback } from "./testing/loopback.ts";
 // missing or not warm.
 
 type World = {
-  readonly clusters: Map<string, Content>;
+  readonly clusters: Map<string, TestContent>;
   readonly tables: Map<string, { inline: string[]; edition: number; bad: boolean }>;
   /** The mode of a table is part of its name, as in production. */
   readonly vhdsTables: ReadonlySet<string>;
@@ -157,9 +157,9 @@ function editWorld(world: World, edits: readonly Edit[], endpointEditions: Map<s
 function resourcesOf(
   world: World,
   endpointEditions: ReadonlyMap<string, number>,
-): Map<string, [ResourceType, string, Content]> {
-  const resources = new Map<string, [ResourceType, string, Content]>();
-  const put = (type: ResourceType, name: string, content: Content) =>
+): Map<string, [ResourceType, string, TestContent]> {
+  const resources = new Map<string, [ResourceType, string, TestContent]>();
+  const put = (type: ResourceType, name: string, content: TestContent) =>
     resources.set(`${type} ${name}`, [type, name, content]);
   const clusters = new Set<string>();
   for (const [name, { table, bad, edition: listenerEdition }] of world.listeners) {
@@ -191,8 +191,8 @@ function resourcesOf(
 }
 
 function difference(
-  before: ReadonlyMap<string, [ResourceType, string, Content]>,
-  after: ReadonlyMap<string, [ResourceType, string, Content]>,
+  before: ReadonlyMap<string, [ResourceType, string, TestContent]>,
+  after: ReadonlyMap<string, [ResourceType, string, TestContent]>,
 ): ResourceChange[] {
   const changes: ResourceChange[] = [];
   for (const [key, [type, name, content]] of after)
@@ -202,7 +202,7 @@ function difference(
   return changes;
 }
 
-function play(protocol: Protocol, actions: readonly Action[], mayBeBad: boolean): void {
+function play(protocol: XdsProtocol, actions: readonly Action[], mayBeBad: boolean): void {
   const loopback = new Loopback(protocol);
   const { envoy } = loopback;
   envoy.checksRoutes = !mayBeBad;
@@ -214,7 +214,7 @@ function play(protocol: Protocol, actions: readonly Action[], mayBeBad: boolean)
     listeners: new Map(),
   };
   const endpointEditions = new Map<string, number>();
-  let published = new Map<string, [ResourceType, string, Content]>();
+  let published = new Map<string, [ResourceType, string, TestContent]>();
   loopback.connect();
   for (const action of actions) {
     switch (action.kind) {
@@ -265,7 +265,7 @@ function play(protocol: Protocol, actions: readonly Action[], mayBeBad: boolean)
   check(loopback, published);
 }
 
-function check(loopback: Loopback, published: ReadonlyMap<string, [ResourceType, string, Content]>): void {
+function check(loopback: Loopback, published: ReadonlyMap<string, [ResourceType, string, TestContent]>): void {
   const { envoy } = loopback;
   for (const [type, name, content] of published.values()) {
     if (!envoy.wants(type, name) || envoy.strays.has(`${type} ${name}`)) continue;

@@ -1,12 +1,20 @@
 import assert from "node:assert/strict";
 import { makeResource } from "./testing/content.ts";
-import { drop, graceMs, ScriptedProxy, Scripted, set, stepTimeoutMs, versionOf } from "./testing/scripted.ts";
+import {
+  drop,
+  graceMs,
+  ScriptedProxy,
+  ScriptedStream,
+  set,
+  stepTimeoutMs,
+  versionOfContent,
+} from "./testing/scripted.ts";
 
 // In these tests the test plays the client. stream.property.test.ts covers clients that do anything in any order.
 
 /** A client that has cluster `a`, listener `l` and route table `t`, and has answered every response. */
-function settled(): Scripted {
-  const client = new Scripted();
+function settled(): ScriptedStream {
+  const client = new ScriptedStream();
   client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));
   client.ask("cluster");
   client.ask("endpoint", { subscribe: ["a"] });
@@ -24,7 +32,7 @@ describe("delta: subscriptions", () => {
     ["by *", ["*"]],
   ] as const)
     it(`sends everything to a client that subscribes ${how}`, () => {
-      const client = new Scripted();
+      const client = new ScriptedStream();
       client.publish(set("cluster", "a"), set("cluster", "b"));
       client.ask("cluster", { subscribe: [...subscribe] });
       assert.deepEqual(client.take(), ["cluster a b"]);
@@ -34,14 +42,14 @@ describe("delta: subscriptions", () => {
     });
 
   it("sends nothing to a client that names no resource of a type that needs names", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish(set("endpoint", "a"));
     client.ask("endpoint");
     assert.deepEqual(client.take(), []);
   });
 
   it("answers a wildcard subscription once even if there is nothing", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish();
     client.ask("cluster");
     assert.deepEqual(client.take(), ["cluster"]);
@@ -52,7 +60,7 @@ describe("delta: subscriptions", () => {
   });
 
   it("waits for the first publication", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.ask("cluster");
     assert.deepEqual(client.take(), []);
     assert.match(client.reasons.join(), /nothing has been published/);
@@ -61,13 +69,13 @@ describe("delta: subscriptions", () => {
   });
 
   it("limits the requests that it keeps before the first publication", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     const outcomes = new Set(Array.from({ length: 1001 }, () => client.ask("cluster")));
     assert.deepEqual([...outcomes], ["taken", "too many"]);
   });
 
   it("reports a missing resource as removed, and sends it once it exists", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish();
     client.ask("endpoint", { subscribe: ["nobody"] });
     assert.deepEqual(client.take(), ["endpoint -nobody"]);
@@ -113,12 +121,12 @@ describe("delta: subscriptions", () => {
 
 describe("delta: a client that reconnects", () => {
   it("is sent nothing if it is up to date", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));
-    client.ask("cluster", { has: { a: versionOf("cluster", "a") } });
-    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOf("endpoint", "a") } });
-    client.ask("listener", { has: { l: versionOf("listener", "l") } });
-    client.ask("route", { subscribe: ["t"], has: { t: versionOf("route", "t") } });
+    client.ask("cluster", { has: { a: versionOfContent("cluster", "a") } });
+    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOfContent("endpoint", "a") } });
+    client.ask("listener", { has: { l: versionOfContent("listener", "l") } });
+    client.ask("route", { subscribe: ["t"], has: { t: versionOfContent("route", "t") } });
     assert.deepEqual(client.take(), []);
     assert.match(client.reasons.join(), /Envoy is up to date/);
     client.publish(set("endpoint", "a", { edition: 2 }));
@@ -126,20 +134,20 @@ describe("delta: a client that reconnects", () => {
   });
 
   it("is also sent nothing if the first publication falls between two of its requests", () => {
-    const client = new Scripted();
-    client.ask("cluster", { has: { a: versionOf("cluster", "a") } });
+    const client = new ScriptedStream();
+    client.ask("cluster", { has: { a: versionOfContent("cluster", "a") } });
     // The stream has not had its turn yet when the next request arrives.
     const { publications, snapshot } = client.proxy;
     publications.add(snapshot.apply([set("cluster", "a"), set("endpoint", "a")]));
-    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOf("endpoint", "a") } });
+    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOfContent("endpoint", "a") } });
     assert.deepEqual(client.take(), []);
   });
 
   it("is sent what differs, clusters and endpoints first; removed clusters come last", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));
     client.ask("cluster", { has: { a: "old", gone: "v" } });
-    client.ask("endpoint", { subscribe: ["a", "gone"], has: { a: versionOf("endpoint", "a"), gone: "v" } });
+    client.ask("endpoint", { subscribe: ["a", "gone"], has: { a: versionOfContent("endpoint", "a"), gone: "v" } });
     client.ask("listener", { has: { l: "old", m: "v" } });
     client.ask("route", { subscribe: ["t"], has: { t: "old" } });
     assert.deepEqual(client.take(), ["cluster a", "endpoint a"], "endpoints are sent again for a changed cluster");
@@ -156,9 +164,9 @@ describe("delta: a client that reconnects", () => {
   });
 
   it("is sent endpoints if it subscribes to them before clusters, since some clusters wait for them", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("route", "t"));
-    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOf("endpoint", "a") } });
+    client.ask("endpoint", { subscribe: ["a"], has: { a: versionOfContent("endpoint", "a") } });
     client.ask("route", { subscribe: ["t"], has: { t: "old" } });
     assert.deepEqual(client.take(), ["endpoint a"]);
     client.ask("cluster", { has: { a: "old" } });
@@ -170,7 +178,7 @@ describe("delta: a client that reconnects", () => {
   });
 
   it("does not wait for clusters to which it has not subscribed", () => {
-    const client = new Scripted();
+    const client = new ScriptedStream();
     client.publish(set("cluster", "a"), set("listener", "l"));
     client.ask("listener");
     assert.deepEqual(client.take(), ["listener l"]);
@@ -456,11 +464,11 @@ describe("rejected content", () => {
     client.nack("route");
     client.take();
 
-    const again = new Scripted("delta", client.proxy);
-    again.ask("route", { subscribe: ["t"], has: { t: versionOf("route", "t") } });
+    const again = new ScriptedStream("delta", client.proxy);
+    again.ask("route", { subscribe: ["t"], has: { t: versionOfContent("route", "t") } });
     assert.deepEqual(again.take(), []);
 
-    const anew = new Scripted("delta", client.proxy);
+    const anew = new ScriptedStream("delta", client.proxy);
     anew.ask("route", { subscribe: ["t"] });
     assert.deepEqual(anew.take(), ["route t"]);
     anew.ack("route");
@@ -481,7 +489,7 @@ describe("rejected content", () => {
     client.nack("route");
     assert.deepEqual(client.rejected, ["endpoint e", "route r"]);
 
-    const anew = new Scripted("delta", client.proxy);
+    const anew = new ScriptedStream("delta", client.proxy);
     anew.ask("endpoint", { subscribe: ["e", "fine"] });
     assert.deepEqual(anew.take(), ["endpoint fine -e"], "the removal ends Envoy's waiting");
     anew.ack("endpoint");
@@ -499,7 +507,7 @@ describe("rejected content", () => {
     const client = settled();
     client.publish(set("listener", "l", { bad: true, route: "u" }));
     client.nack("listener");
-    const anew = new Scripted("delta", client.proxy);
+    const anew = new ScriptedStream("delta", client.proxy);
     anew.ask("listener");
     assert.deepEqual(anew.take(), ["listener l"], "a new client tries the rejected listener once");
     anew.nack("listener");
@@ -509,7 +517,7 @@ describe("rejected content", () => {
   it("is not sent to the other clients of the proxy", () => {
     const proxy = new ScriptedProxy();
     proxy.publish(set("route", "t"));
-    const [first, second] = [new Scripted("delta", proxy), new Scripted("delta", proxy)];
+    const [first, second] = [new ScriptedStream("delta", proxy), new ScriptedStream("delta", proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.take();
@@ -524,7 +532,7 @@ describe("rejected content", () => {
   it("does not set back another client that accepted it", () => {
     const proxy = new ScriptedProxy();
     proxy.publish(set("route", "t"));
-    const [first, second] = [new Scripted("delta", proxy), new Scripted("delta", proxy)];
+    const [first, second] = [new ScriptedStream("delta", proxy), new ScriptedStream("delta", proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.ack("route");
@@ -570,8 +578,8 @@ describe("VHDS", () => {
   const table = set("route", "t/80", { vhds: true });
   const host = (name: string) => set("virtualHost", name);
 
-  function withTable(...hosts: string[]): Scripted {
-    const client = new Scripted();
+  function withTable(...hosts: string[]): ScriptedStream {
+    const client = new ScriptedStream();
     client.publish(table, ...hosts.map(host));
     client.ask("cluster");
     client.ack("cluster");
@@ -646,17 +654,17 @@ describe("VHDS", () => {
 
   it("does not send virtual hosts again to a client that reconnects with them", () => {
     const client = withTable("t/80/a", "t/80/b");
-    const again = new Scripted("delta", client.proxy);
-    again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOf("route", "t/80", { vhds: true }) } });
-    again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "t/80/b": "old" } });
+    const again = new ScriptedStream("delta", client.proxy);
+    again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOfContent("route", "t/80", { vhds: true }) } });
+    again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "t/80/b": "old" } });
     assert.deepEqual(again.take(), ["virtualHost t/80/b"]);
   });
 
   it("removes virtual hosts that the client claims of a table that it does not have", () => {
     const client = withTable("t/80/a");
-    const again = new Scripted("delta", client.proxy);
+    const again = new ScriptedStream("delta", client.proxy);
     again.ask("route", { subscribe: ["t/80"] });
-    again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "gone/x": "v" } });
+    again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), ["route t/80"]);
     again.ack("route");
     assert.deepEqual(again.take(), ["virtualHost t/80/a -gone/x"], "it is sent what the new table has");
@@ -664,10 +672,10 @@ describe("VHDS", () => {
 
   it("works whichever type the client subscribes to first after a reconnect", () => {
     const client = withTable("t/80/a");
-    const again = new Scripted("delta", client.proxy);
-    again.ask("virtualHost", { has: { "t/80/a": versionOf("virtualHost", "t/80/a"), "gone/x": "v" } });
+    const again = new ScriptedStream("delta", client.proxy);
+    again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), []);
-    again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOf("route", "t/80", { vhds: true }) } });
+    again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOfContent("route", "t/80", { vhds: true }) } });
     assert.deepEqual(again.take(), ["virtualHost -gone/x"]);
   });
 
@@ -691,7 +699,7 @@ describe("VHDS", () => {
 
 describe("state of the world", () => {
   it("sends all clusters and listeners, but only the changed resources of other types", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("cluster", "a"), set("cluster", "b"), set("endpoint", "a"), set("endpoint", "b"));
     client.askSotw("cluster", []);
     client.ack("cluster");
@@ -703,7 +711,7 @@ describe("state of the world", () => {
   });
 
   it("omits removed resources, clusters after the routes", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("cluster", "a"), set("cluster", "b"), set("route", "t"));
     client.askSotw("cluster", []);
     client.ack("cluster");
@@ -720,7 +728,7 @@ describe("state of the world", () => {
   });
 
   it("ignores answers to earlier responses", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("endpoint", "a"));
     client.askSotw("endpoint", ["a"]);
     client.take();
@@ -732,7 +740,7 @@ describe("state of the world", () => {
   });
 
   it("follows the names to which a client subscribes", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("route", "t"), set("route", "u"));
     client.askSotw("route", ["t"]);
     client.ack("route", undefined, ["t"]);
@@ -745,7 +753,7 @@ describe("state of the world", () => {
   });
 
   it("treats an empty list of names as a wildcard until names were given", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("listener", "l"), set("listener", "m"));
     client.askSotw("listener", []);
     client.ack("listener");
@@ -760,7 +768,7 @@ describe("state of the world", () => {
   });
 
   it("keeps the old version of rejected resources in later responses", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("cluster", "a"), set("cluster", "b"));
     client.askSotw("cluster", []);
     client.ack("cluster");
@@ -777,7 +785,7 @@ describe("state of the world", () => {
   });
 
   it("does not support VHDS", () => {
-    const client = new Scripted("sotw");
+    const client = new ScriptedStream("sotw");
     client.publish(set("virtualHost", "t/a"));
     assert.equal(client.askSotw("virtualHost", []), "ignored");
   });

@@ -1,33 +1,30 @@
 import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
 import { adapted } from "./adaptations.ts";
 import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
-import { subscribeDelta } from "./delta-subscription.ts";
-import { awaiting, type Have, uncertain } from "./have.ts";
+import { subscribeDelta, subscribeSotw } from "./subscriptions.ts";
+import { awaiting, type ClientVersion, uncertain } from "./client-version.ts";
 import { HostDiscovery } from "./host-discovery.ts";
 import type { OwnSecrets } from "./own-secrets.ts";
-import type { Policy, PolicyStream } from "./policy.ts";
+import type { PolicyStream, StreamPolicy } from "./policy.ts";
 import { PreferredListeners } from "./preferred-listeners.ts";
 import type { PublicationReader } from "./publications.ts";
-import type { Rejections } from "./rejections.ts";
-import type { DeltaRequest, SotwRequest } from "./request.ts";
-import type { AppliedChange, Resource } from "./resource.ts";
-import { perType, resourceTypes, type ResourceType, traits, typeOfUrl } from "./resource-types.ts";
+import type { RejectedResources } from "./rejections.ts";
+import type { DeltaRequest, SotwRequest, XdsProtocol } from "./request.ts";
+import type { AppliedChange, XdsResource } from "./resource.ts";
+import { perType, type ResourceType, resourceTypes, typeOfUrl, typeTraits } from "./resource-types.ts";
 import { Rollouts } from "./rollout.ts";
 import type { Searches } from "./searches.ts";
 import { SharedLists } from "./shared-lists.ts";
 import type { Snapshot } from "./snapshot.ts";
-import { subscribeSotw } from "./sotw-subscription.ts";
 import type { StreamParts } from "./stream-parts.ts";
 import { type ResponseContent, formOf, TypeSession } from "./type-session.ts";
-import { type Desired, View } from "./view.ts";
+import { ClientView, type DesiredAction } from "./view.ts";
 import { Warming } from "./warming.ts";
 
-export type Protocol = "delta" | "sotw";
-
-export type StreamOptions = {
-  readonly protocol: Protocol;
+export type AdsStreamOptions = {
+  readonly protocol: XdsProtocol;
   readonly snapshot: Snapshot;
-  readonly rejections: Rejections;
+  readonly rejections: RejectedResources;
   readonly searches: Searches;
   /** Changes published from now on, already applied to the snapshot. */
   readonly publications: PublicationReader;
@@ -38,7 +35,7 @@ export type StreamOptions = {
   /** The adaptations that `deliver` applies for this client at the moment. Default: none. */
   readonly adaptations?: () => readonly Adaptation[];
   readonly ownSecrets?: OwnSecrets | undefined;
-  readonly openPolicy?: ((stream: PolicyStream) => Policy) | undefined;
+  readonly openPolicy?: ((stream: PolicyStream) => StreamPolicy) | undefined;
   /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
   readonly collections?: CollectionOptions | undefined;
   /** Whether the client gets the compact forms of route tables and hosts. Default: false. */
@@ -48,18 +45,18 @@ export type StreamOptions = {
   /**
    * The client accepted a response. `news` are those of its resources that no client of the proxy had accepted before.
    */
-  readonly onAccepted: (type: ResourceType, resources: readonly Resource[], news: readonly Resource[]) => void;
+  readonly onAccepted: (type: ResourceType, resources: readonly XdsResource[], news: readonly XdsResource[]) => void;
   /** The client rejected a response with these resources; which of them is bad may not be known yet. */
-  readonly onNack: (type: ResourceType, message: string, resources: readonly Resource[]) => void;
+  readonly onNack: (type: ResourceType, message: string, resources: readonly XdsResource[]) => void;
   /** The client has connected with a route table that is not published. */
   readonly onUnknownTable?: (name: string) => void;
   /** Called when `fallbackError` has changed. */
   readonly onFallback?: () => void;
   /** Called when it is known which resource of a rejected response is the bad one. */
-  readonly onRejected: (type: ResourceType, resource: Resource, message: string) => void;
+  readonly onRejected: (type: ResourceType, resource: XdsResource, message: string) => void;
 };
 
-type Request = DeltaRequest | SotwRequest;
+type XdsRequest = DeltaRequest | SotwRequest;
 
 /** Requests that a client may send before the first publication: far more than there are types. */
 const maxBacklog = 1000;
@@ -68,13 +65,13 @@ const maxBacklog = 1000;
  * The stream of one client, as a state machine without a network: requests, publications and time go in, responses come
  * out.
  */
-export class Stream {
-  readonly #options: StreamOptions;
+export class AdsStream {
+  readonly #options: AdsStreamOptions;
   readonly #parts: StreamParts;
-  #backlog: Request[] = [];
+  #backlog: XdsRequest[] = [];
   /** For the debug log: the types for which a response may be expected now, each with its count of responses so far. */
   readonly #expected = new Map<ResourceType, number>();
-  readonly #policy: Policy | undefined;
+  readonly #policy: StreamPolicy | undefined;
   readonly #preferred: PreferredListeners | undefined;
   readonly #collections: CollectionSession | undefined;
   readonly #lists: SharedLists | undefined;
@@ -85,11 +82,11 @@ export class Stream {
   #started = false;
   #closed = false;
 
-  constructor(options: StreamOptions) {
+  constructor(options: AdsStreamOptions) {
     this.#options = options;
     const { snapshot, rejections, logger, onFallback: onChange } = options;
     const clock = this.#upToDate(options.clock);
-    const view = new View(snapshot, rejections);
+    const view = new ClientView(snapshot, rejections);
     const sessions = perType((type) => this.#session(type, view));
     const warming = new Warming(view, sessions.endpoint);
     const rollouts = new Rollouts(
@@ -100,7 +97,7 @@ export class Stream {
         removeClusters: (clusters) => this.#removeClusters(clusters),
         sendDue: () => this.#sendDue(),
         lastDue: (type) => sessions[type].lastDue(),
-        isAnswered: (type, response) => sessions[type].isAnswered(response),
+        isAcknowledged: (type, response) => sessions[type].isAcknowledged(response),
         warming: warming.names,
       },
       { clock, logger, stepTimeoutMs: options.stepTimeoutMs, graceMs: options.graceMs },
@@ -144,7 +141,7 @@ export class Stream {
     });
   }
 
-  #lacking(type: ResourceType, name: string): readonly Resource[] {
+  #lacking(type: ResourceType, name: string): readonly XdsResource[] {
     const resource = this.#options.snapshot.get(type, name);
     const isDue =
       resource && this.#parts.sessions[type].lacks(resource) && !this.#options.rejections.has(type, resource);
@@ -163,7 +160,7 @@ export class Stream {
     };
   }
 
-  #session(type: ResourceType, view: View): TypeSession {
+  #session(type: ResourceType, view: ClientView): TypeSession {
     const { snapshot, rejections, searches, protocol } = this.#options;
     return new TypeSession({
       type,
@@ -186,7 +183,7 @@ export class Stream {
     return formOf(this.#options.protocol, type) !== "whole";
   }
 
-  #desired(type: ResourceType, view: View, name: string, have: Have): Desired {
+  #desired(type: ResourceType, view: ClientView, name: string, have: ClientVersion): DesiredAction {
     const own = type === "secret" ? this.#options.ownSecrets?.get(name) : undefined;
     if (own !== undefined) return typeof own === "object" && this.#options.rejections.has(type, own) ? "leave" : own;
     const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
@@ -198,7 +195,7 @@ export class Stream {
   // ------------------------------------------------------------ requests and publications
 
   /** Processes a request; the caller then calls `run`. */
-  receive(request: Request): "taken" | "ignored" | "too many" {
+  receive(request: XdsRequest): "taken" | "ignored" | "too many" {
     this.#catchUp();
     if (!this.#options.snapshot.published) {
       if (this.#backlog.length >= maxBacklog) return "too many";
@@ -223,7 +220,7 @@ export class Stream {
     }
     const answers = session.awaited !== undefined && request.nonce === session.awaited;
     if (first || !answers || request.error !== undefined) this.#expect(type);
-    if (answers) this.#answer(type, session, request.error);
+    if (answers) this.#handleAck(type, session, request.error);
     if ("subscribe" in request) {
       const held = subscribeDelta(this.#parts, type, first ? this.#claimed(type, request) : request, first);
       if (held.length > 0) this.#accept(type, held);
@@ -287,7 +284,7 @@ export class Stream {
     for (const change of changes) this.#collections?.changed(change);
     for (const change of changes) if (change.type === "cluster") this.#applyNow(change);
     for (const change of changes) {
-      if (traits[change.type].step !== "make") this.#hideUntilRollout(change);
+      if (typeTraits[change.type].step !== "make") this.#hideUntilRollout(change);
       else if (change.type !== "cluster") this.#applyNow(change);
     }
     // A client may still have a resource that we have removed. If that resource is published again with the same
@@ -351,7 +348,7 @@ export class Stream {
     this.#explain();
   }
 
-  /** Whether the client has answered every response, and none is pending. */
+  /** Whether the client has acknowledged every response, and none is pending. */
   get isCurrent(): boolean {
     const { sessions, rollouts } = this.#parts;
     return (
@@ -359,7 +356,7 @@ export class Stream {
     );
   }
 
-  /** The age of the oldest response that the client has not answered; 0 if there is none. */
+  /** The age of the oldest response that the client has not acknowledged; 0 if there is none. */
   get waitingMs(): number {
     const awaited = resourceTypes.filter((type) => this.#parts.sessions[type].awaited !== undefined);
     return Math.max(0, ...awaited.map((type) => this.#now() - (this.#sentAtMs.get(type) ?? 0)));
@@ -370,8 +367,8 @@ export class Stream {
   }
 
   /**
-   * Returns a function that tells whether the client has answered the responses for everything that is published now.
-   * Later changes of routes do not delay it.
+   * Returns a function that tells whether the client has acknowledged the responses for everything that is published
+   * now. Later changes of routes do not delay it.
    */
   barrier(): () => boolean {
     this.#catchUp();
@@ -428,7 +425,7 @@ export class Stream {
     session.touch(name, seen);
   }
 
-  #reveal(type: ResourceType, name: string, content: Resource | undefined): void {
+  #reveal(type: ResourceType, name: string, content: XdsResource | undefined): void {
     const { snapshot, view, sessions, hosts } = this.#parts;
     // An earlier rollout has already revealed the same content.
     if (!view.isHidden(type, name)) return;
@@ -461,7 +458,7 @@ export class Stream {
     const { snapshot, rejections } = this.#options;
     for (const { type, name, version } of rejections.all())
       if (
-        traits[type].step !== "make" &&
+        typeTraits[type].step !== "make" &&
         snapshot.get(type, name)?.version === version &&
         snapshot.goodOf(type, name) !== undefined &&
         this.#parts.sessions[type].wants(name)
@@ -470,7 +467,7 @@ export class Stream {
     return false;
   }
 
-  // ------------------------------------------------------------ responses and answers
+  // ------------------------------------------------------------ responses and ACKs
 
   #sendDue(): void {
     const { sessions, rollouts, warming } = this.#parts;
@@ -487,9 +484,9 @@ export class Stream {
     }
   }
 
-  #answer(type: ResourceType, session: TypeSession, error: string | undefined): void {
+  #handleAck(type: ResourceType, session: TypeSession, error: string | undefined): void {
     this.#collections?.resume();
-    if (error !== undefined) return this.#answerRejection(type, session, error);
+    if (error !== undefined) return this.#handleNack(type, session, error);
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();
     this.#lists?.accepted(type);
@@ -502,30 +499,30 @@ export class Stream {
       );
   }
 
-  #answerRejection(type: ResourceType, session: TypeSession, error: string): void {
+  #handleNack(type: ResourceType, session: TypeSession, error: string): void {
     if (type === "listener" && this.#preferred?.fallsBack(error)) {
       const names = [...session.underWay()];
       session.postponed();
-      // Envoy keeps the listeners that it had, so it must also be told if one has been removed meanwhile.
+      // Envoy keeps the listeners that it had, so it must also be notified if one has been removed meanwhile.
       for (const name of names) if (session.wants(name)) session.know(name, uncertain);
       return;
     }
-    const mayRetry = this.#canWait(type) && session.resourcesUnderWay().length > 0;
-    const isTemporary = mayRetry && this.#policy?.postpones(type, session.resourcesUnderWay(), error) === true;
+    const mayRetry = this.#canWait(type) && session.resourcesInFlight().length > 0;
+    const isTemporary = mayRetry && this.#policy?.postpones(type, session.resourcesInFlight(), error) === true;
     if (this.#lists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
-    this.#options.onNack(type, error, session.resourcesUnderWay());
+    this.#options.onNack(type, error, session.resourcesInFlight());
     // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
     if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
     session.rejected(error);
   }
 
-  #accept(type: ResourceType, resources: readonly Resource[]): void {
+  #accept(type: ResourceType, resources: readonly XdsResource[]): void {
     for (const resource of resources) this.#policy?.answered(type, resource, true);
     const news = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
     this.#options.onAccepted(type, resources, news);
   }
 
-  #rejected(type: ResourceType, resource: Resource, message: string): void {
+  #rejected(type: ResourceType, resource: XdsResource, message: string): void {
     this.#policy?.answered(type, resource, false);
     if (type === "listener") this.#parts.view.endSecondChance(resource.name);
     // A cluster stops waiting for endpoints that were rejected.
@@ -545,7 +542,7 @@ export class Stream {
       const { step } = this.#parts.rollouts;
       if (!session.asked) this.#debug(type, "sending nothing: Envoy has not subscribed to this type");
       else if (session.awaited !== undefined) this.#debug(type, "waiting: Envoy has not answered the last response");
-      else if (step !== undefined && step !== traits[type].step)
+      else if (step !== undefined && step !== typeTraits[type].step)
         this.#debug(type, `waiting for another step: "${step}"`);
       else this.#debug(type, "sending nothing: Envoy is up to date, or has rejected the rest");
     }
@@ -558,4 +555,4 @@ export class Stream {
 }
 
 /** Whether no new connection can be using this version of a route table. */
-const isUnused = (table: Resource | undefined): boolean => table === undefined || table.isDraining === true;
+const isUnused = (table: XdsResource | undefined): boolean => table === undefined || table.isDraining === true;

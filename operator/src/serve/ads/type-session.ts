@@ -1,67 +1,67 @@
 import { Bisection } from "./bisection.ts";
-import { inFlight, type Have, absent, toldAbsent, uncertain, awaiting } from "./have.ts";
-import type { Resource } from "./resource.ts";
-import { type ResourceType, traits } from "./resource-types.ts";
+import { absent, awaiting, type ClientVersion, inFlight, reportedAbsent, uncertain } from "./client-version.ts";
+import type { XdsResource } from "./resource.ts";
+import { type ResourceType, typeTraits } from "./resource-types.ts";
 import type { OwnSearch, RunningSearch, Searches } from "./searches.ts";
-import type { Desired } from "./view.ts";
+import type { DesiredAction } from "./view.ts";
 
 /**
  * What a response contains. `delta`: what changed and what was removed. `partial`: what changed. `whole`: everything,
  * since the state-of-the-world protocol treats missing clusters and listeners as removed.
  */
-export type Form = "delta" | "partial" | "whole";
+export type ResponseForm = "delta" | "partial" | "whole";
 
-export function formOf(protocol: "delta" | "sotw", type: ResourceType): Form {
+export function formOf(protocol: "delta" | "sotw", type: ResourceType): ResponseForm {
   if (protocol === "delta") return "delta";
-  return traits[type].wildcard ? "whole" : "partial";
+  return typeTraits[type].wildcard ? "whole" : "partial";
 }
 
 /** A response before it is encoded. */
 export type ResponseContent = {
   readonly type: ResourceType;
-  readonly form: Form;
-  readonly resources: readonly Resource[];
+  readonly form: ResponseForm;
+  readonly resources: readonly XdsResource[];
   readonly removed: readonly string[];
 };
 
 export type TypeSessionOptions = {
   readonly type: ResourceType;
-  readonly form: Form;
+  readonly form: ResponseForm;
   /** Says what to do about a resource, given what the client has. */
-  readonly desired: (name: string, have: Have) => Desired;
+  readonly desired: (name: string, have: ClientVersion) => DesiredAction;
   /** All names that may be sent, for `whole` responses. */
   readonly names: () => Iterable<string>;
   /** The resource of a version, if it is still known. */
-  readonly contentOf: (name: string, version: string) => Resource | undefined;
-  readonly isProven: (resource: Resource) => boolean;
-  readonly isRejected: (resource: Resource) => boolean;
+  readonly contentOf: (name: string, version: string) => XdsResource | undefined;
+  readonly isProven: (resource: XdsResource) => boolean;
+  readonly isRejected: (resource: XdsResource) => boolean;
   /** Called when this resource has turned out to be a bad one in a rejected response. */
-  readonly onRejected: (resource: Resource, message: string) => void;
+  readonly onRejected: (resource: XdsResource, message: string) => void;
   readonly searches: Pick<Searches, "running" | "begin">;
 };
 
-type Item = { readonly name: string; readonly resource: Resource | undefined; readonly had: Have };
+type SentItem = { readonly name: string; readonly resource: XdsResource | undefined; readonly had: ClientVersion };
 
-type Flight = { readonly nonce: string; readonly items: ReadonlyMap<string, Item> };
+type ResponseInFlight = { readonly nonce: string; readonly items: ReadonlyMap<string, SentItem> };
 
 /** The content of a response that the client has accepted. */
-export type Answered = { readonly resources: readonly Resource[]; readonly removed: readonly string[] };
+export type AcceptedContent = { readonly resources: readonly XdsResource[]; readonly removed: readonly string[] };
 
 /**
  * One resource type on one stream: the client's subscriptions, the resources that it may lack, and the response that it
- * has not answered yet.
+ * has not acknowledged yet.
  *
  * What the client has is stored only for resources that may be out of date, so an idle stream needs little memory.
  */
 export class TypeSession {
   readonly #options: TypeSessionOptions;
   readonly #names = new Set<string>();
-  readonly #behind = new Map<string, Have>();
+  readonly #behind = new Map<string, ClientVersion>();
   #wildcard = false;
-  #answerDue = false;
+  #responseDue = false;
   /** Whether the last response left out resources that must be sent alone. */
   #isPartial = false;
-  #flight: Flight | undefined;
+  #flight: ResponseInFlight | undefined;
   #nonce = "";
   #bisection: Bisection | undefined;
   /** Announces the running bisection to the proxy's other clients, which wait for its result. */
@@ -69,8 +69,8 @@ export class TypeSession {
   /** Another client's search, which may find what this client rejected. Nothing is sent until it is over. */
   #awaitedSearch: RunningSearch | undefined;
   /** For each resource in the running bisection, what the client had before it rejected the response. */
-  readonly #hadBefore = new Map<string, Have>();
-  /** How many responses were sent, and how many of these are fully answered. */
+  readonly #hadBefore = new Map<string, ClientVersion>();
+  /** How many responses were sent, and how many of these are fully acknowledged. */
   #sent = 0;
   #settled = 0;
 
@@ -96,7 +96,7 @@ export class TypeSession {
   }
 
   /** Subscribes to a name; `have` is what the client says it has. */
-  subscribe(name: string, have: Have): void {
+  subscribe(name: string, have: ClientVersion): void {
     this.#names.add(name);
     this.know(name, have);
   }
@@ -111,19 +111,19 @@ export class TypeSession {
   /** Subscribes to all resources. `answer`: the client waits for a response, even an empty one. */
   subscribeAll(answer: boolean): void {
     this.#wildcard = true;
-    this.#answerDue ||= answer;
+    this.#responseDue ||= answer;
   }
 
   unsubscribeAll(): void {
     this.#wildcard = false;
-    this.#answerDue = false;
+    this.#responseDue = false;
     for (const name of this.#behind.keys()) if (!this.#names.has(name)) this.#behind.delete(name);
   }
 
   // ------------------------------------------------------------ what the client has
 
   /** Records what the client has of a resource. */
-  know(name: string, have: Have): void {
+  know(name: string, have: ClientVersion): void {
     this.#behind.set(name, have);
   }
 
@@ -131,7 +131,7 @@ export class TypeSession {
    * Call it when the version that the client should have may have changed. `before` is the version that it should have
    * had until now.
    */
-  touch(name: string, before: Resource | undefined): void {
+  touch(name: string, before: XdsResource | undefined): void {
     if (!this.wants(name)) return;
     if (this.#flight?.items.has(name)) {
       if (this.#behind.get(name) !== awaiting) this.#behind.set(name, inFlight);
@@ -144,16 +144,16 @@ export class TypeSession {
   mayHave(name: string): boolean {
     if (this.#flight?.items.has(name)) return true;
     const have = this.#behind.get(name);
-    return have !== absent && have !== awaiting && have !== toldAbsent && this.wants(name);
+    return have !== absent && have !== awaiting && have !== reportedAbsent && this.wants(name);
   }
 
-  /** Whether the client waits for an answer about a resource. */
+  /** Whether the client waits for a response about a resource. */
   awaits(name: string): boolean {
     return this.#behind.get(name) === awaiting;
   }
 
-  /** Whether the client has not yet received, or not yet answered, this version. */
-  lacks({ name, version }: Resource): boolean {
+  /** Whether the client has not yet received, or not yet acknowledged, this version. */
+  lacks({ name, version }: XdsResource): boolean {
     return (this.#behind.get(name) ?? version) !== version || this.#flight?.items.has(name) === true;
   }
 
@@ -162,7 +162,7 @@ export class TypeSession {
     return this.#behind.keys();
   }
 
-  // ------------------------------------------------------------ responses and answers
+  // ------------------------------------------------------------ responses and ACKs
 
   /** The nonce of the unanswered response. */
   get awaited(): string | undefined {
@@ -175,7 +175,7 @@ export class TypeSession {
   }
 
   /** Resources in the unanswered response. */
-  resourcesUnderWay(): readonly Resource[] {
+  resourcesInFlight(): readonly XdsResource[] {
     return [...(this.#flight?.items.values() ?? [])].flatMap(({ resource }) => resource ?? []);
   }
 
@@ -190,14 +190,14 @@ export class TypeSession {
   }
 
   /**
-   * Sends the next response if one is due and the last was answered. `deliver` sends it and returns its nonce. Returns
-   * the resources that are or may be new to the client, or undefined if nothing was sent.
+   * Sends the next response if one is due and the last was acknowledged. `deliver` sends it and returns its nonce.
+   * Returns the resources that are or may be new to the client, or undefined if nothing was sent.
    */
-  send(deliver: (content: ResponseContent) => string): readonly Resource[] | undefined {
+  send(deliver: (content: ResponseContent) => string): readonly XdsResource[] | undefined {
     if (this.#flight !== undefined || this.#isWaiting()) return undefined;
     const items = this.#dueItems();
-    if (items.length === 0 && !this.#answerDue) return undefined;
-    this.#answerDue = false;
+    if (items.length === 0 && !this.#responseDue) return undefined;
+    this.#responseDue = false;
     const content = this.#contentOf(items);
     for (const { name } of items) this.#behind.delete(name);
     this.#sent++;
@@ -210,8 +210,8 @@ export class TypeSession {
   }
 
   /** The client accepted the response. */
-  accepted(): Answered {
-    const items = this.#land(({ resource, had }) => resource?.version ?? (had === awaiting ? toldAbsent : absent));
+  accepted(): AcceptedContent {
+    const items = this.#land(({ resource, had }) => resource?.version ?? (had === awaiting ? reportedAbsent : absent));
     this.#bisection?.accepted();
     this.#settle();
     return {
@@ -222,7 +222,7 @@ export class TypeSession {
 
   /** The client rejected the response. */
   rejected(message: string): void {
-    const resources = this.resourcesUnderWay();
+    const resources = this.resourcesInFlight();
     this.#land((item) => this.#hasAfterRejection(item, resources.length));
     const [only, ...others] = resources;
     if (this.#bisection !== undefined) this.#bisection.rejected(message);
@@ -236,14 +236,14 @@ export class TypeSession {
     // After rejecting a filter, Envoy may not go back to the old one: it remembers the rejected one, or fails open or
     // closed. So mark the filter as uncertain, and the old version is sent again if the change is undone.
     const isFilter = this.#options.type === "extension";
-    const count = this.resourcesUnderWay().length;
+    const count = this.resourcesInFlight().length;
     this.#land((item) => (isFilter ? uncertain : this.#hasAfterRejection(item, count)));
     this.#bisection?.skipped();
     this.#settle();
   }
 
   /** Searches for the bad resource, or waits for another client's search. */
-  #find(resources: readonly Resource[], message: string): void {
+  #find(resources: readonly XdsResource[], message: string): void {
     const { searches, type, isProven } = this.#options;
     this.#awaitedSearch = searches.running(type);
     if (this.#awaitedSearch !== undefined) return;
@@ -261,7 +261,7 @@ export class TypeSession {
     this.#search?.end();
   }
 
-  /** The number of the response whose answer covers everything that is due now; 0 if nothing is due. */
+  /** The number of the response whose ACK covers everything that is due now; 0 if nothing is due. */
   lastDue(): number {
     if (this.#isWaiting()) return this.#sent + 1;
     if (this.#flight === undefined) return 0;
@@ -270,13 +270,13 @@ export class TypeSession {
     return this.#sent;
   }
 
-  /** Whether all responses up to this number are answered. Call it after `send`. */
-  isAnswered(number: number): boolean {
+  /** Whether all responses up to this number are acknowledged. Call it after `send`. */
+  isAcknowledged(number: number): boolean {
     const isIdle = this.#flight === undefined && this.#bisection === undefined && !this.#isWaiting();
     return this.#settled >= number || isIdle;
   }
 
-  #land(nowHas: (item: Item) => Have): Item[] {
+  #land(nowHas: (item: SentItem) => ClientVersion): SentItem[] {
     const items = [...(this.#flight?.items.values() ?? [])];
     this.#flight = undefined;
     for (const item of items) {
@@ -286,9 +286,9 @@ export class TypeSession {
     return items;
   }
 
-  #hasAfterRejection({ name, resource, had }: Item, resources: number): Have {
+  #hasAfterRejection({ name, resource, had }: SentItem, resources: number): ClientVersion {
     // After a rejection Envoy stops waiting for the resource.
-    const before = had === awaiting || had === toldAbsent ? absent : had;
+    const before = had === awaiting || had === reportedAbsent ? absent : had;
     // A removal that was rejected on its own is not repeated.
     if (resource === undefined) return resources === 0 ? absent : uncertain;
     // Envoy stores a secret before it uses it, and builds later filter chains and clusters from the rejected one.
@@ -312,7 +312,7 @@ export class TypeSession {
     if (!this.#isPartial) this.#settled = this.#sent;
   }
 
-  #dueItems(): Item[] {
+  #dueItems(): SentItem[] {
     while (this.#bisection?.group !== undefined) {
       const group = new Set(this.#bisection.group);
       const items = this.#collect().filter(({ resource }) => resource === undefined || group.has(resource));
@@ -327,7 +327,7 @@ export class TypeSession {
    * Chooses the items of the next response. A resource that was rejected before, or that must be sent alone, goes last
    * and in a response of its own.
    */
-  #apart(items: Item[]): Item[] {
+  #apart(items: SentItem[]): SentItem[] {
     const { isRejected } = this.#options;
     const others = items.filter(
       ({ resource }) => resource === undefined || !(isRejected(resource) || resource.isSentAlone),
@@ -336,21 +336,21 @@ export class TypeSession {
     return others.length > 0 ? others : items.slice(0, 1);
   }
 
-  #collect(): Item[] {
-    const items: Item[] = [];
+  #collect(): SentItem[] {
+    const items: SentItem[] = [];
     for (const [name, had] of this.#behind) {
       const desired = this.#options.desired(name, had);
       if (desired === "leave") continue;
       const resource = desired === "gone" ? undefined : desired;
       const unsaid =
-        resource === undefined && (had === absent || had === toldAbsent || this.#options.form === "partial");
+        resource === undefined && (had === absent || had === reportedAbsent || this.#options.form === "partial");
       if (unsaid || (resource !== undefined && resource.version === had)) this.#behind.delete(name);
       else items.push({ name, resource, had });
     }
     return items;
   }
 
-  #contentOf(items: readonly Item[]): ResponseContent {
+  #contentOf(items: readonly SentItem[]): ResponseContent {
     const { type, form } = this.#options;
     const resources = items.flatMap(({ resource }) => resource ?? []);
     if (form === "whole") return { type, form, resources: this.#all(items), removed: [] };
@@ -359,9 +359,9 @@ export class TypeSession {
   }
 
   /** All resources that the client should have after this response. */
-  #all(items: readonly Item[]): Resource[] {
+  #all(items: readonly SentItem[]): XdsResource[] {
     const changed = new Map(items.map((item) => [item.name, item]));
-    const all: Resource[] = [];
+    const all: XdsResource[] = [];
     for (const name of this.#options.names()) {
       if (!this.wants(name)) continue;
       const item = changed.get(name);
@@ -372,7 +372,7 @@ export class TypeSession {
   }
 
   /** For a `whole` response, which must repeat unchanged resources: the version of one that the client already has. */
-  #present(name: string): Resource | undefined {
+  #present(name: string): XdsResource | undefined {
     const have = this.#behind.get(name);
     if (typeof have === "string") return this.#options.contentOf(name, have);
     const desired = have === undefined ? this.#options.desired(name, absent) : "leave";

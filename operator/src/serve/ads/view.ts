@@ -1,34 +1,34 @@
-import { type Have, absent, toldAbsent, uncertain, awaiting } from "./have.ts";
-import type { Rejections } from "./rejections.ts";
-import type { Resource } from "./resource.ts";
-import { perType, type ResourceType, traits } from "./resource-types.ts";
+import { absent, awaiting, type ClientVersion, reportedAbsent, uncertain } from "./client-version.ts";
+import type { RejectedResources } from "./rejections.ts";
+import type { XdsResource } from "./resource.ts";
+import { perType, type ResourceType, typeTraits } from "./resource-types.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
  * What the client should have of a resource: a version of it, or `nothing`; `later` if a rollout has yet to send it;
  * `rejected` if the client rejects it and there is no earlier version.
  */
-export type Shown = Resource | "nothing" | "later" | "rejected";
+export type ShownResource = XdsResource | "nothing" | "later" | "rejected";
 
 /** What to do about a resource: send this version, report it as `gone`, or `leave` the client what it has. */
-export type Desired = Resource | "gone" | "leave";
+export type DesiredAction = XdsResource | "gone" | "leave";
 
 /**
  * The snapshot as one client should have it at the moment: changes stay hidden until their step of the rollout, and
  * rejected content is replaced by the version that was accepted last.
  */
-export class View {
+export class ClientView {
   readonly #snapshot: Snapshot;
-  readonly #rejections: Rejections;
+  readonly #rejections: RejectedResources;
   /**
    * For each change that a rollout has yet to reveal, the content that is shown instead of the snapshot's. Undefined
    * means whatever the client has.
    */
-  readonly #hidden = perType(() => new Map<string, Resource | undefined>());
+  readonly #hidden = perType(() => new Map<string, XdsResource | undefined>());
   /** The versions of the rejected listeners that this client may try once, by name. */
   readonly #secondChances = new Map<string, string>();
 
-  constructor(snapshot: Snapshot, rejections: Rejections) {
+  constructor(snapshot: Snapshot, rejections: RejectedResources) {
     this.#snapshot = snapshot;
     this.#rejections = rejections;
   }
@@ -38,7 +38,7 @@ export class View {
   }
 
   /** What is shown in place of a hidden change. */
-  hidden(type: ResourceType, name: string): Resource | undefined {
+  hidden(type: ResourceType, name: string): XdsResource | undefined {
     return this.#hidden[type].get(name);
   }
 
@@ -47,7 +47,7 @@ export class View {
   }
 
   /** Hides the snapshot's content: the client keeps or gets `instead`. */
-  hide(type: ResourceType, name: string, instead: Resource | undefined): void {
+  hide(type: ResourceType, name: string, instead: XdsResource | undefined): void {
     this.#hidden[type].set(name, instead);
   }
 
@@ -61,14 +61,14 @@ export class View {
    */
   given(
     type: ResourceType,
-    resource: Resource | undefined,
+    resource: XdsResource | undefined,
     good = resource && this.#snapshot.goodOf(type, resource.name),
-  ): Resource | undefined {
+  ): XdsResource | undefined {
     if (resource === undefined || !this.#rejections.has(type, resource)) return resource;
     return good === undefined || this.#rejections.has(type, good) ? undefined : good;
   }
 
-  shown(type: ResourceType, name: string): Shown {
+  shown(type: ResourceType, name: string): ShownResource {
     const hiddenOfType = this.#hidden[type];
     const hidden = hiddenOfType.size > 0 && hiddenOfType.has(name);
     const resource = hidden ? hiddenOfType.get(name) : this.#snapshot.get(type, name);
@@ -90,7 +90,7 @@ export class View {
     this.#secondChances.delete(listener);
   }
 
-  desired(type: ResourceType, name: string, have: Have): Desired {
+  desired(type: ResourceType, name: string, have: ClientVersion): DesiredAction {
     if (type === "listener" && have === absent && !this.isHidden(type, name)) {
       const current = this.#snapshot.get(type, name);
       if (current !== undefined && current.version === this.#secondChances.get(name)) return current;
@@ -100,23 +100,23 @@ export class View {
       case "later":
         return "leave";
       case "rejected":
-        if (have === awaiting || (have === toldAbsent && !traits[type].goneEndsWaiting))
-          return this.#wayOut(type, name);
+        if (have === awaiting || (have === reportedAbsent && !typeTraits[type].goneEndsWaiting))
+          return this.#fallbackFor(type, name);
         return "leave";
       case "nothing":
-        return traits[type].wildcard || have === awaiting || have === absent ? "gone" : "leave";
+        return typeTraits[type].wildcard || have === awaiting || have === absent ? "gone" : "leave";
       default:
-        return this.#isOutOfPlace(type, name, have, shown) ? "leave" : shown;
+        return this.#isWithheld(type, name, have, shown) ? "leave" : shown;
     }
   }
 
   /** What to send so that a client stops waiting for content that was rejected. */
-  #wayOut(type: ResourceType, name: string): Desired {
-    return traits[type].goneEndsWaiting ? "gone" : (this.#snapshot.get(type, name) ?? "gone");
+  #fallbackFor(type: ResourceType, name: string): DesiredAction {
+    return typeTraits[type].goneEndsWaiting ? "gone" : (this.#snapshot.get(type, name) ?? "gone");
   }
 
   /** Whether to withhold `shown`, if that is an earlier version that stands in for the current one. */
-  #isOutOfPlace(type: ResourceType, name: string, have: Have, shown: Resource): boolean {
+  #isWithheld(type: ResourceType, name: string, have: ClientVersion, shown: XdsResource): boolean {
     const current = this.#snapshot.get(type, name)?.version;
     if (current === undefined || current === shown.version) return false;
     // The client has accepted the version that another client of the proxy rejected.
@@ -133,7 +133,7 @@ export class View {
   }
 
   /** The content of the client's version, if still known; for `uncertain`, the last accepted one. */
-  contentOf(type: ResourceType, name: string, version: string): Resource | undefined {
+  contentOf(type: ResourceType, name: string, version: string): XdsResource | undefined {
     if (version === uncertain) return this.#snapshot.goodOf(type, name);
     const candidates = [
       this.#hidden[type].get(name),

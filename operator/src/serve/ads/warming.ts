@@ -1,7 +1,7 @@
-import { awaiting } from "./have.ts";
-import type { Resource } from "./resource.ts";
+import { awaiting } from "./client-version.ts";
+import type { XdsResource } from "./resource.ts";
 import type { TypeSession } from "./type-session.ts";
-import type { View } from "./view.ts";
+import type { ClientView } from "./view.ts";
 
 /**
  * Clusters that were sent to a client and wait for their endpoints. A cluster's endpoint resource has the same name as
@@ -12,11 +12,11 @@ import type { View } from "./view.ts";
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/upstream/cluster_manager#cluster-warming
  */
 export class Warming {
-  readonly #view: View;
+  readonly #view: ClientView;
   readonly #endpoints: TypeSession;
   readonly #names = new Set<string>();
 
-  constructor(view: View, endpoints: TypeSession) {
+  constructor(view: ClientView, endpoints: TypeSession) {
     this.#view = view;
     this.#endpoints = endpoints;
   }
@@ -30,7 +30,7 @@ export class Warming {
   }
 
   /** Call it when clusters were sent to the client. */
-  sent(clusters: readonly Resource[]): void {
+  sent(clusters: readonly XdsResource[]): void {
     for (const { name } of clusters) {
       if (this.#view.shown("endpoint", name) === "nothing") continue;
       this.#names.add(name);

@@ -7,11 +7,11 @@ import {
   type WantedModule,
 } from "../../modules/index.ts";
 import {
-  mirrorPrefix,
-  type ModuleSupply,
   type Assignment,
-  ownerOf,
-  type Resolution,
+  fetchingAssignmentOf,
+  mirrorPrefix,
+  type ModuleResolution,
+  type ModuleSupply,
   resolveModule,
 } from "../relay/index.ts";
 
@@ -30,7 +30,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
   let assignments: AgentAssignments = new Map();
   let byId: ReadonlyMap<string, Assignment> = new Map();
   /** The files that Envoy may have loaded, by the id of their assignment. */
-  const offered = new Map<string, Extract<Resolution, { kind: "ready" }>>();
+  const offered = new Map<string, Extract<ModuleResolution, { kind: "ready" }>>();
   /**
    * The assignments for which the agent uses the operator's copy from now on, because their source has failed, is slow,
    * or now has a build whose signature is refused.
@@ -40,7 +40,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
   function want(): void {
     const wanted = new Map<string, WantedModule>();
     for (const [id, { request, policy, mirrored, isUnavailable }] of assignments) {
-      if (id !== ownerOf(id)) continue;
+      if (id !== fetchingAssignmentOf(id)) continue;
       const state = store.state(id);
       if (state?.kind === "failed" && (state.reason === "FetchFailed" || isSignatureReason(state.reason)))
         unreachable.add(id);
@@ -71,7 +71,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       const assignment = assignments.get(id);
       if (assignment === undefined) return { kind: "pending" };
       if (assignment.isUnavailable === true) return { kind: "failed", failOpen: assignment.request.failOpen === true };
-      const resolution = resolveModule(store, ownerOf(id), assignment);
+      const resolution = resolveModule(store, fetchingAssignmentOf(id), assignment);
       if (resolution.kind === "ready") offered.set(id, resolution);
       return resolution;
     },
@@ -86,8 +86,8 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       return state?.kind === "failed" ? { reason: state.reason, message: state.message } : undefined;
     },
     hurry: (id) => {
-      if (store.state(ownerOf(id))?.kind !== "pending") return;
-      unreachable.add(ownerOf(id));
+      if (store.state(fetchingAssignmentOf(id))?.kind !== "pending") return;
+      unreachable.add(fetchingAssignmentOf(id));
       want();
     },
     onChange: store.onChange,

@@ -7,16 +7,16 @@ import { type AccessOptions, readAccess } from "./operator-access.ts";
 
 export type FetchModuleOptions = AccessOptions & { readonly sha256: string; readonly output: string };
 
-const patienceMs = 60_000;
+const retryForMs = 60_000;
 const retryMs = 200;
 
 /**
- * Downloads a module from the operator for a trial. It retries for a minute, because the replica that answers may not
+ * Downloads a module from the operator for a trial. It retries for a minute, because the replica that responds may not
  * have the module yet.
  */
 export async function fetchModule(options: FetchModuleOptions): Promise<void> {
   const { sha256, output } = options;
-  const [access, signal] = [readAccess(options), AbortSignal.timeout(patienceMs)];
+  const [access, signal] = [readAccess(options), AbortSignal.timeout(retryForMs)];
   for (let last: unknown; ; await setTimeout(retryMs)) {
     try {
       const { status, body } = await getFromMirror(access, trialPath(sha256), signal);

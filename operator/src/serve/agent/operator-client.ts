@@ -1,5 +1,6 @@
 import { Client, type ClientDuplexStream, credentials } from "@grpc/grpc-js";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
+import { keysMethod } from "../ads/index.ts";
 import type { OperatorAccess } from "../delivery/index.ts";
 
 export type ByteStream = ClientDuplexStream<Buffer, Buffer>;
@@ -47,4 +48,28 @@ export function connectToOperator(
       client.close();
     },
   };
+}
+
+/** The timeout of a request to the operator, which is as long as Envoy waits for the response. */
+const timeoutMs = 4_000;
+
+/**
+ * Forwards Envoy's request for an identity provider's keys to the operator. Undefined if the operator does not respond.
+ */
+export async function askForKeys(access: () => OperatorAccess, id: string): Promise<string | undefined> {
+  const { promise, resolve } = Promise.withResolvers<string | undefined>();
+  const giveUp = () => resolve(undefined);
+  const timer = setTimeout(giveUp, timeoutMs);
+  let operator: OperatorClient | undefined;
+  try {
+    operator = connectToOperator(access(), giveUp);
+    operator.open(keysMethod, (keys) => resolve(keys.toString())).write(Buffer.from(id));
+    return await promise;
+  } catch {
+    // Unreadable certificates need no report here, because the xDS stream reports them.
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+    operator?.close();
+  }
 }

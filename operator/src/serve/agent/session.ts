@@ -4,22 +4,22 @@ import {
   DiscoveryRequestSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
-  type Call,
   type CallHandlers,
+  type ClientNode,
   frameMessage,
+  type GrpcCall,
+  grpcStatus,
   methodPaths,
-  type Node,
-  type Protocol,
   type Relayed,
-  status,
+  type XdsProtocol,
 } from "../ads/index.ts";
 import {
   agentFeature,
-  encodeReport,
+  assignmentsMethod,
+  encodeAgentReport,
   envoyVersionOf,
   type LocalDatabases,
   type OperatorAccess,
-  assignmentsMethod,
   parseAssignments,
 } from "../delivery/index.ts";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
@@ -35,16 +35,16 @@ export type SessionOptions = {
   readonly logger: Logger;
   readonly databases: LocalDatabases;
   /** Called with the `node` of the first request. */
-  readonly onNode: (node: Node) => void;
+  readonly onNode: (node: ClientNode) => void;
 };
 
 /** Passes one xDS stream between Envoy and the operator. When either side ends it, Envoy reconnects. */
 export function openSession(
-  call: Call,
-  protocol: Protocol,
+  call: GrpcCall,
+  protocol: XdsProtocol,
   { access, modules, conversions, logger, databases, onNode }: SessionOptions,
 ): CallHandlers {
-  const reconnect = (reason: string) => call.end(status.unavailable, reason);
+  const reconnect = (reason: string) => call.end(grpcStatus.unavailable, reason);
   const send = (framed: Buffer) => call.send(framed, () => undefined);
   const relay = openEnvoyRelay(
     { protocol, reconnect, send },
@@ -57,7 +57,7 @@ export function openSession(
   let isOver = false;
 
   /** A message that cannot be handled ends the stream, not the process. */
-  const fail = (error: unknown) => call.end(status.internal, messageOf(error));
+  const fail = (error: unknown) => call.end(grpcStatus.internal, messageOf(error));
   const guarded =
     <T>(handle: (message: T) => void) =>
     (message: T) => {
@@ -71,7 +71,7 @@ export function openSession(
   function connect(first: Buffer): void {
     const schema = protocol === "delta" ? DeltaDiscoveryRequestSchema : DiscoveryRequestSchema;
     const request = fromBinary(schema, first);
-    if (request.node === undefined) return call.end(status.invalidArgument, "the first request has no node");
+    if (request.node === undefined) return call.end(grpcStatus.invalidArgument, "the first request has no node");
     const isNew =
       "versionInfo" in request ? request.versionInfo === "" : Object.keys(request.initialResourceVersions).length === 0;
     if (isNew) modules.reset();
@@ -85,7 +85,7 @@ export function openSession(
     xds.write(Buffer.from(toBinary(schema, request)));
   }
 
-  function followAssignments(client: OperatorClient, node: Node): void {
+  function followAssignments(client: OperatorClient, node: ClientNode): void {
     const identity = {
       nodeId: node.id,
       nodeCluster: node.cluster,
@@ -102,7 +102,7 @@ export function openSession(
       relay.refresh();
     };
     const stream = client.open(assignmentsMethod, guarded(onAssignments));
-    report = (failures) => void stream.write(encodeReport({ ...identity, failures }));
+    report = (failures) => void stream.write(encodeAgentReport({ ...identity, failures }));
     unsubscribe = modules.onChange(relay.refresh);
     relay.refresh();
   }

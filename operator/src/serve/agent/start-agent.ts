@@ -1,13 +1,13 @@
 import { chmod, mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { createGrpcServer, keyMethods, methodPaths, type Node, removeStaleSocket } from "../ads/index.ts";
+import { type ClientNode, createGrpcServer, keyMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
 import { createLocalDatabases, getFromMirror, mirrorSupply, moduleMetrics } from "../delivery/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createModuleStore, type HttpClient } from "../../modules/index.ts";
 import { createMetrics, serveMetrics } from "../../core/telemetry/index.ts";
 import { createConversionCounters, mirrorPrefix } from "../relay/index.ts";
 import { createAgentModules } from "./agent-modules.ts";
-import { askForKeys } from "./ask-for-keys.ts";
+import { askForKeys } from "./operator-client.ts";
 import { type AccessOptions, readAccess } from "./operator-access.ts";
 import { openSession } from "./session.ts";
 
@@ -53,7 +53,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   });
   const session = {
     databases,
-    onNode: ({ cluster }: Node) => void (nodeCluster = cluster),
+    onNode: ({ cluster }: ClientNode) => void (nodeCluster = cluster),
     access,
     logger,
     modules: createAgentModules(store, options.architecture),

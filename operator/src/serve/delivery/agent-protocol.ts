@@ -2,7 +2,7 @@
 import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment, AssignmentFailure } from "../relay/index.ts";
-import { readArchitecture } from "./connected-envoys.ts";
+import { readArchitecture } from "./envoy-reports.ts";
 import { readFailure } from "./trial-record.ts";
 
 // On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
@@ -11,7 +11,7 @@ export const assignmentsMethod = "/gatewright.modules.v1.Modules/StreamOrders";
 /** The feature that an agent adds to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
 export const agentFeature = "dev.gatewright.agent";
 
-/** What an agent tells the operator: when it connects, and again whenever its failures change. */
+/** What an agent reports to the operator: when it connects, and again whenever its failures change. */
 export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
@@ -34,9 +34,9 @@ export type AgentAssignment = WantedModule &
 
 const maxMessageLength = 700;
 
-export const encodeReport = (report: AgentReport): Buffer => Buffer.from(JSON.stringify(report));
+export const encodeAgentReport = (report: AgentReport): Buffer => Buffer.from(JSON.stringify(report));
 
-export function parseReport(bytes: Buffer): AgentReport | undefined {
+export function parseAgentReport(bytes: Buffer): AgentReport | undefined {
   const { nodeId, nodeCluster, envoyVersion, architecture, failures } = fieldsOf(parseJson(bytes.toString()));
   if (!/^\d{1,4}\.\d{1,4}$/.test(textOf(envoyVersion))) return undefined;
   return {

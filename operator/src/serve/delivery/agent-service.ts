@@ -1,23 +1,23 @@
 import {
   type Authorization,
   type AuthorizeRequest,
-  type Call,
   type CallHandlers,
   frameMessage,
-  status,
+  type GrpcCall,
+  grpcStatus,
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { filledSettings, type RunningModuleStore } from "../../modules/index.ts";
 import { formatReference, type Assignment, usableOf } from "../relay/index.ts";
-import { type AgentAssignment, encodeAssignments, parseReport } from "./agent-protocol.ts";
+import { type AgentAssignment, encodeAssignments, parseAgentReport } from "./agent-protocol.ts";
 import { type Assignments, assignmentsFor } from "./assignments.ts";
-import { architectureOf, type Builds, platformOf } from "./builds.ts";
-import { type ConnectedEnvoys, type EnvoyKind, type EnvoyReport, readArchitecture } from "./connected-envoys.ts";
+import { architectureOf, type ModuleBuilds, platformOf } from "./builds.ts";
+import { type EnvoyKind, type EnvoyReport, type EnvoyReports, readArchitecture } from "./envoy-reports.ts";
 
 export type DeliveryParts = {
   readonly store: RunningModuleStore;
   readonly assignments: Assignments;
-  readonly envoys: ConnectedEnvoys;
+  readonly envoys: EnvoyReports;
   readonly authorize: (request: AuthorizeRequest) => Authorization;
   readonly isReplica: (subjectAltName: string | undefined) => boolean;
   /** The functions to call when assignments or their states have changed. */
@@ -25,7 +25,7 @@ export type DeliveryParts = {
 };
 
 /** Sends an agent the assignments of its configuration, and records what it cannot get. */
-export function serveAgent(call: Call, { assignments, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
+export function serveAgent(call: GrpcCall, { assignments, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
   let agent: EnvoyReport | undefined;
   let nodeId = "";
   let sent: Buffer | undefined;
@@ -46,12 +46,12 @@ export function serveAgent(call: Call, { assignments, envoys, authorize, watcher
   }
 
   function onMessage(bytes: Buffer): void {
-    const report = parseReport(bytes);
-    if (report === undefined) return call.end(status.invalidArgument, "the report cannot be decoded");
+    const report = parseAgentReport(bytes);
+    if (report === undefined) return call.end(grpcStatus.invalidArgument, "the report cannot be decoded");
     const authorization = authorize({ ...report, peer: call.peer() });
-    if (authorization.kind === "refused") return call.end(status.permissionDenied, authorization.message);
+    if (authorization.kind === "refused") return call.end(grpcStatus.permissionDenied, authorization.message);
     if (!configurationTraits(authorization.key).hasAgent)
-      return call.end(status.permissionDenied, "nodes have no agent");
+      return call.end(grpcStatus.permissionDenied, "nodes have no agent");
     const seen = (agent ??= {
       proxy: authorization.key,
       envoyVersion: report.envoyVersion,
@@ -79,7 +79,11 @@ export function serveAgent(call: Call, { assignments, envoys, authorize, watcher
  * Otherwise, and for `file:` URLs, it downloads the operator's copy. Undefined while the operator is still fetching
  * that.
  */
-function assignmentFor({ id, wanted }: Assignment, envoy: EnvoyKind, builds: Builds): AgentAssignment | undefined {
+function assignmentFor(
+  { id, wanted }: Assignment,
+  envoy: EnvoyKind,
+  builds: ModuleBuilds,
+): AgentAssignment | undefined {
   const [{ envoyVersion }, platform] = [envoy, platformOf(wanted, envoy)];
   const architecture = architectureOf(platform);
   const { architecture: _, ...policy } = { ...wanted.policy, envoyVersion };

@@ -6,28 +6,40 @@ import type {
   RunningModuleStore,
   WantedModule,
 } from "../../modules/index.ts";
-import { formatReference, mirrorCluster, type Assignment, ownerOf, usableOf } from "../relay/index.ts";
+import { type Assignment, fetchingAssignmentOf, formatReference, mirrorCluster, usableOf } from "../relay/index.ts";
 import {
   architectureOf,
-  Builds,
+  type BuildForArchitecture,
+  classArchitectureOf,
+  type EnvoyPlatform,
+  ModuleBuilds,
   type ModuleRecord,
-  onePerProcessor,
-  type Platform,
+  onePerArchitecture,
   platformOf,
-  type ProcessorBuild,
   recordId,
-  usualArchitecture,
   type WantedBuild,
-  withUsual,
+  withClassArchitecture,
 } from "./builds.ts";
-import type { ConnectedEnvoys, EnvoyReport } from "./connected-envoys.ts";
-import { assignmentsOf, distinct, fileId, isSameKind, isWaiting, settingsId, signedAs, type Slot } from "./slot.ts";
+import type { EnvoyReport, EnvoyReports } from "./envoy-reports.ts";
+import {
+  type AssignmentSlot,
+  assignmentsOf,
+  distinctAssignments,
+  fileId,
+  isSameKind,
+  isWaiting,
+  settingsId,
+  signedAs,
+} from "./slot.ts";
 
 /**
  * What the life cycle has decided. `revisions` are the last known good ones, and the first of them serves. If `first`
  * is set, only those Envoys get that revision so far.
  */
-export type LastGood = { readonly revisions: readonly WantedModule[]; readonly first: readonly string[] | undefined };
+export type LastGoodRevisions = {
+  readonly revisions: readonly WantedModule[];
+  readonly first: readonly string[] | undefined;
+};
 
 /** The assignments of a configuration as one of its Envoys gets them. */
 export function assignmentsFor(
@@ -60,27 +72,27 @@ const maxReplaced = { usual: 2, stuck: 8 };
 
 /** Turns what extensions want into one build for each platform that their Envoys report. */
 export class Assignments {
-  readonly builds: Builds;
-  readonly #envoys: ConnectedEnvoys;
+  readonly builds: ModuleBuilds;
+  readonly #envoys: EnvoyReports;
   readonly #after: Clock["after"];
-  #slots = new Map<string, Slot>();
+  #slots = new Map<string, AssignmentSlot>();
   /**
    * The slots of extensions that were deleted, or have moved to other Gateways. Envoys still run such an extension for
    * a moment: docs/adr/0020-extensions-run-in-fixed-stages.md#edits
    */
-  readonly #leaving = new Set<Slot>();
+  readonly #leaving = new Set<AssignmentSlot>();
   #byProxy = new Map<string, Map<string, Assignment>>();
   #proxies = new Map<string, { readonly hasNative: boolean }>();
 
   /** `after` must run an action after a delay, and then call `sync`. */
-  constructor(store: RunningModuleStore, envoys: ConnectedEnvoys, after: Clock["after"]) {
+  constructor(store: RunningModuleStore, envoys: EnvoyReports, after: Clock["after"]) {
     this.#after = after;
-    this.builds = new Builds(store);
+    this.builds = new ModuleBuilds(store);
     this.#envoys = envoys;
   }
 
   /** Sets the wanted modules. The caller must then call `sync`. */
-  want(modules: ReadonlyMap<string, WantedModule>, lastGood?: ReadonlyMap<string, LastGood>): void {
+  want(modules: ReadonlyMap<string, WantedModule>, lastGood?: ReadonlyMap<string, LastGoodRevisions>): void {
     const before = this.#slots;
     // An extension that is recreated must not inherit what the store has verified for the deleted one.
     const created = new Set([...modules].flatMap(([key, wanted]) => (before.has(key) ? [] : [fileId(key, wanted)])));
@@ -95,7 +107,7 @@ export class Assignments {
    * Moves an old slot to `#leaving` for a while, unless the extension's `next` module replaces it in all of its
    * configurations.
    */
-  #keepLeaving(old: Slot, next: WantedModule | undefined): void {
+  #keepLeaving(old: AssignmentSlot, next: WantedModule | undefined): void {
     const { wanted } = old.current;
     if (next && isSameKind(wanted, next) && (wanted.proxies ?? []).every((each) => next.proxies?.includes(each)))
       return;
@@ -106,7 +118,7 @@ export class Assignments {
     this.#after(switchMs, () => this.#leaving.delete(slot));
   }
 
-  #edited(key: string, wanted: WantedModule, lastGood: LastGood | undefined): Slot {
+  #edited(key: string, wanted: WantedModule, lastGood: LastGoodRevisions | undefined): AssignmentSlot {
     const id = fileId(key, wanted);
     const slot = this.#slots.get(key) ?? {
       current: { id, wanted },
@@ -131,7 +143,9 @@ export class Assignments {
     slot.lastGood = lastGood && earlier;
     // Keep earlier assignments as fallbacks only if they are for the same kind of filter.
     const fits = (assignment: Assignment) => assignment.id !== id && isSameKind(assignment.wanted, wanted);
-    slot.replaced = distinct([...instead, ...(this.#usable(old, slot) ? [old] : []), ...replaced]).filter(fits);
+    slot.replaced = distinctAssignments([...instead, ...(this.#usable(old, slot) ? [old] : []), ...replaced]).filter(
+      fits,
+    );
     if (id === old.id && !first) return slot;
     slot.cancelExpiry?.();
     slot.cancelExpiry = undefined;
@@ -170,18 +184,18 @@ export class Assignments {
     }
   }
 
-  #buildsOf(slot: Slot): readonly WantedBuild[] {
+  #buildsOf(slot: AssignmentSlot): readonly WantedBuild[] {
     const { wanted: current } = slot.current;
     const kinds = (current.proxies ?? []).flatMap((proxy) => this.#envoys.kinds(proxy));
-    const reported = withUsual(
+    const reported = withClassArchitecture(
       current,
       kinds.map((kind) => platformOf(current, kind)),
     );
     // Old platforms stay until the new ones are checked, so that a ready module does not become pending in between.
     const isChecked = reported.length > 0 && !this.#isPending(slot.current, reported);
-    slot.platforms = isChecked ? reported : withUsual(current, [...reported, ...slot.platforms]);
+    slot.platforms = isChecked ? reported : withClassArchitecture(current, [...reported, ...slot.platforms]);
     return assignmentsOf(slot)
-      .filter(({ id }) => id === ownerOf(id))
+      .filter(({ id }) => id === fetchingAssignmentOf(id))
       .flatMap(({ id, wanted }) =>
         slot.platforms.map((platform) => ({ id, platform, wanted: signedAs(wanted, current.policy) })),
       );
@@ -191,7 +205,7 @@ export class Assignments {
    * The assignment that serves: the latest one whose file is usable. A withdrawn assignment serves only until we know
    * whether the current one can.
    */
-  #serving(slot: Slot): Assignment | undefined {
+  #serving(slot: AssignmentSlot): Assignment | undefined {
     const isOpen = this.#isPending(slot.current, slot.platforms);
     return assignmentsOf(slot).find(
       (assignment) => (isOpen || !assignment.isWithdrawn) && this.#usable(assignment, slot),
@@ -202,13 +216,13 @@ export class Assignments {
    * Whether Envoys can be kept on the earlier build. If its file is no longer available, they get the new build, which
    * is better than failing open or closed.
    */
-  #canHold({ held }: Assignment, slot: Slot): boolean {
+  #canHold({ held }: Assignment, slot: AssignmentSlot): boolean {
     const earlier = assignmentsOf(slot).find(({ id }) => id === held?.instead);
     if (earlier === undefined) return held?.instead === "";
     return this.#usable(earlier, slot) !== undefined || this.#isPending(earlier, slot.platforms);
   }
 
-  #expire(slot: Slot, wasStuck = false): void {
+  #expire(slot: AssignmentSlot, wasStuck = false): void {
     slot.replaced = slot.replaced.slice(0, wasStuck || this.#isStuck(slot) ? maxReplaced.stuck : maxReplaced.usual);
     slot.cancelExpiry = this.#after(switchMs, () => {
       // Keep the replaced assignments for one more period after the last report of a stuck Envoy: while an Envoy moves
@@ -221,7 +235,7 @@ export class Assignments {
   }
 
   /** Whether some Envoy runs a replaced build because it cannot get a later one. */
-  #isStuck(slot: Slot): boolean {
+  #isStuck(slot: AssignmentSlot): boolean {
     const ids = new Set(assignmentsOf(slot).map(({ id }) => id));
     const reports = (slot.current.wanted.proxies ?? []).flatMap((proxy) => this.#envoys.all(proxy));
     return reports.some(({ failure }) => failure?.keepsPrevious === true && ids.has(failure.order));
@@ -291,7 +305,7 @@ export class Assignments {
   }
 
   /** The builds, for all CPU architectures, of the assignment that has this file. */
-  buildsBeside(key: string, sha256: string): readonly ProcessorBuild[] {
+  buildsBeside(key: string, sha256: string): readonly BuildForArchitecture[] {
     const slot = this.#slots.get(key);
     const all = (slot ? assignmentsOf(slot) : []).map(({ id }) =>
       this.#perProcessor(key, (platform) => usableOf(this.builds.state(id, platform))),
@@ -300,9 +314,11 @@ export class Assignments {
   }
 
   /** The builds of good revisions that await the first trial on their CPU architecture. */
-  untriedBuilds(key: string): readonly (ProcessorBuild & { readonly wanted: WantedModule })[] {
+  untriedBuilds(key: string): readonly (BuildForArchitecture & { readonly wanted: WantedModule })[] {
     const slot = this.#slots.get(key);
-    const good = slot ? assignmentsOf(slot).filter(({ id, isWithdrawn }) => !isWithdrawn && id === ownerOf(id)) : [];
+    const good = slot
+      ? assignmentsOf(slot).filter(({ id, isWithdrawn }) => !isWithdrawn && id === fetchingAssignmentOf(id))
+      : [];
     return good.flatMap(({ id, wanted }) =>
       this.#perProcessor(key, (platform) =>
         this.builds.isUntried(id, platform) ? this.builds.fetched(id, platform) : undefined,
@@ -310,12 +326,15 @@ export class Assignments {
     );
   }
 
-  #perProcessor(key: string, moduleFor: (platform: Platform) => ReadyModule | undefined): readonly ProcessorBuild[] {
+  #perProcessor(
+    key: string,
+    moduleFor: (platform: EnvoyPlatform) => ReadyModule | undefined,
+  ): readonly BuildForArchitecture[] {
     const builds = (this.#slots.get(key)?.platforms ?? []).flatMap((platform) => {
       const module = moduleFor(platform);
       return module ? [{ architecture: architectureOf(platform), module }] : [];
     });
-    return onePerProcessor(builds);
+    return onePerArchitecture(builds);
   }
 
   state(key: string): ModuleState | undefined {
@@ -339,7 +358,7 @@ export class Assignments {
     return { ...(failed ?? { kind: "pending" }), ...(previous && { previous }), proxies };
   }
 
-  #withReplaced(module: ReadyModule, slot: Slot): ReadyModule {
+  #withReplaced(module: ReadyModule, slot: AssignmentSlot): ReadyModule {
     const builds = assignmentsOf(slot).flatMap((assignment) =>
       assignment === slot.current ? [] : (this.#usable(assignment, slot) ?? []),
     );
@@ -348,11 +367,11 @@ export class Assignments {
     return replaced.length === 0 ? module : { ...module, replaced };
   }
 
-  #isPending({ id }: Assignment, platforms: readonly Platform[]): boolean {
+  #isPending({ id }: Assignment, platforms: readonly EnvoyPlatform[]): boolean {
     return platforms.some((platform) => this.builds.state(id, platform).kind === "pending");
   }
 
-  #usable(assignment: Assignment, { platforms }: Pick<Slot, "platforms">): ReadyModule | undefined {
+  #usable(assignment: Assignment, { platforms }: Pick<AssignmentSlot, "platforms">): ReadyModule | undefined {
     const { id, wanted } = assignment;
     // Try the builds and records of one architecture before those of the next, so that the same file is named whether
     // or not the download for another architecture has finished.
@@ -376,7 +395,7 @@ export class Assignments {
           .find((seen) => platformOf(wanted, seen) === platform && seen.failure?.order === id);
         const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;
         const [architecture, envoyVersion = ""] = [architectureOf(platform), kinds[0]?.envoyVersion];
-        const other = architecture !== usualArchitecture(wanted) && { architecture };
+        const other = architecture !== classArchitectureOf(wanted) && { architecture };
         return { proxy, envoyVersion, ...other, ...(failure && { failure }) };
       }),
     );

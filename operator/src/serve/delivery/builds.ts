@@ -1,5 +1,5 @@
-// An assignment has one build for each platform: a version of Envoy on a CPU architecture, which the code calls a
-// processor. The store fetches and verifies each build separately. Envoys get a build only after a trial on its
+// An assignment has one build for each platform: a version of Envoy on a CPU architecture (`processor` in stored
+// records). The store fetches and verifies each build separately. Envoys get a build only after a trial on its
 // architecture.
 import { compareText } from "../../core/lib/index.ts";
 import {
@@ -9,58 +9,63 @@ import {
   type RunningModuleStore,
   type WantedModule,
 } from "../../modules/index.ts";
-import { ownerOf, usableOf } from "../relay/index.ts";
-import type { EnvoyKind } from "./connected-envoys.ts";
+import { fetchingAssignmentOf, usableOf } from "../relay/index.ts";
+import type { EnvoyKind } from "./envoy-reports.ts";
 
 /** `1.40/arm64` */
-export type Platform = `${string}/${string}`;
+export type EnvoyPlatform = `${string}/${string}`;
 
 /** What translation needs to know of a verified file. */
 export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "startsThreads" | "verifiedUnder">;
 
 /** A verified file, and the CPU architecture that it is for. */
-export type ProcessorBuild = { readonly architecture: string; readonly module: ReadyModule };
+export type BuildForArchitecture = { readonly architecture: string; readonly module: ReadyModule };
 
 /**
  * The class's CPU architecture. Envoys that do not report theirs get its build, and the shared resources name that
  * build.
  */
-export const usualArchitecture = ({ policy }: WantedModule): string => policy.architecture ?? hostArchitecture;
+export const classArchitectureOf = ({ policy }: WantedModule): string => policy.architecture ?? hostArchitecture;
 
-export const architectureOf = (platform: Platform): string => platform.slice(platform.indexOf("/") + 1);
-const versionOf = (platform: Platform): string => platform.slice(0, platform.indexOf("/"));
+export const architectureOf = (platform: EnvoyPlatform): string => platform.slice(platform.indexOf("/") + 1);
+const versionOf = (platform: EnvoyPlatform): string => platform.slice(0, platform.indexOf("/"));
 
 /** The platform whose build an Envoy needs. A wasm plugin has one build for all architectures. */
-export function platformOf(wanted: WantedModule, { envoyVersion, architecture }: EnvoyKind): Platform {
+export function platformOf(wanted: WantedModule, { envoyVersion, architecture }: EnvoyKind): EnvoyPlatform {
   const own = wanted.request.kind === "native" ? architecture : undefined;
-  return `${envoyVersion}/${own ?? usualArchitecture(wanted)}`;
+  return `${envoyVersion}/${own ?? classArchitectureOf(wanted)}`;
 }
 
 /**
  * Adds the class's architecture for each version, and puts it first. The shared resources then stay the same while
  * Envoys of other architectures come and go.
  */
-export function withUsual(wanted: WantedModule, platforms: Iterable<Platform>): readonly Platform[] {
+export function withClassArchitecture(
+  wanted: WantedModule,
+  platforms: Iterable<EnvoyPlatform>,
+): readonly EnvoyPlatform[] {
   const all = [...platforms].toSorted(compareText);
   return [...new Set([...all.map((each) => platformOf(wanted, { envoyVersion: versionOf(each) })), ...all])];
 }
 
 /** The first of `builds` for each architecture. */
-export const onePerProcessor = (builds: readonly ProcessorBuild[]): readonly ProcessorBuild[] =>
+export const onePerArchitecture = (builds: readonly BuildForArchitecture[]): readonly BuildForArchitecture[] =>
   builds.filter(({ architecture }, at) => builds.findIndex((each) => each.architecture === architecture) === at);
 
 /** The id of a saved record. For the class's architecture it is the id of the assignment, as in earlier releases. */
 export const recordId = (id: string, architecture: string, wanted: WantedModule): string =>
-  architecture === usualArchitecture(wanted) ? ownerOf(id) : `${ownerOf(id)}.${architecture}`;
+  architecture === classArchitectureOf(wanted)
+    ? fetchingAssignmentOf(id)
+    : `${fetchingAssignmentOf(id)}.${architecture}`;
 
 /** Failures to download a module. They do not invalidate a file that was verified earlier. */
 const sourceFailures = new Set(["FetchFailed", "Unauthorized", "NotFound"]);
 
-const keyOf = (id: string, platform: Platform): string => `${ownerOf(id)} ${platform}`;
+const buildKey = (id: string, platform: EnvoyPlatform): string => `${fetchingAssignmentOf(id)} ${platform}`;
 
-export type WantedBuild = { readonly id: string; readonly platform: Platform; readonly wanted: WantedModule };
+export type WantedBuild = { readonly id: string; readonly platform: EnvoyPlatform; readonly wanted: WantedModule };
 
-export class Builds {
+export class ModuleBuilds {
   readonly #store: RunningModuleStore;
   #wanted: ReadonlyMap<string, WantedModule> = new Map();
   /** The records of an earlier operator, by `recordId`. */
@@ -71,28 +76,28 @@ export class Builds {
   }
 
   want(builds: readonly WantedBuild[]): void {
-    this.#wanted = new Map(builds.map(({ id, platform, wanted }) => [keyOf(id, platform), wanted]));
+    this.#wanted = new Map(builds.map(({ id, platform, wanted }) => [buildKey(id, platform), wanted]));
     const forStore = builds.map(({ id, platform, wanted }) => {
       const policy = { ...wanted.policy, envoyVersion: versionOf(platform), architecture: architectureOf(platform) };
-      return [keyOf(id, platform), { ...wanted, policy }] as const;
+      return [buildKey(id, platform), { ...wanted, policy }] as const;
     });
     this.#store.want(new Map(forStore));
   }
 
   /** The verified file, whether or not it has had its trial. */
-  fetched(id: string, platform: Platform): ReadyModule | undefined {
-    return usableOf(this.#store.state(keyOf(id, platform)));
+  fetched(id: string, platform: EnvoyPlatform): ReadyModule | undefined {
+    return usableOf(this.#store.state(buildKey(id, platform)));
   }
 
   /** Whether the build must pass a trial before Envoys get it, and has had none. */
-  isUntried(id: string, platform: Platform): boolean {
-    const { processors } = this.#wanted.get(keyOf(id, platform)) ?? {};
+  isUntried(id: string, platform: EnvoyPlatform): boolean {
+    const { processors } = this.#wanted.get(buildKey(id, platform)) ?? {};
     return processors !== undefined && processors[architectureOf(platform)] === undefined;
   }
 
   /** The state of the build, as far as Envoys may get it. */
-  state(id: string, platform: Platform): ModuleState {
-    const key = keyOf(id, platform);
+  state(id: string, platform: EnvoyPlatform): ModuleState {
+    const key = buildKey(id, platform);
     const { failure } = this.#wanted.get(key)?.processors?.[architectureOf(platform)] ?? {};
     if (failure) return { kind: "failed", reason: failure.reason, message: failure.message };
     const state = this.#store.state(key) ?? { kind: "pending" };
@@ -103,8 +108,8 @@ export class Builds {
    * The file that an earlier operator has verified for this build. Undefined unless our own download is pending or has
    * failed.
    */
-  recorded(id: string, platform: Platform): ModuleRecord | undefined {
-    const [key, build] = [keyOf(id, platform), this.state(id, platform)];
+  recorded(id: string, platform: EnvoyPlatform): ModuleRecord | undefined {
+    const [key, build] = [buildKey(id, platform), this.state(id, platform)];
     const wanted = this.#wanted.get(key);
     const isMissing = build.kind === "pending" || (build.kind === "failed" && sourceFailures.has(build.reason));
     if (!isMissing || wanted === undefined || this.isUntried(id, platform)) return undefined;

@@ -9,10 +9,13 @@ import {
   type WantedModule,
 } from "../../modules/index.ts";
 import { buildCapabilities } from "../../xds/native/index.ts";
-import type { Revision, Verdict } from "./trial-record.ts";
+import type { Revision, TrialVerdict } from "./trial-record.ts";
 
 /** A module that is ready for its trial: a verified file with its settings. */
-export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: ReturnType<typeof triedPlugin> }) & {
+export type TrialCandidate = (
+  | Omit<NativeCode, "file" | "kind">
+  | { readonly plugin: ReturnType<typeof triedPlugin> }
+) & {
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
   /** The CPU architecture that the file is for. Default: that of the policy. */
@@ -31,12 +34,12 @@ export type Candidate = (Omit<NativeCode, "file" | "kind"> | { readonly plugin: 
  * does.
  */
 export type TryModule = (
-  candidate: Candidate,
+  candidate: TrialCandidate,
   signal: AbortSignal,
   onWait?: (what: string) => void,
 ) => Promise<ModuleFailure | undefined>;
 
-export function candidateOf(wanted: WantedModule, build: ReadyModule, path: string): Candidate {
+export function trialCandidateOf(wanted: WantedModule, build: ReadyModule, path: string): TrialCandidate {
   const { sha256, settings = "{}", startsThreads = false } = build;
   const code: Omit<NativeCode, "file"> | Omit<WasmCode, "file"> = JSON.parse(filledSettings({ ...wanted, settings }));
   const file = { wanted, use: wanted.request.use, sha256, path };
@@ -48,7 +51,7 @@ export function candidateOf(wanted: WantedModule, build: ReadyModule, path: stri
  * Turns the outcome of a trial into a verdict. A trial that could not run does not count as a failure, and blocks
  * nothing.
  */
-export const verdictOf = (trial: ReturnType<TryModule>, { wanted }: Candidate): Promise<Verdict> =>
+export const trialVerdictOf = (trial: ReturnType<TryModule>, { wanted }: TrialCandidate): Promise<TrialVerdict> =>
   trial.then(
     (failure) => {
       if (failure === undefined) return {};

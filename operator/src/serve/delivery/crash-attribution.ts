@@ -1,12 +1,12 @@
 import { deepEqual } from "../../core/lib/index.ts";
 import { probationMs } from "./lifecycle.ts";
-import type { Served } from "./trial-record.ts";
+import type { ServedRevision } from "./trial-record.ts";
 
 /** The image and environment that an Envoy runs in. */
-export type Runtime = { readonly image: string; readonly env: Readonly<Record<string, string>> };
+export type EnvoyRuntime = { readonly image: string; readonly env: Readonly<Record<string, string>> };
 
 /** Compares two runtimes, except for `ENVOY_UID`, which the operator sets where a Gateway needs it. */
-export const isSameRuntime = (left: Runtime, right: Runtime | undefined): boolean =>
+export const isSameRuntime = (left: EnvoyRuntime, right: EnvoyRuntime | undefined): boolean =>
   left.image === right?.image && deepEqual({ ...left.env, ENVOY_UID: "" }, { ...right.env, ENVOY_UID: "" });
 
 /** An Envoy of the configuration `proxy` has crashed. `atMs` is in milliseconds since 1970. */
@@ -22,15 +22,15 @@ export type Crash = {
     readonly envoy: string;
     readonly startedMs: number;
     /** The pod's image and environment. Undefined if it also differs in other ways from what the operator deploys. */
-    readonly runtime: Runtime | undefined;
+    readonly runtime: EnvoyRuntime | undefined;
   };
 };
 
 /** A revision of a module that has reached Envoys, and so may have caused a crash. */
-type Suspect = Pick<Served, "sinceMs" | "first"> & {
+type SuspectRevision = Pick<ServedRevision, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
   /** The image and environment of the extension's class. */
-  readonly runtime: Runtime;
+  readonly runtime: EnvoyRuntime;
 };
 
 /**
@@ -44,8 +44,8 @@ const graceMs = 5_000;
  */
 const hangMs = 35_000;
 
-type Stream = { readonly openedMs: number; closedMs: number };
-type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
+type StreamPeriod = { readonly openedMs: number; closedMs: number };
+type EnvoyHistory = { streams: readonly StreamPeriod[]; crashesMs: readonly number[] };
 
 /**
  * Decides whether an Envoy's crash counts against a module. Not every crash does, because the owner of a Gateway
@@ -53,7 +53,7 @@ type History = { streams: readonly Stream[]; crashesMs: readonly number[] };
  */
 export class CrashAttribution {
   readonly #nowMs: () => number;
-  readonly #histories = new Map<string, History>();
+  readonly #histories = new Map<string, EnvoyHistory>();
   /** For each configuration, when a revision that may crash its Envoys was last withdrawn. */
   readonly #withdrawnMs = new Map<string, number>();
   readonly #startMs: number;
@@ -80,7 +80,7 @@ export class CrashAttribution {
    * Whether a crash counts against the suspect. Call it for every crash, since it also records them. For a pod, only
    * the replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
    */
-  countsAgainst({ proxy, atMs, pod }: Crash, suspect: Suspect | undefined): boolean {
+  countsAgainst({ proxy, atMs, pod }: Crash, suspect: SuspectRevision | undefined): boolean {
     const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
     const explainedMs = Math.max(this.#startMs, withdrawnMs + graceMs);
     if (atMs <= explainedMs || pod === undefined) return atMs > explainedMs;
@@ -101,7 +101,7 @@ export class CrashAttribution {
     return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 
-  #historyOf(proxy: string, envoy: string): History {
+  #historyOf(proxy: string, envoy: string): EnvoyHistory {
     this.#sweep();
     const key = `${proxy} ${envoy}`;
     const history = this.#histories.get(key) ?? { streams: [], crashesMs: [] };

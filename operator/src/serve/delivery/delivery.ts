@@ -14,11 +14,11 @@ import { createConversionCounters, type EnvoyDatabases } from "../relay/index.ts
 import { assignmentsMethod } from "./agent-protocol.ts";
 import { type DeliveryParts, serveAgent } from "./agent-service.ts";
 import { servingDatabases } from "./databases/serving.ts";
-import { lifeMetrics, moduleMetrics } from "./metrics.ts";
+import { lifecycleMetrics, moduleMetrics } from "./metrics.ts";
 import { findMirrored } from "./mirror.ts";
 import { createModuleOrder } from "./module-order.ts";
 import { Assignments } from "./assignments.ts";
-import { ConnectedEnvoys, type EnvoyReport } from "./connected-envoys.ts";
+import { type EnvoyReport, EnvoyReports } from "./envoy-reports.ts";
 import { serveEnvoy } from "./envoy-service.ts";
 import type { TrialsOptions } from "./trials-options.ts";
 import { Trials } from "./trials.ts";
@@ -51,7 +51,7 @@ export type Delivery = ModuleStore & {
   readonly reports: () => readonly EnvoyReport[];
   /** Calls `listener` when `reports`, `records` or `trials` may have changed. */
   readonly onReports: (listener: () => void) => void;
-  readonly adopt: ConnectedEnvoys["adopt"];
+  readonly adopt: EnvoyReports["adopt"];
   readonly records: Assignments["records"];
   readonly restore: Assignments["restore"];
 };
@@ -66,7 +66,7 @@ export function deliverFrom(
 ): Delivery {
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
   const { isReplica = () => false } = options;
-  const envoys = new ConnectedEnvoys(clock, (proxies) => {
+  const envoys = new EnvoyReports(clock, (proxies) => {
     if (proxies.some((proxy) => assignments.proxies.has(proxy))) update();
   });
   const assignments: Assignments = new Assignments(store, envoys, (delayMs, action) =>
@@ -156,7 +156,7 @@ export function deliverFrom(
       findFile: (path, peer) => findMirrored(path, peer, parts),
       methods: { [assignmentsMethod]: (call) => serveAgent(call, parts) },
     },
-    metrics: [...moduleMetrics(store, conversions), ...lifeMetrics(() => trials.lives())],
+    metrics: [...moduleMetrics(store, conversions), ...lifecycleMetrics(() => trials.lives())],
     fetched,
     settled: () => fetched(() => trials.isTrying),
     trials,

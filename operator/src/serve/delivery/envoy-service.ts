@@ -1,6 +1,7 @@
 import type { Relay, RelayClient } from "../ads/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import {
+  ArchitectureProbe,
   type Assignment,
   type AssignmentFailure,
   type ConversionCounters,
@@ -8,7 +9,6 @@ import {
   mayHavePlaceholders,
   type ModuleSupply,
   openEnvoyRelay,
-  ProcessorQuestion,
   readyFile,
   resolveState,
   usableOf,
@@ -17,7 +17,7 @@ import { agentFeature } from "./agent-protocol.ts";
 import type { DeliveryParts } from "./agent-service.ts";
 import { assignmentsFor } from "./assignments.ts";
 import { platformOf } from "./builds.ts";
-import { type EnvoyReport, envoyVersionOf, readArchitecture } from "./connected-envoys.ts";
+import { type EnvoyReport, envoyVersionOf, readArchitecture } from "./envoy-reports.ts";
 
 type EnvoyOptions = {
   readonly clock: Clock;
@@ -44,7 +44,7 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
     ...readArchitecture(node.metadata?.["architecture"]),
   };
   const canAsk = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
-  const question = canAsk ? new ProcessorQuestion(client.send, clock, begin) : undefined;
+  const question = canAsk ? new ArchitectureProbe(client.send, clock, begin) : undefined;
   const hasNative = () => assignments.proxies.get(proxy)?.hasNative === true;
   const hadNative = hasNative();
   const isUndecided = () => assignments.isUndecided(envoy, hadNative && question?.hasReconnected !== true);

@@ -1,10 +1,10 @@
 export {
-  agentFeature,
   type AgentAssignments,
-  encodeReport,
+  agentFeature,
   assignmentsMethod,
-  parseFailure,
+  encodeAgentReport,
   parseAssignments,
+  parseFailure,
 } from "./agent-protocol.ts";
 export { createLocalDatabases, type LocalDatabases } from "./databases/local-databases.ts";
 export { mirrorSupply } from "./databases/mirror.ts";
@@ -14,7 +14,7 @@ export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
 export type { ModuleRecord } from "./builds.ts";
 export { readTrialRecord, readWithdrawal, type TrialRecord } from "./trial-record.ts";
-export type { Candidate, TryModule } from "./candidate.ts";
-export type { Answers, EnvoyPod } from "./first-envoys.ts";
-export type { Crash, Runtime } from "./crash-attribution.ts";
-export { envoyVersionOf, type EnvoyReport, readArchitecture } from "./connected-envoys.ts";
+export type { TrialCandidate, TryModule } from "./candidate.ts";
+export type { EnvoyPod, ResponseCounts } from "./canaries.ts";
+export type { Crash, EnvoyRuntime } from "./crash-attribution.ts";
+export { envoyVersionOf, type EnvoyReport, readArchitecture } from "./envoy-reports.ts";

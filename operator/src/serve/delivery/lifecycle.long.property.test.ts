@@ -16,7 +16,7 @@ import { type Clock, silentLogger } from "../../core/lib/index.ts";
 import { hostArchitecture, type ModuleState, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import { frameMessage, type Relay, unframeMessage } from "../ads/index.ts";
 import { createManualClock } from "../ads/testing/index.ts";
-import { filterOf, parseReference, typeUrls, usableOf } from "../relay/index.ts";
+import { filterOfBuild, parseReference, typeUrls, usableOf } from "../relay/index.ts";
 import { deliverFrom, type Delivery } from "./delivery.ts";
 import { readTrialRecord, type TrialRecord } from "./trial-record.ts";
 
@@ -82,7 +82,7 @@ function publishedBy(replica: Delivery): Buffer | undefined {
   const { source, settings = "" } = usableOf(replica.state("x")) ?? {};
   const reference = source?.kind === "http" ? parseReference(source.url) : undefined;
   if (reference === undefined) return undefined;
-  const filter = { name: "x", typedConfig: filterOf({ ...reference, use: "http", settings }) };
+  const filter = { name: "x", typedConfig: filterOfBuild({ ...reference, use: "http", settings }) };
   const resources = [{ resource: anyPack(TypedExtensionConfigSchema, create(TypedExtensionConfigSchema, filter)) }];
   const response = create(DeltaDiscoveryResponseSchema, { typeUrl: typeUrls.extension, resources });
   return frameMessage(toBinary(DeltaDiscoveryResponseSchema, response));

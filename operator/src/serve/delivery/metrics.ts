@@ -1,7 +1,7 @@
 import type { RunningModuleStore } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import type { ConversionCounters } from "../relay/index.ts";
-import { type Life, withdrawalOf } from "./lifecycle.ts";
+import { type ModuleLifecycle, withdrawalOf } from "./lifecycle.ts";
 
 const counter = (
   name: string,
@@ -16,9 +16,9 @@ const counter = (
   read: () => [...read()].map(([key, value]) => ({ labels: { [label]: key }, value })),
 });
 
-const extensionOf = ({ wanted }: Life): string => wanted.request.requester.replace(/^\w+ /, "");
+const extensionOf = ({ wanted }: ModuleLifecycle): string => wanted.request.requester.replace(/^\w+ /, "");
 
-export const lifeMetrics = (lives: () => readonly Life[]): readonly MetricDefinition[] => [
+export const lifecycleMetrics = (lives: () => readonly ModuleLifecycle[]): readonly MetricDefinition[] => [
   {
     name: "gatewright_module_on_first_envoy",
     help: "1 for each extension whose new build or configuration runs on the first Envoys only.",

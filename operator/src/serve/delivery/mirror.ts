@@ -1,7 +1,7 @@
-import type { Peer } from "../ads/index.ts";
+import type { GrpcPeer } from "../ads/index.ts";
 import { mirrorOrigin, parseReference, usableOf } from "../relay/index.ts";
 import type { DeliveryParts } from "./agent-service.ts";
-import { type Platform, platformOf } from "./builds.ts";
+import { type EnvoyPlatform, platformOf } from "./builds.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
@@ -17,7 +17,7 @@ export const trialPath = (sha256: string): string => `/trial/${sha256}`;
  */
 export async function findMirrored(
   path: string,
-  peer: Peer,
+  peer: GrpcPeer,
   { store, assignments, envoys, authorize, isReplica }: DeliveryParts,
 ): Promise<string | undefined> {
   const isPeer = (nodeCluster: string) => authorize({ nodeId: "", nodeCluster, peer }).kind === "proxy";
@@ -31,7 +31,7 @@ export async function findMirrored(
   const reference = parseReference(mirrorOrigin + path);
   if (reference === undefined) return undefined;
   const { order: id, sha256 } = reference;
-  const isBuild = (platform: Platform) => usableOf(assignments.builds.state(id, platform))?.sha256 === sha256;
+  const isBuild = (platform: EnvoyPlatform) => usableOf(assignments.builds.state(id, platform))?.sha256 === sha256;
   const isAllowed = assignments.byProxy.entries().some(([proxy, own]) => {
     const { wanted } = own.get(id) ?? {};
     return wanted && isPeer(proxy) && envoys.kinds(proxy).some((kind) => isBuild(platformOf(wanted, kind)));

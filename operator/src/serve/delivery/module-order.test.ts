@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { downloadError, type Resource, type ResourceChange, type ResourceType } from "../../core/lib/index.ts";
-import { ScriptedProxy, Scripted, set } from "../ads/testing/index.ts";
+import { downloadError, type ResourceChange, type ResourceType, type XdsResource } from "../../core/lib/index.ts";
+import { ScriptedProxy, ScriptedStream, set } from "../ads/testing/index.ts";
 import { createModuleOrder } from "./module-order.ts";
 
 const missing = `Error adding/updating: Remote ${downloadError("1".repeat(64))}`;
@@ -8,7 +8,7 @@ const missing = `Error adding/updating: Remote ${downloadError("1".repeat(64))}`
 function withFacts(
   type: ResourceType,
   name: string,
-  facts: NonNullable<Resource["facts"]>,
+  facts: NonNullable<XdsResource["facts"]>,
   edition = 0,
 ): ResourceChange {
   const { resource } = set(type, name, { name: JSON.stringify(facts), edition });
@@ -22,8 +22,8 @@ function withFacts(
 const filter = (name: string, ...modules: string[]) => withFacts("extension", name, { modules });
 const table = (...modules: string[]) => withFacts("route", "r", { modules });
 
-function subscribed(...names: string[]): Scripted {
-  const client = new Scripted("delta", new ScriptedProxy(), createModuleOrder);
+function subscribed(...names: string[]): ScriptedStream {
+  const client = new ScriptedStream("delta", new ScriptedProxy(), createModuleOrder);
   client.publish(...names.map((name) => filter(name, "m@1")), set("listener", "l"), table());
   client.ask("extension", { subscribe: names });
   assert.deepEqual(client.take(), ["extension a"]);
@@ -31,7 +31,7 @@ function subscribed(...names: string[]): Scripted {
 }
 
 /** Accepts responses until there are none, and returns them in order. */
-function acceptAll(client: Scripted): readonly string[] {
+function acceptAll(client: ScriptedStream): readonly string[] {
   const sent = client.take();
   for (const response of sent)
     client.ack((["extension", "listener"] as const).find((type) => response.startsWith(type)) ?? "route");
@@ -89,7 +89,7 @@ describe("A filter that is rejected for a download", () => {
 });
 
 describe("The order of modules and routes", () => {
-  function serving(): Scripted {
+  function serving(): ScriptedStream {
     const client = subscribed("a");
     client.ask("route", { subscribe: ["r"] });
     client.ask("listener");
@@ -125,7 +125,7 @@ describe("The order of modules and routes", () => {
   });
 
   it("puts a new build after its routes when the client reconnects", () => {
-    const client = new Scripted("delta", new ScriptedProxy(), createModuleOrder);
+    const client = new ScriptedStream("delta", new ScriptedProxy(), createModuleOrder);
     client.publish(filter("a", "m@2"), table("m@2"));
     client.ask("extension", { subscribe: ["a"], has: { a: "old" } });
     client.ask("route", { subscribe: ["r"], has: { r: "old" } });

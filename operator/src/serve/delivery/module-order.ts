@@ -1,18 +1,18 @@
 import { withoutBuildSuffix } from "../../core/ir/index.ts";
-import { awaitedFiles, growingPause, type Resource, type ResourceType } from "../../core/lib/index.ts";
-import { type Policy, type PolicyStream, substitutedSuffix } from "../ads/index.ts";
+import { awaitedFiles, backoffDelay, type ResourceType, type XdsResource } from "../../core/lib/index.ts";
+import { type PolicyStream, type StreamPolicy, substitutedSuffix } from "../ads/index.ts";
 
-type Retry = {
+type ScheduledRetry = {
   readonly type: ResourceType;
-  readonly resource: Resource;
+  readonly resource: XdsResource;
   readonly attempts: number;
-  isPaused: boolean;
+  isDelayed: boolean;
   readonly cancel: () => void;
 };
 
-const pauses = { firstMs: 50, maxMs: 5_000 };
+const delays = { firstMs: 50, maxMs: 5_000 };
 /** How long a new build waits for routes that are rejected, postponed, or keep changing. */
-const patienceMs = 3_000;
+const maxRouteWaitMs = 3_000;
 
 /**
  * Orders the resources of one stream so that no request meets a module without its configuration, or the reverse:
@@ -23,12 +23,12 @@ const patienceMs = 3_000;
  *   rejects one of them, and return 500.
  * - If a listener changes because its network guard has, it is sent after that guard. The clients that it drains then
  *   reconnect to the new code.
- * - A resource that was rejected for a missing file is sent again after growing pauses, since Envoy does not report
+ * - A resource that was rejected for a missing file is sent again after growing delays, since Envoy does not report
  *   when the file arrives.
  */
-export function createModuleOrder(stream: PolicyStream): Policy {
+export function createModuleOrder(stream: PolicyStream): StreamPolicy {
   /** Keyed by type and name. */
-  const retries = new Map<string, Retry>();
+  const retries = new Map<string, ScheduledRetry>();
   /** The modules in each filter that the client is known to run. */
   const running = new Map<string, readonly string[]>();
   /** Why the client rejected the last version of a filter. */
@@ -48,7 +48,7 @@ export function createModuleOrder(stream: PolicyStream): Policy {
    * routes override. Other changes of a stage go before the routes, since a new guard in it may replace one that the
    * routes drop.
    */
-  function followsRoutes({ name, version, facts }: Resource): boolean {
+  function followsRoutes({ name, version, facts }: XdsResource): boolean {
     const before = running.get(name);
     const isNewBuild = (build: string) =>
       before === undefined ||
@@ -59,7 +59,7 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     if (hasRoutes()) return false;
     if (waits.get(name)?.version !== version) {
       waits.get(name)?.cancel();
-      const wait = { version, isOver: false, cancel: stream.after(patienceMs, () => void (wait.isOver = true)) };
+      const wait = { version, isOver: false, cancel: stream.after(maxRouteWaitMs, () => void (wait.isOver = true)) };
       waits.set(name, wait);
     }
     return stream.isRollingOut() || waits.get(name)?.isOver === false;
@@ -85,7 +85,7 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     for (const name of running.keys()) if (!published.has(name)) running.set(name, []);
   }
 
-  function awaitsGuard({ facts }: Resource, had = ""): boolean {
+  function awaitsGuard({ facts }: XdsResource, had = ""): boolean {
     if (facts?.guards === undefined) return false;
     // After a reconnect, Envoy subscribes to listeners before filters, so we do not know yet which guards it has. Hold
     // the listener only if Envoy has a relay's substitute for it.
@@ -93,20 +93,20 @@ export function createModuleOrder(stream: PolicyStream): Policy {
     return facts.guards.some((guard) => stream.lacks("extension", guard));
   }
 
-  function retry(type: ResourceType, resource: Resource): void {
+  function retry(type: ResourceType, resource: XdsResource): void {
     const key = `${type} ${resource.name}`;
     const before = retries.get(key);
     before?.cancel();
     const attempts = before?.resource.version === resource.version ? before.attempts + 1 : 1;
-    const cancel = stream.after(growingPause(attempts - 1, pauses), () => void (next.isPaused = false));
-    const next: Retry = { type, resource, attempts, isPaused: true, cancel };
+    const cancel = stream.after(backoffDelay(attempts - 1, delays), () => void (next.isDelayed = false));
+    const next: ScheduledRetry = { type, resource, attempts, isDelayed: true, cancel };
     retries.set(key, next);
   }
 
   return {
     holds: (type, resource, had) => {
       const last = retries.size === 0 ? undefined : retries.get(`${type} ${resource.name}`);
-      if (last?.isPaused && last.resource.version === resource.version) return true;
+      if (last?.isDelayed && last.resource.version === resource.version) return true;
       if (type === "extension") return followsRoutes(resource);
       if (type === "listener") return awaitsGuard(resource, had);
       return type === "route" && stream.awaits(type, resource.name) && lacksModules();

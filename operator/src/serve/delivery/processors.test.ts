@@ -4,7 +4,7 @@ import { create } from "@bufbuild/protobuf";
 import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ModuleState, RunningModuleStore, WantedModule } from "../../modules/index.ts";
-import type { Peer } from "../ads/index.ts";
+import type { GrpcPeer } from "../ads/index.ts";
 import { usableOf } from "../relay/index.ts";
 import type { TryModule } from "./candidate.ts";
 import { type Delivery, deliverFrom } from "./delivery.ts";
@@ -101,7 +101,7 @@ describe("modules for Envoys on two processors", () => {
   async function offers(delivery: Delivery, build: string, architecture: string): Promise<boolean> {
     const { source } = usableOf(delivery.state("x")) ?? {};
     const folder = source?.kind === "http" ? new URL(".", source.url).pathname : "";
-    return (await delivery.serving.findFile(folder + fileOf(build, architecture), {} as Peer)) !== undefined;
+    return (await delivery.serving.findFile(folder + fileOf(build, architecture), {} as GrpcPeer)) !== undefined;
   }
 
   const failures = (delivery: Delivery) =>

@@ -1,10 +1,10 @@
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment } from "../relay/index.ts";
-import type { Platform } from "./builds.ts";
-import { idOf } from "./trial-record.ts";
+import type { EnvoyPlatform } from "./builds.ts";
+import { digestOfParts } from "./trial-record.ts";
 
 /** The assignments of one extension. */
-export type Slot = {
+export type AssignmentSlot = {
   current: Assignment;
   /**
    * The last good revisions before the current one. Undefined if the caller does not track them: any replaced
@@ -19,26 +19,26 @@ export type Slot = {
    */
   cancelExpiry?: (() => void) | undefined;
   /** The platforms that the module is checked for. The list is kept while no Envoy is connected. */
-  platforms: readonly Platform[];
+  platforms: readonly EnvoyPlatform[];
 };
 
 /**
  * All assignments of a slot: the current one, the last good revisions whose files Envoys may still have, and the
  * replaced ones.
  */
-export function assignmentsOf({ current, lastGood, replaced }: Slot): readonly Assignment[] {
+export function assignmentsOf({ current, lastGood, replaced }: AssignmentSlot): readonly Assignment[] {
   const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
   const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
-  return distinct([
+  return distinctAssignments([
     current,
     ...good,
     ...replaced.map((assignment) => ({ ...assignment, isWithdrawn: lastGood !== undefined })),
   ]);
 }
 
-export const isWaiting = ({ current }: Slot): boolean => (current.held?.first.length ?? 0) > 0;
+export const isWaiting = ({ current }: AssignmentSlot): boolean => (current.held?.first.length ?? 0) > 0;
 
-export const distinct = (assignments: readonly Assignment[]): readonly Assignment[] =>
+export const distinctAssignments = (assignments: readonly Assignment[]): readonly Assignment[] =>
   assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
 
 export const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
@@ -50,7 +50,7 @@ export const signedAs = (wanted: WantedModule, { signatures }: WantedModule["pol
   policy: { ...wanted.policy, signatures },
 });
 
-export const settingsId = (file: string, { settings }: WantedModule): string => `${file}+${idOf(settings)}`;
+export const settingsId = (file: string, { settings }: WantedModule): string => `${file}+${digestOfParts(settings)}`;
 
 export const fileId = (key: string, { request: { kind, use, url, sha256, failOpen = false } }: WantedModule): string =>
-  idOf(key, kind, use, url, sha256, failOpen);
+  digestOfParts(key, kind, use, url, sha256, failOpen);

@@ -2,7 +2,8 @@ import { hash } from "node:crypto";
 import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { failureReasons, type ModuleFailure } from "../../modules/index.ts";
 
-export const idOf = (...parts: readonly unknown[]): string => hash("sha256", JSON.stringify(parts)).slice(0, 16);
+export const digestOfParts = (...parts: readonly unknown[]): string =>
+  hash("sha256", JSON.stringify(parts)).slice(0, 16);
 
 /** A build of a dynamic module or a wasm plugin with its settings. It has no credentials. */
 export type Revision = {
@@ -19,7 +20,7 @@ export type Revision = {
   readonly builtForEnvoy?: string;
 };
 
-export type Served = Revision & {
+export type ServedRevision = Revision & {
   /** When the revision was given to Envoys, in milliseconds since 1970. */
   readonly sinceMs: number;
   /** Set while only these Envoys have the revision. */
@@ -35,7 +36,7 @@ export type Served = Revision & {
   /**
    * The trials of a dynamic module's builds, by CPU architecture. Earlier releases tried only the class's architecture.
    */
-  readonly processors?: Readonly<Record<string, Verdict>>;
+  readonly processors?: Readonly<Record<string, TrialVerdict>>;
 };
 
 /** Why Envoys do not get the revision that an extension asks for. */
@@ -50,7 +51,7 @@ export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
 };
 
 /** How a trial has ended. Empty if it has passed. */
-export type Verdict = { readonly failure?: ModuleFailure; readonly untried?: string };
+export type TrialVerdict = { readonly failure?: ModuleFailure; readonly untried?: string };
 
 /** The state of trials for one extension and GatewayClass, as it is stored for other replicas and for a restart. */
 export type TrialRecord = {
@@ -61,10 +62,10 @@ export type TrialRecord = {
   /** Whether the writer of this record runs a trial, or has queued one. */
   readonly isTrying?: boolean;
   /** The revisions that Envoys were given, the latest first. The first one serves now. */
-  readonly served: readonly Served[];
+  readonly served: readonly ServedRevision[];
   readonly withdrawal?: Withdrawal | undefined;
   /** The verdicts on overrides, keyed by the id of a pair of build and override. */
-  readonly verdicts?: Readonly<Record<string, Verdict>>;
+  readonly verdicts?: Readonly<Record<string, TrialVerdict>>;
 };
 
 export function readTrialRecord(value: unknown): TrialRecord {
@@ -78,10 +79,10 @@ export function readTrialRecord(value: unknown): TrialRecord {
   };
 }
 
-const readVerdicts = (value: unknown): Readonly<Record<string, Verdict>> =>
+const readVerdicts = (value: unknown): Readonly<Record<string, TrialVerdict>> =>
   Object.fromEntries(Object.entries(fieldsOf(value)).map(([id, each]) => [id, readVerdict(each)]));
 
-function readVerdict(value: unknown): Verdict {
+function readVerdict(value: unknown): TrialVerdict {
   const { failure: stated, untried } = fieldsOf(value);
   const failure = readFailure(stated);
   return { ...(failure && { failure }), ...(typeof untried === "string" && { untried }) };
@@ -93,7 +94,7 @@ export function readFailure(value: unknown): ModuleFailure | undefined {
   return reason && { reason, message: textOf(message) };
 }
 
-function readServed(value: unknown): Served {
+function readServed(value: unknown): ServedRevision {
   const { kind, pull, file, url, sha256, use, settings, builtForEnvoy, sinceMs, untried } = fieldsOf(value);
   const { first, everywhereMs, envoy, processors } = fieldsOf(value);
   return {

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { TryModule } from "./candidate.ts";
-import type { EnvoyPod } from "./first-envoys.ts";
+import type { EnvoyPod } from "./canaries.ts";
 
 export type TrialsOptions = {
   /** Runs the trial of a module. If undefined, Envoys get modules at once, and none is withdrawn. */

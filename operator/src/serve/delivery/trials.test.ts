@@ -11,7 +11,7 @@ import { Sensitive, silentLogger, systemClock } from "../../core/lib/index.ts";
 import { filledSettings, toFilledFields, type WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
-import type { EnvoyPod } from "./first-envoys.ts";
+import type { EnvoyPod } from "./canaries.ts";
 import { readTrialRecord } from "./trial-record.ts";
 import type { TryModule } from "./candidate.ts";
 
@@ -221,7 +221,7 @@ describe("the trials of modules", function () {
       }
     });
 
-    it("do not believe a Gateway's Envoy that tells of a crash", async () => {
+    it("do not believe a Gateway's Envoy that reports a crash", async () => {
       const delivery = open();
       delivery.want(new Map([["0", wanted("one", "b/gw")]]));
       await delivery.settled();

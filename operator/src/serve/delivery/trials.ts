@@ -1,42 +1,42 @@
-import { compareText, pause, systemClock } from "../../core/lib/index.ts";
+import { compareText, sleep, systemClock } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
-import { chooseFirst, type Fleet, watchFirst } from "./first-envoys.ts";
-import { configuredBuilds, type Files, type Notes, stateOf } from "./life-state.ts";
+import { chooseCanaries, type PodsByConfiguration, watchCanaries } from "./canaries.ts";
+import { configuredBuilds, type FileStates, moduleStateOf, type StatusNotes } from "./module-state.ts";
 import {
-  blame,
-  createLife,
+  createLifecycle,
   endOfWait,
-  isCurrent,
-  isServed,
+  isRecordCurrent,
+  isWantedServed,
   lastGoodOf,
-  type Life,
-  type LifeEvent,
+  type LifecycleEvent,
+  type ModuleLifecycle,
   needsRetrial,
+  nextLifecycle,
   repeatId,
   retrialId,
   revisionId,
   revisionOf,
-  step,
   suspectOf,
+  withdrawalEvent,
   withdrawalOf,
 } from "./lifecycle.ts";
-import type { LastGood, Assignments } from "./assignments.ts";
-import { judgeOverrides, pairsOf, untriedPairs, verdictsFor } from "./override-trials.ts";
-import { idOf, type Served, type TrialRecord, type Withdrawal } from "./trial-record.ts";
+import type { Assignments, LastGoodRevisions } from "./assignments.ts";
+import { pairsOf, tryOverrides, untriedPairs, verdictsFor } from "./override-trials.ts";
+import { digestOfParts, type ServedRevision, type TrialRecord, type Withdrawal } from "./trial-record.ts";
 import type { TrialsOptions } from "./trials-options.ts";
-import { type BuildsOf, type Load, tryBuilds, verdictBy } from "./try-builds.ts";
-import { type Crash, isSameRuntime, type Runtime, CrashAttribution } from "./crash-attribution.ts";
+import { type BuildsOf, type LoadBuilds, tryBuilds, verdictBy } from "./try-builds.ts";
+import { type Crash, CrashAttribution, type EnvoyRuntime, isSameRuntime } from "./crash-attribution.ts";
 
 /**
  * Work that an extension's state requires, such as a trial. It yields its results as events, and is aborted when the
  * state no longer requires it.
  */
-type Job = (signal: AbortSignal) => AsyncIterable<LifeEvent>;
+type TrialJob = (signal: AbortSignal) => AsyncIterable<LifecycleEvent>;
 
-type Entry = Notes & {
+type TrialEntry = StatusNotes & {
   readonly key: string;
-  life: Life;
+  life: ModuleLifecycle;
   readonly jobs: Map<string, AbortController>;
   /** The last record that this replica has taken over. */
   followed?: TrialRecord | undefined;
@@ -48,18 +48,18 @@ const watchMs = 2_000;
  * How long a replica waits for the leader's result before it runs a job itself: `trying` if the leader's record shows a
  * trial, and `silent` otherwise.
  */
-const patienceMs = { silent: 30_000, trying: 900_000 };
+const leaderTimeoutMs = { silent: 30_000, trying: 900_000 };
 /**
  * How many rounds of trials a new build's overrides get, since more may arrive during each round. The limit keeps a
  * team that changes its overrides all the time from holding back the build.
  */
 const maxOverrideRounds = 3;
 
-/** The pauses before a trial that has timed out is repeated. We cannot tell a module that hangs from a busy machine. */
-const repeatPausesMs = [5_000, 20_000, 80_000, 320_000];
+/** The delays before a trial that has timed out is repeated. We cannot tell a module that hangs from a busy machine. */
+const repeatDelaysMs = [5_000, 20_000, 80_000, 320_000];
 
 const candidateKey = (key: string): string => `candidate ${key}`;
-const isTrying = ({ jobs }: Entry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
+const isTrying = ({ jobs }: TrialEntry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
 
 /**
  * Runs the life cycle of each module. It feeds what happens into the state machine as events, and turns the resulting
@@ -73,7 +73,7 @@ export class Trials {
   readonly #onChange: () => void;
   readonly #nowMs: () => number;
   #wanted: ReadonlyMap<string, WantedModule> = new Map();
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, TrialEntry>();
   /**
    * The keys that have ever had an entry. If such an extension is deleted and created again, it starts without the old
    * one's record.
@@ -107,10 +107,15 @@ export class Trials {
       this.#entries.delete(key);
     }
     for (const [key, wanted] of this.#options.tryModule ? modules : []) {
-      const entry = this.#entries.get(key) ?? { key, life: createLife(wanted), jobs: new Map() };
+      const entry = this.#entries.get(key) ?? { key, life: createLifecycle(wanted), jobs: new Map() };
       const { image, env } = this.#runtimeOf(wanted);
       const variables = Object.entries(env).toSorted(([left], [right]) => compareText(left, right));
-      const edit = { kind: "edited", key, wanted, envoy: this.#options.cluster ? idOf(image, variables) : "" } as const;
+      const edit = {
+        kind: "edited",
+        key,
+        wanted,
+        envoy: this.#options.cluster ? digestOfParts(image, variables) : "",
+      } as const;
       this.#step(entry, edit);
       const record = this.#seen.has(key) ? undefined : this.#inherited(entry);
       for (const event of record ? [{ kind: "recorded", record } as const, edit] : []) this.#step(entry, event);
@@ -120,7 +125,7 @@ export class Trials {
     this.#assign();
   }
 
-  #inherited({ key, life }: Entry): TrialRecord | undefined {
+  #inherited({ key, life }: TrialEntry): TrialRecord | undefined {
     const record = this.#records.get(key);
     if (record?.uid !== undefined && record.uid !== life.wanted.uid) return undefined;
     if (record?.withdrawal?.edit === "") return { ...record, withdrawal: { ...record.withdrawal, edit: life.edit } };
@@ -131,9 +136,9 @@ export class Trials {
     return { served: [served], verdicts: verdictsFor(pairsOf(life, served), {}) };
   }
 
-  #step(entry: Entry, event: LifeEvent): void {
+  #step(entry: TrialEntry, event: LifecycleEvent): void {
     const before = entry.life;
-    const { withdrawal, wanted, served } = (entry.life = step(before, event, this.#nowMs()));
+    const { withdrawal, wanted, served } = (entry.life = nextLifecycle(before, event, this.#nowMs()));
     const { logger } = this.#options;
     const extension = wanted.request.requester;
     if (served[0]?.first && !before.served[0]?.first)
@@ -144,7 +149,7 @@ export class Trials {
     if (news) logger.warn({ extension, reason: news.reason, problem: news.message }, "the module is withdrawn");
   }
 
-  #dispatch(entry: Entry, event: LifeEvent): void {
+  #dispatch(entry: TrialEntry, event: LifecycleEvent): void {
     const before = entry.life;
     this.#step(entry, event);
     if (entry.life !== before) this.#assign();
@@ -152,14 +157,14 @@ export class Trials {
 
   #assign(): void {
     const assigned = new Map(this.#options.tryModule ? [] : this.#wanted);
-    const lastGood = new Map<string, LastGood>();
+    const lastGood = new Map<string, LastGoodRevisions>();
     for (const [key, entry] of this.#entries) {
       this.#follow(entry);
       const { life } = entry;
       const revisions = lastGoodOf(life);
       if (revisions[0]) assigned.set(key, revisions[0]);
       lastGood.set(key, { revisions, first: life.served[0]?.first });
-      if (!isServed(life) && !withdrawalOf(life))
+      if (!isWantedServed(life) && !withdrawalOf(life))
         assigned.set(candidateKey(key), { ...life.wanted, isCandidate: true });
     }
     this.#assignments.want(assigned, lastGood);
@@ -170,7 +175,7 @@ export class Trials {
    * Takes over the leader's decision on what serves. Withdrawals count from every replica, since each sees only the
    * crashes of the Envoys that are connected to it.
    */
-  #follow(entry: Entry): void {
+  #follow(entry: TrialEntry): void {
     const record = this.#leadersRecord(entry);
     if (record && record !== entry.followed) this.#step(entry, { kind: "recorded", record });
     entry.followed = record;
@@ -178,9 +183,9 @@ export class Trials {
       if (withdrawal?.edit === entry.life.edit) this.#step(entry, { kind: "heard", withdrawal });
   }
 
-  #leadersRecord({ key, life }: Entry): TrialRecord | undefined {
+  #leadersRecord({ key, life }: TrialEntry): TrialRecord | undefined {
     const record = this.#isLeader ? undefined : this.#records.get(key);
-    return record && isCurrent(life, record) ? record : undefined;
+    return record && isRecordCurrent(life, record) ? record : undefined;
   }
 
   get #isLeader(): boolean {
@@ -199,17 +204,18 @@ export class Trials {
     }
   }
 
-  async #run(entry: Entry, id: string, job: Job): Promise<void> {
+  async #run(entry: TrialEntry, id: string, job: TrialJob): Promise<void> {
     const controller = new AbortController();
     const { signal } = controller;
     entry.jobs.set(id, controller);
     const dueMs = id.startsWith("watch") ? endOfWait(entry.life) : this.#nowMs();
     const isLeaders = () =>
-      !this.#isLeader && this.#nowMs() < dueMs + patienceMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
+      !this.#isLeader &&
+      this.#nowMs() < dueMs + leaderTimeoutMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
     // The loop begins with an `await`, so that the job cannot call back into `sync`, which is still running.
     for (await Promise.resolve(); !signal.aborted; ) {
-      const next = await (isLeaders() ? this.#pause(tickMs, signal) : events.next());
+      const next = await (isLeaders() ? this.#sleep(tickMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
       if (next) this.#dispatch(entry, next.value);
     }
@@ -217,14 +223,14 @@ export class Trials {
     this.#onChange();
   }
 
-  #dueJobs(entry: Entry, files: Files): ReadonlyMap<string, Job> {
+  #dueJobs(entry: TrialEntry, files: FileStates): ReadonlyMap<string, TrialJob> {
     const { life } = entry;
-    const due = new Map<string, Job>();
+    const due = new Map<string, TrialJob>();
     const add = (
       id: string,
       key: string,
       build: ReadyModule,
-      trial: (load: Load, signal: AbortSignal) => AsyncIterable<LifeEvent>,
+      trial: (load: LoadBuilds, signal: AbortSignal) => AsyncIterable<LifecycleEvent>,
     ) => {
       const buildsOf = () => this.#assignments.buildsBeside(key, build.sha256);
       if (this.#fileOf(build.sha256))
@@ -243,7 +249,7 @@ export class Trials {
     for (const build of configuredBuilds(files))
       if (untriedPairs(life, build).length > 0)
         add(`overrides ${build.sha256}`, entry.key, build, (load) =>
-          judgeOverrides(untriedPairs(entry.life, build), verdictBy(load)),
+          tryOverrides(untriedPairs(entry.life, build), verdictBy(load)),
         );
     const serving = usableOf(files.serving);
     if (serving && needsRetrial(life) && life.verdicts[retrialId(life)] === undefined)
@@ -260,11 +266,18 @@ export class Trials {
     }
     const [latest] = life.served;
     if (latest?.first)
-      due.set(`watch ${idOf(revisionId(latest), latest.first)}`, (signal) => this.#watch(entry, latest, signal));
+      due.set(`watch ${digestOfParts(revisionId(latest), latest.first)}`, (signal) =>
+        this.#watch(entry, latest, signal),
+      );
     return due;
   }
 
-  #loader(entry: Entry, { settings }: Pick<ReadyModule, "settings">, buildsOf: BuildsOf, signal: AbortSignal): Load {
+  #loader(
+    entry: TrialEntry,
+    { settings }: Pick<ReadyModule, "settings">,
+    buildsOf: BuildsOf,
+    signal: AbortSignal,
+  ): LoadBuilds {
     const onWait = (what: string): void => {
       if ((entry.awaits ?? "") === what) return;
       entry.awaits = what;
@@ -274,62 +287,67 @@ export class Trials {
     return (overrides, repeats) => tryBuilds(entry.life.wanted, overrides, { ...trial, repeats });
   }
 
-  async *#tryCandidate(entry: Entry, build: ReadyModule, load: Load, signal: AbortSignal): AsyncIterable<LifeEvent> {
+  async *#tryCandidate(
+    entry: TrialEntry,
+    build: ReadyModule,
+    load: LoadBuilds,
+    signal: AbortSignal,
+  ): AsyncIterable<LifecycleEvent> {
     let result = await load();
-    for (const [index, pauseMs] of repeatPausesMs.entries()) {
+    for (const [index, delayMs] of repeatDelaysMs.entries()) {
       const { reason, message: cause } = result.verdict.failure ?? {};
       if (reason !== "TimedOut" || signal.aborted) break;
-      const message = `${cause}; the trial is repeated after ${pauseMs / 1000} s, or at once by an edit`;
+      const message = `${cause}; the trial is repeated after ${delayMs / 1000} s, or at once by an edit`;
       this.#options.logger.warn({ extension: entry.life.wanted.request.requester }, message);
       yield { kind: "judged", verdicts: { [repeatId(entry.life)]: { failure: { reason, message } } } };
-      await this.#pause(pauseMs, signal);
+      await this.#sleep(delayMs, signal);
       result = await load(undefined, index + 1);
     }
     // Overrides can arrive during a trial.
     for (let round = 0; round < maxOverrideRounds && !result.verdict.failure && build.acceptsRouteConfig; round++)
-      yield* judgeOverrides(untriedPairs(entry.life, build), verdictBy(load));
+      yield* tryOverrides(untriedPairs(entry.life, build), verdictBy(load));
     const isStuck = this.#lacking(entry).length > 0;
     yield { kind: "tried", ...result, file: build.sha256, first: this.#chooseFirst(entry.life), isStuck };
   }
 
-  async *#watch(entry: Entry, latest: Served, signal: AbortSignal): AsyncIterable<LifeEvent> {
+  async *#watch(entry: TrialEntry, latest: ServedRevision, signal: AbortSignal): AsyncIterable<LifecycleEvent> {
     const { first = [] } = latest;
-    const observe = watchFirst(first);
+    const observe = watchCanaries(first);
     const hasFirst = (proxy: string) => this.#options.cluster?.podsOf(proxy).some(({ envoy }) => first.includes(envoy));
-    for (; !signal.aborted; await this.#pause(watchMs, signal)) {
+    for (; !signal.aborted; await this.#sleep(watchMs, signal)) {
       const seen = await observe(this.#fleetOf(entry.life), this.#nowMs());
-      if (seen.kind === "failed") yield blame(latest, seen.failure);
+      if (seen.kind === "failed") yield withdrawalEvent(latest, seen.failure);
       if (seen.kind === "gone") yield { kind: "moved", first: this.#chooseFirst(entry.life) };
       // If a first Envoy could not load this revision by the end of the wait, the revision has not proved itself, and
       // is withdrawn.
       const { failure } = this.#lacking(entry).find(({ proxy }) => hasFirst(proxy)) ?? {};
-      if (failure && this.#nowMs() >= endOfWait(entry.life)) yield blame(latest, failure);
+      if (failure && this.#nowMs() >= endOfWait(entry.life)) yield withdrawalEvent(latest, failure);
       if (seen.kind === "well" && !failure) yield { kind: "watched" };
     }
   }
 
   /** The configurations in which some Envoy cannot get or load the latest revision. */
-  #lacking({ key }: Entry) {
+  #lacking({ key }: TrialEntry) {
     return this.#assignments.state(key)?.proxies?.filter(({ failure }) => failure?.keepsPrevious !== undefined) ?? [];
   }
 
-  async #pause(delayMs: number, signal: AbortSignal): Promise<undefined> {
-    await pause(delayMs, signal, this.#options.clock ?? systemClock);
+  async #sleep(delayMs: number, signal: AbortSignal): Promise<undefined> {
+    await sleep(delayMs, signal, this.#options.clock ?? systemClock);
   }
 
-  #fleetOf({ wanted: { proxies = [] } }: Life): Fleet {
+  #fleetOf({ wanted: { proxies = [] } }: ModuleLifecycle): PodsByConfiguration {
     return proxies.map((proxy) => this.#options.cluster?.podsOf(proxy) ?? []);
   }
 
-  #chooseFirst(life: Life): readonly string[] {
-    return chooseFirst(this.#fleetOf(life), this.#runtimeOf(life.wanted));
+  #chooseFirst(life: ModuleLifecycle): readonly string[] {
+    return chooseCanaries(this.#fleetOf(life), this.#runtimeOf(life.wanted));
   }
 
-  #runtimeOf({ envoy }: WantedModule): Runtime {
+  #runtimeOf({ envoy }: WantedModule): EnvoyRuntime {
     return { image: envoy?.image ?? this.#options.cluster?.defaultImage ?? "", env: envoy?.env ?? {} };
   }
 
-  #filesOf({ key }: Entry): Files {
+  #filesOf({ key }: TrialEntry): FileStates {
     const untried = this.#assignments.untriedBuilds(key).map(({ architecture }) => architecture);
     return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)), untried };
   }
@@ -350,7 +368,7 @@ export class Trials {
     if (suspect === undefined) return;
     const { entry } = suspect;
     const message = `an Envoy of ${proxy} ${suspect.kind === "wasm" ? "hung, and was ended" : "crashed"} ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
-    if (counts) return this.#dispatch(entry, blame(suspect, { reason: "CrashedInTraffic", message }));
+    if (counts) return this.#dispatch(entry, withdrawalEvent(suspect, { reason: "CrashedInTraffic", message }));
     const isChanged = pod !== undefined && pod.runtime === undefined && suspect.proxies.length > 1;
     if (!isChanged || suspect.first || entry.ignoredCrash?.sinceMs === suspect.sinceMs) return;
     entry.ignoredCrash = { proxy, sinceMs: suspect.sinceMs };
@@ -363,7 +381,7 @@ export class Trials {
 
   state(key: string): ModuleState | undefined {
     const entry = this.#entries.get(key);
-    return entry ? stateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
+    return entry ? moduleStateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
   }
 
   /** Whether some module awaits the result of a trial. One that has timed out has a result, although it is repeated. */
@@ -372,9 +390,9 @@ export class Trials {
   }
 
   /** The configurations that must not get the image and environment of their class yet, because a module has not passed a trial there. */
-  heldBack(): readonly { readonly proxy: string; readonly isHeld: (runtime: Runtime) => boolean }[] {
+  heldBack(): readonly { readonly proxy: string; readonly isHeld: (runtime: EnvoyRuntime) => boolean }[] {
     return this.lives().flatMap((life) => {
-      const isHeld = (runtime: Runtime) => isSameRuntime(this.#runtimeOf(life.wanted), runtime);
+      const isHeld = (runtime: EnvoyRuntime) => isSameRuntime(this.#runtimeOf(life.wanted), runtime);
       return needsRetrial(life) ? (life.wanted.proxies ?? []).map((proxy) => ({ proxy, isHeld })) : [];
     });
   }
@@ -401,7 +419,7 @@ export class Trials {
     );
   }
 
-  lives(): readonly Life[] {
+  lives(): readonly ModuleLifecycle[] {
     return [...this.#entries.values()].map(({ life }) => life);
   }
 

@@ -18,8 +18,8 @@ export function crashOf(exitCode: number, log = ""): string | undefined {
   const how = exitCode === panicCode ? "exit code 2" : faults.find((each) => exitCodeOf(null, each) === exitCode);
   const [cause] = /^(?:panic|fatal error): .*|\bpanicked at .*\n.*|\bCaught [A-Z].*/m.exec(log) ?? [];
   const [, hook] = /#\d+: (envoy_dynamic_module_on_\w+)/.exec(log) ?? [];
-  const words = hasHung(log) ? "a thread hung" : (cause ?? how);
-  return how && rejectionMessage([words, ...(hook ? ["in", hook] : [])].join(" "));
+  const details = hasHung(log) ? "a thread hung" : (cause ?? how);
+  return how && rejectionMessage([details, ...(hook ? ["in", hook] : [])].join(" "));
 }
 
 /** Whether Go's runtime has panicked because a module passed Envoy a Go pointer, as modules of Envoy's Go SDK do. */

@@ -1,7 +1,7 @@
 import { execFile, type ExecFileException } from "node:child_process";
 import { delimiter, join, resolve } from "node:path";
 import { existsSync } from "node:fs";
-import { isEnvoyTooOld, tooOldWords, userCacheFolder } from "../../core/lib/index.ts";
+import { isEnvoyTooOld, tooOldMessage, userCacheFolder } from "../../core/lib/index.ts";
 import { envoyVersion } from "./envoy-pin.ts";
 import { fetchEnvoy } from "./envoy-fetch.ts";
 
@@ -69,7 +69,7 @@ export async function resolveSupportedEnvoy(options: ResolveEnvoyOptions = {}): 
   if (envoy.kind === "unavailable" || !isEnvoyTooOld(envoy.version)) return envoy;
   const name = envoy.origin === "option" ? "--envoy" : "GATEWRIGHT_ENVOY";
   const advice = `Without ${name}, Gatewright uses Envoy ${envoyVersion}.`;
-  return { kind: "unavailable", message: `The Envoy named by ${name} ${tooOldWords(envoy.version)}. ${advice}` };
+  return { kind: "unavailable", message: `The Envoy named by ${name} ${tooOldMessage(envoy.version)}. ${advice}` };
 }
 
 async function chosen(path: string, origin: "option" | "environment", name: string): Promise<EnvoyResolution> {
@@ -114,8 +114,8 @@ function explain(path: string, error: ExecFileException, stderr: string): string
     case "ENOEXEC":
       return `${path} is not a program for this system (${process.platform} ${process.arch})`;
     default: {
-      const words = stderr.trim().split("\n").at(-1);
-      return `${path} --version failed: ${words === undefined || words === "" ? error.message : words}`;
+      const details = stderr.trim().split("\n").at(-1);
+      return `${path} --version failed: ${details === undefined || details === "" ? error.message : details}`;
     }
   }
 }

@@ -13,7 +13,7 @@ const expected = [
   "AggregatedResources gRPC config stream to",
   // Envoy always rejects this listener. Its only job is to make Envoy load code before that code serves.
   "gatewright-download-probe",
-  // The probe for the CPU architecture makes an Envoy on x86-64 log this: serve/relay/processor.ts
+  // The probe for the CPU architecture makes an Envoy on x86-64 log this: serve/relay/architecture-probe.ts
   "dynamic module /lib/ld-linux-aarch64.so.1",
   // Envoy warns that this field is unfinished. We use it anyway, because the alternative is deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",

@@ -13,7 +13,7 @@ import { send } from "../../../../test/support/http-client.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "./envoy-process.ts";
 import { createWatchdog, type Watchdog } from "./watchdog.ts";
-import { directResponse } from "./testing/direct-response.ts";
+import { directResponseBootstrap } from "./testing/direct-response.ts";
 import { createStateLog, isReadyState, type StateLog } from "./testing/states.ts";
 
 describe("startEnvoyProcess()", () => {
@@ -49,7 +49,7 @@ describe("startEnvoyProcess()", () => {
     envoy = startEnvoyProcess({
       binary: await envoyBinary(),
       folder: join(base, "one"),
-      bootstrap: (socket) => directResponse(socket, port, "hello"),
+      bootstrap: (socket) => directResponseBootstrap(socket, port, "hello"),
       concurrency: 1,
       verbose: false,
       logger,
@@ -116,7 +116,7 @@ describe("startEnvoyProcess()", () => {
 
   it("limits how long it waits for a running request", async () => {
     const ready = states.next(isReadyState);
-    const running = await start({ bootstrap: (socket) => directResponse(socket, port, "hello", 60_000) });
+    const running = await start({ bootstrap: (socket) => directResponseBootstrap(socket, port, "hello", 60_000) });
     await ready;
     const slow = send({ port, host: "any" }, "/slow").then(
       () => "answered",

@@ -1,13 +1,13 @@
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
+import { closeSync, openSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { growingPause, type Logger, messageOf, pause } from "../../core/lib/index.ts";
-import { activeRequests, type AdminAddress, beginDrain, isReady } from "./admin.ts";
+import { backoffDelay, type Logger, messageOf, sleep } from "../../core/lib/index.ts";
+import { activeRequests, type AdminAddress, beginDrain, isEnvoyReady } from "./admin.ts";
 import { crashOf, exitCodeOf, hasHung } from "./crash.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
-import type { Watchdog } from "./watchdog.ts";
-import { type HeldSocket, holdSocket } from "./held-socket.ts";
 import { type Outputs, withOutputs } from "./outputs.ts";
+import type { Watchdog } from "./watchdog.ts";
 
 export type EnvoyProcessOptions = {
   readonly binary: string;
@@ -28,7 +28,7 @@ export type EnvoyProcessOptions = {
   readonly stdout?: number;
   readonly outputs?: Outputs;
   readonly onState: (state: EnvoyState) => void;
-  /** Pauses between restarts: doubled each time from the first to the maximum. */
+  /** Delays between restarts: doubled each time from the first to the maximum. */
   readonly backoff?: { readonly firstMs: number; readonly maxMs: number };
 };
 
@@ -57,10 +57,10 @@ const leaveMs = 3_000;
 /** After running this long, the next exit counts as the first failure again. */
 const healthyMs = 30_000;
 
-/** Starts an Envoy and restarts it with increasing pauses whenever it exits. */
+/** Starts an Envoy and restarts it with increasing delays whenever it exits. */
 export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   const { binary, folder, logger, guard: watchdog, onState } = options;
-  const pauses = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
+  const delays = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
   const adminPath = join(folder, "admin.sock");
   let held: HeldSocket | undefined;
   const admin: AdminAddress = {
@@ -87,10 +87,10 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       if (stopping.signal.aborted) return;
       restarts++;
       failures = performance.now() - startedMs > healthyMs ? 1 : failures + 1;
-      const pauseMs = growingPause(failures - 1, pauses);
-      logger.error({ restartInMs: pauseMs }, `Envoy exited unexpectedly (${end}); restarting it`);
+      const delayMs = backoffDelay(failures - 1, delays);
+      logger.error({ restartInMs: delayMs }, `Envoy exited unexpectedly (${end}); restarting it`);
       onState({ kind: "pending", message: `Envoy exited unexpectedly (${end}) and is being restarted` });
-      await pause(pauseMs, stopping.signal);
+      await sleep(delayMs, stopping.signal);
     }
   }
 
@@ -142,14 +142,14 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   async function announceReady(ended: AbortSignal): Promise<void> {
     const startedMs = performance.now();
     while (!ended.aborted && !stopping.signal.aborted) {
-      if (await isReady(admin)) {
+      if (await isEnvoyReady(admin)) {
         if (ended.aborted || stopping.signal.aborted) return;
         isServing = true;
         held = holdSocket(adminPath);
         logger.info({ envoyPid: child?.pid, ms: Math.round(performance.now() - startedMs) }, "Envoy is ready");
         return onState({ kind: "ready" });
       }
-      await pause(readyPollMs, ended);
+      await sleep(readyPollMs, ended);
     }
   }
 
@@ -173,7 +173,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       // Keep waiting if an Envoy that was ready does not respond: it may still have running requests.
       const active = await activeRequests(admin);
       if (active === 0 || (active === undefined && !isServing)) return;
-      await pause(drainPollMs, undefined);
+      await sleep(drainPollMs, undefined);
     }
   }
 
@@ -201,4 +201,20 @@ function* flags({ concurrency, verbose, logsCode }: EnvoyProcessOptions, bootstr
   yield* ["--log-level", verbose ? "info" : "warning"];
   if (logsCode) yield* ["--component-log-level", "dynamic_modules:trace,wasm:trace"];
   yield* logFormatFlags;
+}
+
+type HeldSocket = { readonly path: string; readonly release: () => void };
+
+/** Linux's `O_PATH`, which Node does not export. */
+const pathOnly = 0o10000000;
+
+/** Gives a Unix socket a path that still connects after its file was deleted. Undefined on other systems than Linux, or if the file is gone. */
+function holdSocket(path: string): HeldSocket | undefined {
+  if (process.platform !== "linux") return undefined;
+  try {
+    const fd = openSync(path, pathOnly);
+    return { path: `/proc/self/fd/${fd}`, release: () => closeSync(fd) };
+  } catch {
+    return undefined;
+  }
 }

@@ -1,4 +1,4 @@
-export { type AdminAddress, askAdmin } from "./admin.ts";
+export { type AdminAddress, callAdmin } from "./admin.ts";
 export { type EnvoyResolution, resolveEnvoy, type ResolveEnvoyOptions, resolveSupportedEnvoy } from "./envoy-binary.ts";
 export { envoyVersion } from "./envoy-pin.ts";
 export { type EnvoyProcess, type EnvoyProcessOptions, type EnvoyState, startEnvoyProcess } from "./envoy-process.ts";

@@ -32,7 +32,7 @@ export async function withOutputs<Result>(
   { outputs = {}, stdout }: { readonly outputs?: Outputs; readonly stdout?: number },
   run: (stdio: StdioOptions) => Promise<Result>,
 ): Promise<Result> {
-  const pipes: Pipe[] = [];
+  const pipes: NamedPipe[] = [];
   async function open(name: keyof Outputs, otherwise?: number): Promise<number | "ignore"> {
     const output = outputs[name];
     if (output === undefined) return otherwise ?? "ignore";
@@ -47,14 +47,14 @@ export async function withOutputs<Result>(
   }
 }
 
-type Pipe = { readonly fd: number; readonly close: () => Promise<void> };
+type NamedPipe = { readonly fd: number; readonly close: () => Promise<void> };
 
 const newline = Buffer.from("\n");
 /** How long we wait for the end of a pipe. A native module may have started a process that keeps it open. */
 const lingerMs = 1_000;
 
 /** Opens a named pipe. Envoy opens each log by its path, which fails for the sockets that Node gives its children. */
-async function openPipe(path: string, onLines: OnLines): Promise<Pipe> {
+async function openPipe(path: string, onLines: OnLines): Promise<NamedPipe> {
   await rm(path, { force: true });
   await promisify(execFile)("mkfifo", ["-m", "600", path]);
   const fd = openSync(path, constants.O_RDWR);

@@ -9,14 +9,14 @@ import type { Watchdog } from "./watchdog.ts";
 
 /** A dynamic module or a wasm plugin with its settings. */
 export type TriedModule = { readonly path: string; readonly use: "http" | "network"; readonly repeats?: number } & (
-  | Native
-  | Plugin
+  | NativeToTry
+  | WasmToTry
 );
 
 /** Envoy's PluginConfig without the code. */
-type Plugin = { readonly plugin: { readonly vmConfig: object } };
+type WasmToTry = { readonly plugin: { readonly vmConfig: object } };
 
-type Native = {
+type NativeToTry = {
   readonly filterName: string;
   /** The module's configuration, as JSON. */
   readonly config: string;
@@ -103,12 +103,12 @@ const filter = (type: string, fields: object = {}) => ({
   typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.${type}`, ...fields },
 });
 
-function pluginParts({ path, use, plugin }: TriedModule & Plugin) {
+function pluginParts({ path, use, plugin }: TriedModule & WasmToTry) {
   const config = { ...plugin, vmConfig: { ...plugin.vmConfig, code: { local: { filename: path } } } };
   return { own: filter(`${use}.wasm.v3.Wasm`, { config }), routes: [] };
 }
 
-function nativeParts(tried: TriedModule & Native) {
+function nativeParts(tried: TriedModule & NativeToTry) {
   const { path, use, doNotClose, loadGlobally, overrides = [] } = tried;
   const settings = ({ filterName = tried.filterName, config }: (typeof overrides)[number]) => ({
     dynamicModuleConfig: { module: { local: { filename: path } }, doNotClose, loadGlobally },
@@ -146,19 +146,19 @@ export function trialFailure(exitCode: number, log: string): TrialFailure | unde
   const [, error] = /^error initializing configuration '.*?': (.*)/m.exec(log) ?? [];
   if (error === undefined) {
     const crash = crashOf(exitCode, log) ?? `exit code ${exitCode}`;
-    const cure = isCgoCheck(log)
+    const remedy = isCgoCheck(log)
       ? `; a module of Envoy's Go SDK needs ${godebugSetting}, or that variable for standalone mode`
       : "";
-    return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}${cure}` };
+    return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}${remedy}` };
   }
   const library = missingLibraryMessage(error);
   if (library !== undefined) return { reason: "MissingLibrary", message: library };
   // The lines before the error can have its cause, and what the module has logged.
   const causes = log.match(/(wasm log\b|Attempted call to restricted|Function: \S+ failed).*/g) ?? [];
   const lines = [...causes.slice(0, 3), ...log.split("\n").slice(-6)];
-  const said = [error, ...lines.filter((line) => !line.includes(error))]
+  const logged = [error, ...lines.filter((line) => !line.includes(error))]
     .map((line) => line.replace("Unable to load dynamic module ", "").replaceAll(/ ?\S*\/[^\s/]+\.so\b ?:?/g, ""))
     .flatMap((line) => line.split(": ").map((part) => part.replace(/[:\s]+$/, "").trim()));
-  const words = [...new Set(said)].filter(Boolean).join(": ");
-  return { reason: "Rejected", message: `Envoy rejected it: ${rejectionMessage(words)}` };
+  const details = [...new Set(logged)].filter(Boolean).join(": ");
+  return { reason: "Rejected", message: `Envoy rejected it: ${rejectionMessage(details)}` };
 }

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
-import { isFields, machineAuthorities, rejectionMessage, usualCaFile } from "../../core/lib/index.ts";
+import { defaultCaFile, isFields, rejectionMessage, systemCaBundle } from "../../core/lib/index.ts";
 
 const timeoutMs = 300_000;
 
@@ -50,8 +50,8 @@ const fileLog = "type.googleapis.com/envoy.extensions.access_loggers.file.v3.Fil
 
 /** A configuration names the file of CAs in Envoy's images, which this machine may lack. */
 async function withLocalAuthorities(json: string, folder: string): Promise<string> {
-  if (existsSync(usualCaFile) || !json.includes(usualCaFile)) return json;
+  if (existsSync(defaultCaFile) || !json.includes(defaultCaFile)) return json;
   const file = join(folder, "authorities.pem");
-  await writeFile(file, machineAuthorities());
-  return json.replaceAll(JSON.stringify(usualCaFile), () => JSON.stringify(file));
+  await writeFile(file, systemCaBundle());
+  return json.replaceAll(JSON.stringify(defaultCaFile), () => JSON.stringify(file));
 }

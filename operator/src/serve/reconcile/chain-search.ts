@@ -2,13 +2,13 @@ import { chainSuspect, listenerSuspect } from "../../gatewayapi/index.ts";
 import { type FilterChain, type Listener, useKey } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { dryRunsOfChains } from "../../xds/index.ts";
-import { type DryRun, type DrySearch, findFailing } from "./dry-runs.ts";
+import { type DryRunRequest, type DrySearch, findFailing } from "./dry-runs.ts";
 import type { SearchContext } from "./secret-search.ts";
 
 /** The object of a chain. For a TLSRoute, `within` names the chain of its listener. */
-type Owner = { readonly suspect: string; readonly namespace: string; readonly within?: string };
+type ChainOwner = { readonly suspect: string; readonly namespace: string; readonly within?: string };
 
-type Part = Owner & { readonly chain: FilterChain; readonly hold: (error: string) => void };
+type OwnedChain = ChainOwner & { readonly chain: FilterChain; readonly hold: (error: string) => void };
 
 /** `unexplained`: chains fail, but no single object is known to be the cause. */
 export type ChainsResult =
@@ -30,10 +30,10 @@ export function* searchChains(
 ): DrySearch<ChainsResult> {
   const { xds, proxy } = context;
   const encoded = xds.listener.get(useKey(proxy, listener.name));
-  const parts = partsOf(listener, context);
+  const parts = ownedChainsOf(listener, context);
   if (encoded === undefined) return { kind: "passed" };
   const build = dryRunsOfChains(encoded, (name) => xds.secret.get(useKey(proxy, name)));
-  const runOf = (some: readonly Part[]): DryRun => ({
+  const runOf = (some: readonly OwnedChain[]): DryRunRequest => ({
     type: "listener",
     build: (mark) =>
       build(
@@ -42,7 +42,7 @@ export function* searchChains(
       ),
   });
   const names = new Set(suspected.map(({ name }) => name));
-  const failed = new Map<string, { readonly part: Part; readonly error: string }>();
+  const failed = new Map<string, { readonly part: OwnedChain; readonly error: string }>();
   let result: ChainsResult = { kind: "passed" };
   for (const alike of Map.groupBy(parts, ({ chain }) => chain.http === undefined).values()) {
     const suspects = alike.filter(({ chain }) => names.has(chain.name));
@@ -60,7 +60,7 @@ export function* searchChains(
 }
 
 /** One chain of each namespace comes first, so that one team's chains cannot use up the tries. */
-function witnessesAmong(parts: readonly Part[]): readonly Part[] {
+function witnessesAmong(parts: readonly OwnedChain[]): readonly OwnedChain[] {
   const firsts = [...Map.groupBy(parts, ({ namespace }) => namespace).values()].flatMap((own) => own.slice(0, 1));
   return [...new Set([...firsts, ...parts])].slice(0, maxWitnesses);
 }
@@ -69,12 +69,12 @@ function witnessesAmong(parts: readonly Part[]): readonly Part[] {
  * The chains that belong to one object. A chain is named after the ID of its listener. For TLS, a slash and a host
  * follow; if that is not the listener's own, it comes from a TLSRoute.
  */
-function partsOf(
+function ownedChainsOf(
   { filterChains, port }: Listener,
   { translation, proxy, accuse, isHeld }: SearchContext,
-): readonly Part[] {
+): readonly OwnedChain[] {
   const { listenerGroups, attachments, rules } = translation;
-  const owners = new Map<string, Owner>();
+  const owners = new Map<string, ChainOwner>();
   const byTable = new Map<string | undefined, { readonly id: string; readonly within: string }>();
   for (const parent of listenerGroups.keys()) {
     const group = listenerGroups.get(parent);

@@ -10,7 +10,7 @@
 // connections, and meanwhile each edit is sent twice and both tables count their rate limits. So
 // `virtualHostDiscovery.threshold` is unset by default, and all tables use VHDS, with which an edit sends one host and
 // not the whole table. Only delta xDS has VHDS.
-import { misdirected, type Placement } from "../../gatewayapi/index.ts";
+import { misdirectedRoute, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTable,
   configurationTraits,
@@ -28,15 +28,15 @@ import {
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
-import type { Graph, Resource, ResourceType, Table } from "../../core/lib/index.ts";
+import type { Graph, ResourceType, Table, XdsResource } from "../../core/lib/index.ts";
 import { asInPart, buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables } from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import { createPartSuccessors, type Successor, successorOf } from "./table-successors.ts";
 
 /** The resources of removed route tables, by `useKey(proxy, resource name)`. */
-export type DrainingTables = { readonly [type in ResourceType]?: Table<Resource> };
+export type DrainingTables = { readonly [type in ResourceType]?: Table<XdsResource> };
 
-type Sources = {
+type DrainingSources = {
   readonly ir: Ir;
   readonly xds: XdsTables;
   readonly placements: Table<Placement>;
@@ -55,7 +55,7 @@ const copyOf = (
   { proxy, routeTable, host }: Pick<VirtualHost, "proxy" | "routeTable" | "host">,
   name = routeTable,
 ): VirtualHost => ({
-  ...(original === undefined || isOfEarlierChain(name) ? { routes: [misdirected(proxy)] } : original),
+  ...(original === undefined || isOfEarlierChain(name) ? { routes: [misdirectedRoute(proxy)] } : original),
   proxy,
   routeTable,
   host,
@@ -65,7 +65,7 @@ const copyOf = (
  * Builds current routes under the names of removed tables. If these tables kept their last content, they would lack new
  * guards, and name clusters that are gone.
  */
-export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: Sources): DrainingTables {
+export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: DrainingSources): DrainingTables {
   const successorOfPart = createPartSuccessors(graph, ir, removed);
   const successors = graph.map("successors of route tables", {
     from: removed,
@@ -139,7 +139,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     discoveryOf(routeTable) === "vhds" ? [useKey(proxy, name)] : [],
   );
   return {
-    route: graph.join<Resource>("draining route", {
+    route: graph.join<XdsResource>("draining route", {
       keysOf: [tableUses],
       compute: (key) => {
         const { proxy, name } = parseUseKey(key);
@@ -149,7 +149,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       },
       equal: Object.is,
     }),
-    virtualHost: graph.join<Resource>("draining virtualHost", {
+    virtualHost: graph.join<XdsResource>("draining virtualHost", {
       keysOf: [hostUses],
       compute: (key) => {
         const { name } = parseUseKey(key);

@@ -1,31 +1,31 @@
 import { randomBytes } from "node:crypto";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { type Answer, errorOfListener, halves, type Resource } from "../../core/lib/index.ts";
+import { errorOfListener, splitInHalves, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
 import { dryRunName } from "../../xds/index.ts";
 import type { Publisher } from "./publisher.ts";
 
 /** A listener or cluster that Envoy rejects with an error that has `mark`, if the rest of it is valid. */
-export type DryRun = {
+export type DryRunRequest = {
   readonly type: "listener" | "cluster";
-  readonly build: (mark: string) => Omit<Resource, "name">;
+  readonly build: (mark: string) => Omit<XdsResource, "name">;
 };
 
 /** A search yields dry runs, and gets Envoy's error for each, or undefined if it has passed. It runs between rounds. */
-export type DrySearch<Result = void> = Generator<DryRun, Result, string | undefined>;
+export type DrySearch<Result = void> = Generator<DryRunRequest, Result, string | undefined>;
 
 export type DryRuns = {
   /** Starts a search when the earlier ones of its configuration have ended. It replaces a waiting one of the same name. */
   readonly add: (proxy: ConfigurationKey, name: string, search: DrySearch) => void;
-  /** Continues a search with the answer to its dry run. Returns false if the answer is about something else. */
-  readonly handle: (answer: Answer) => boolean;
+  /** Continues a search with the NACK of its dry run. Returns false if the ACK or NACK is about something else. */
+  readonly handle: (ack: XdsAck) => boolean;
   /** Call it after each publication. It ends the searches of configurations that have been removed. */
   readonly published: () => void;
 };
 
-type Queue = {
+type SearchQueue = {
   readonly waiting: Map<string, DrySearch>;
   running?: DrySearch | undefined;
-  sent?: { readonly type: DryRun["type"]; readonly version: string; readonly mark: string };
+  sent?: { readonly type: DryRunRequest["type"]; readonly version: string; readonly mark: string };
 };
 
 /** Runs one search at a time in each configuration. An unanswered dry run stays published for the next Envoy. */
@@ -33,9 +33,9 @@ export function createDryRuns(
   publish: Publisher["publish"],
   isPublished: (proxy: ConfigurationKey) => boolean,
 ): DryRuns {
-  const queues = new Map<ConfigurationKey, Queue>();
+  const queues = new Map<ConfigurationKey, SearchQueue>();
 
-  function advance(proxy: ConfigurationKey, queue: Queue, error?: string): void {
+  function advance(proxy: ConfigurationKey, queue: SearchQueue, error?: string): void {
     const next = nextOf(queue, error);
     if (queue.sent !== undefined && queue.sent.type !== next?.type)
       publish(proxy, [{ type: queue.sent.type, name: dryRunName, resource: undefined }]);
@@ -70,7 +70,7 @@ export function createDryRuns(
   };
 }
 
-function nextOf(queue: Queue, error: string | undefined): DryRun | undefined {
+function nextOf(queue: SearchQueue, error: string | undefined): DryRunRequest | undefined {
   let step = queue.running?.next(error);
   while (step?.done !== false) {
     const [first] = queue.waiting;
@@ -85,7 +85,7 @@ function nextOf(queue: Queue, error: string | undefined): DryRun | undefined {
 /** Halves `parts` until it has each one that fails on its own, and passes that to `found`. Returns whether any does. */
 export function* findFailing<Part>(
   parts: readonly Part[],
-  runOf: (parts: readonly Part[]) => DryRun,
+  runOf: (parts: readonly Part[]) => DryRunRequest,
   found: (part: Part, error: string) => void,
 ): DrySearch<boolean> {
   const [first, second] = parts;
@@ -96,6 +96,6 @@ export function* findFailing<Part>(
     return true;
   }
   let hasFound = false;
-  for (const half of halves(parts)) hasFound = (yield* findFailing(half, runOf, found)) || hasFound;
+  for (const half of splitInHalves(parts)) hasFound = (yield* findFailing(half, runOf, found)) || hasFound;
   return hasFound;
 }

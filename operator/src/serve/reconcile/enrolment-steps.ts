@@ -18,7 +18,7 @@ import {
 } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import { backendsOfSlice, type Enrolment, type Translation } from "../../gatewayapi/index.ts";
-import type { Sources } from "./sources.ts";
+import type { ReconcilerSources } from "./sources.ts";
 
 export type EnrolmentSteps = {
   /** Call it when the graph has settled. Returns whether it must settle again. */
@@ -28,14 +28,19 @@ export type EnrolmentSteps = {
   readonly close: () => void;
 };
 
-type Options = {
+type EnrolmentStepOptions = {
   readonly barrier: ((proxy: ConfigurationKey) => () => boolean) | undefined;
   readonly clock: Clock;
   readonly enqueue: (action: () => void) => void;
 };
 
 /** A port that waits at a step. `isApplied` is undefined until the step is published. */
-type Wait = { readonly step: EnrolmentStep; readonly isLeaving: boolean; isApplied?: () => boolean; waitedMs: number };
+type StepWait = {
+  readonly step: EnrolmentStep;
+  readonly isLeaving: boolean;
+  isApplied?: () => boolean;
+  waitedMs: number;
+};
 
 const checkMs = 250;
 /** The least time that a step takes. It lets the Envoys of other replicas catch up, and running requests finish. */
@@ -49,13 +54,13 @@ export const maxStepMs = 90_000;
 const rankOf = (step: EnrolmentStep | undefined): number => (step === undefined ? -1 : enrolmentSteps.indexOf(step));
 
 export function createEnrolmentSteps(
-  { store, enrolmentSteps: steps, nodeReports, meshNodes }: Sources,
+  { store, enrolmentSteps: steps, nodeReports, meshNodes }: ReconcilerSources,
   { enrolments: { wanted, ports }, ir }: Translation,
-  { barrier, clock, enqueue }: Options,
+  { barrier, clock, enqueue }: EnrolmentStepOptions,
 ): EnrolmentSteps {
   if (barrier === undefined) return { sync: () => false, published: () => {}, close: () => {} };
   const changed = [wanted.watch(), ports.watch()];
-  const waits = new Map<string, Wait>();
+  const waits = new Map<string, StepWait>();
   const due = new Set<string>();
   let isStarting = true;
   let cancelCheck: (() => void) | undefined;
@@ -90,13 +95,13 @@ export function createEnrolmentSteps(
     else if (wait?.step !== step || wait.isLeaving !== isLeaving) waits.set(key, { step, isLeaving, waitedMs: 0 });
   }
 
-  function hasReached(report: NodeReport | undefined, key: string, { step, isLeaving }: Wait): boolean {
+  function hasReached(report: NodeReport | undefined, key: string, { step, isLeaving }: StepWait): boolean {
     const rank = rankOf(report?.steps[key]);
     if (report === undefined || report.problem !== undefined) return false;
     return isLeaving ? rank <= rankOf(step) : rank > rankOf(step) || (rank === rankOf(step) && report.isSettled);
   }
 
-  function isOver(key: string, wait: Wait): boolean {
+  function isOver(key: string, wait: StepWait): boolean {
     if (wait.waitedMs < minStepMs) return false;
     if (wait.waitedMs >= maxStepMs) return true;
     const reports = [...nodeReports.keys()].map((node) => nodeReports.get(node));

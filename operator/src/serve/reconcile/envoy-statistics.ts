@@ -1,13 +1,16 @@
 // Shared code of the feeds that read Envoys' statistics.
 import type { Table } from "../../core/lib/index.ts";
 
-/** Reads a path with statistics from each Envoy of a configuration, by its name. Undefined for one that does not answer. */
+/**
+ * Reads a path with statistics from each Envoy of a configuration, by its name. Undefined for one that does not
+ * respond.
+ */
 export type ReadStatistics = (proxy: string, path: string) => ReadonlyMap<string, Promise<string | undefined>>;
 
 export const pollIntervalMs = 5_000;
 
 /** Tracks the user-supplied code in those entries of a table that have any. */
-export function follow<Value, Code>(table: Table<Value>, codeOf: (value: Value) => readonly Code[]) {
+export function followCode<Value, Code>(table: Table<Value>, codeOf: (value: Value) => readonly Code[]) {
   const changes = table.watch();
   const found = new Map<string, readonly Code[]>();
   function update(): void {

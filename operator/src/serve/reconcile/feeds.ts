@@ -1,6 +1,6 @@
 // Connects the stores, which fetch outside of the loop, with translation: core/lib/fetch-store.ts
 import { type ProviderState, providerStateKey } from "../../core/ir/index.ts";
-import type { Source, Table } from "../../core/lib/index.ts";
+import type { SourceTable, Table } from "../../core/lib/index.ts";
 import type { ExtensionPlans, Translation } from "../../gatewayapi/index.ts";
 import {
   databaseKey,
@@ -22,7 +22,7 @@ export type Feed = {
 };
 
 /** Tells one store what is wanted, and reads its states. */
-export type Supply<State> = {
+export type FeedSource<State> = {
   /** The tables that `want` reads. */
   readonly inputs: readonly Table<unknown>[];
   /** Returns a function that reads the states of what is now wanted. */
@@ -31,8 +31,8 @@ export type Supply<State> = {
 };
 
 export function createFeed<State>(
-  supply: Supply<State>,
-  states: Source<State>,
+  supply: FeedSource<State>,
+  states: SourceTable<State>,
   enqueue: (action: () => void) => void,
 ): Feed {
   const edits = supply.inputs.map((table) => table.watch());
@@ -58,7 +58,10 @@ const valuesOf = <V>(table: Table<V>): readonly V[] =>
   [...table.keys()].map((key) => table.get(key)).filter((value) => value !== undefined);
 
 /** The states of an extension's module are keyed by the GatewayClass, since each class has its own rules. */
-export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supply<ReadonlyMap<string, ModuleState>> {
+export function moduleFeedSource(
+  store: ModuleStore,
+  plans: ExtensionPlans,
+): FeedSource<ReadonlyMap<string, ModuleState>> {
   const wantedBy = (key: string) =>
     [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
       plan.kind === "valid" && plan.wanted ? [{ id: `${className} ${key}`, key, className, wanted: plan.wanted }] : [],
@@ -73,10 +76,10 @@ export function supplyOfModules(store: ModuleStore, plans: ExtensionPlans): Supp
   return { inputs: [plans], want, onChange: (listener) => store.onChange(listener) };
 }
 
-export function supplyOfDatabases(
+export function databaseFeedSource(
   store: DatabaseStore,
   table: Table<readonly WantedDatabase[]>,
-): Supply<DatabaseState> {
+): FeedSource<DatabaseState> {
   function want() {
     const all = valuesOf(table).flat();
     store.want(all);
@@ -85,10 +88,10 @@ export function supplyOfDatabases(
   return { inputs: [table], want, onChange: (listener) => store.onChange(listener) };
 }
 
-export function supplyOfProviders(
+export function providerFeedSource(
   store: Omit<ProviderStore, "fetchKeys">,
   { providerOrders: providers, classes, mesh }: Translation,
-): Supply<ProviderState> {
+): FeedSource<ProviderState> {
   /** An HTTPFilter belongs to no GatewayClass, so the rules for fetching of all classes and of the mesh apply. */
   const policies = () =>
     [...valuesOf(classes).map((view) => view.mesh), ...valuesOf(mesh).map(({ config }) => config)].flatMap(

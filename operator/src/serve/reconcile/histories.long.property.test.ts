@@ -4,17 +4,17 @@ import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { beginning, type Edit, histories, make, subjectOf } from "../../../../test/support/translation-edits.ts";
 import { dumpTable, dumpTranslation } from "../../../../test/support/translation-dump.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
-import { createTranslation, type Inputs } from "../../gatewayapi/index.ts";
+import { createTranslation, type TranslationInputs } from "../../gatewayapi/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
-import { checkExtension, createXdsTables, resourceTypes } from "../../xds/index.ts";
+import { checkExtension, createXdsTables, xdsResourceTypes } from "../../xds/index.ts";
 
 const settings = fuzzSettings(300);
 
 /** The complete pipeline, and the resources of a proxy that only received changes. */
-function createPipeline(graph: Graph, inputs: Inputs) {
+function createPipeline(graph: Graph, inputs: TranslationInputs) {
   const translation = createTranslation(graph, { ...inputs, checkExtension });
   const xds = createXdsTables(graph, translation.ir);
-  const watches = resourceTypes.map((type) => ({ type, changed: xds[type].watch() }));
+  const watches = xdsResourceTypes.map((type) => ({ type, changed: xds[type].watch() }));
   const published = new Map<string, string>();
   return {
     ...translation,
@@ -73,7 +73,7 @@ describe("Translation and xDS resources", () => {
       settings,
     );
     // Sequences that end without resources would prove little.
-    for (const type of resourceTypes)
+    for (const type of xdsResourceTypes)
       if (type !== "extension")
         assert.ok((seen.get(type) ?? 0) > 0, `no sequence ends with a resource of type ${type}`);
   });

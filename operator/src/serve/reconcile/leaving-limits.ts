@@ -2,7 +2,7 @@
 // their rules, nothing would count requests in between. So the chain keeps it until the Envoys have the hosts, which
 // meanwhile carry all their limits themselves: docs/adr/0019-limits-stand-in-the-route-table.md
 import { type ChainLimit, type ConfigurationKey, type Ir, parseRouteTableKey } from "../../core/ir/index.ts";
-import { type Clock, deepEqual, type Graph, type Source } from "../../core/lib/index.ts";
+import { type Clock, deepEqual, type Graph, type SourceTable } from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";
 
 /** Returns the limits of chains as Envoys get them, and the source with those that are kept. Both are by route table key. */
@@ -23,7 +23,7 @@ export type LeavingLimits = {
   readonly close: () => void;
 };
 
-type Options = {
+type LeavingLimitOptions = {
   readonly barrier: Publisher["barrier"];
   /** Whether the changes of a configuration are not published for now. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
@@ -32,21 +32,21 @@ type Options = {
 };
 
 /** `isApplied` is undefined until the edit is published. */
-type Wait = { isApplied?: () => boolean; waitedMs: number; isOver?: true };
+type LimitWait = { isApplied?: () => boolean; waitedMs: number; isOver?: true };
 
 const checkMs = 100;
-/** An Envoy that does not answer holds up the others for so long at most. */
+/** An Envoy that does not acknowledge it holds up the others for so long at most. */
 const maxWaitMs = 60_000;
 
 export function keepLeavingLimits(
-  { ir: { chainLimits }, leavingLimits }: { readonly ir: Ir; readonly leavingLimits: Source<ChainLimit> },
-  { barrier, isHeld, clock, enqueue }: Options,
+  { ir: { chainLimits }, leavingLimits }: { readonly ir: Ir; readonly leavingLimits: SourceTable<ChainLimit> },
+  { barrier, isHeld, clock, enqueue }: LeavingLimitOptions,
 ): LeavingLimits {
   if (barrier === undefined || chainLimits === undefined)
     return { sync: () => false, published: () => {}, close: () => {} };
   const changed = chainLimits.watch();
   const served = new Map<string, ChainLimit>();
-  const waits = new Map<string, Wait>();
+  const waits = new Map<string, LimitWait>();
   let cancelCheck: (() => void) | undefined;
 
   function serve(key: string): void {

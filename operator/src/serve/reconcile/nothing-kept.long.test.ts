@@ -5,14 +5,14 @@ import { changesOf } from "../../../../test/e2e/support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments } from "../../../../test/e2e/support/manifests.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import { createReconciler, type Publisher, type Answer } from "./index.ts";
+import { createReconciler, type Publisher, type XdsAck } from "./index.ts";
 
 const proxy = "team-a/gw";
 const inBatch = 100;
 
 /** A publisher whose Envoy accepts everything. */
 function content(): Publisher {
-  const listeners = new Set<(answer: Answer) => void>();
+  const listeners = new Set<(answer: XdsAck) => void>();
   return {
     publish: (_, changes) => {
       for (const { type, name, resource } of changes)

@@ -4,7 +4,7 @@ import type { ConfigurationKey } from "../../core/ir/index.ts";
 import type { Overtake } from "../../core/lib/index.ts";
 import type { Inbox } from "./inbox.ts";
 import type { Publisher } from "./publisher.ts";
-import type { Tables } from "./tables.ts";
+import type { ReconcilerTables } from "./tables.ts";
 
 export type Overtaking = {
   readonly onPause: (overtake: Overtake) => void;
@@ -13,11 +13,11 @@ export type Overtaking = {
 };
 
 /** Endpoints wait for this many time slices, within which most rounds end. */
-const patience = 5;
+const slicesToWait = 5;
 
 export function createOvertaking(
   inbox: Inbox,
-  { ir, xds }: Tables,
+  { ir, xds }: ReconcilerTables,
   publisher: Publisher | undefined,
   isPublished: (proxy: ConfigurationKey) => boolean,
 ): Overtaking {
@@ -28,7 +28,7 @@ export function createOvertaking(
   let pauses: number | undefined;
   return {
     onPause: (overtake) => {
-      const actions = pauses === undefined || ++pauses < patience ? [] : inbox.takeOvertaking();
+      const actions = pauses === undefined || ++pauses < slicesToWait ? [] : inbox.takeOvertaking();
       if (actions.length === 0) return;
       endpoints.take();
       overtake(() => {

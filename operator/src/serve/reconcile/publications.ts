@@ -5,17 +5,24 @@ import {
   nodesConfiguration,
   parseUseKey,
 } from "../../core/ir/index.ts";
-import { appending, type Graph, preferring, type ResourceChange, type Table } from "../../core/lib/index.ts";
-import { buildAmendments, resourceTypes } from "../../xds/index.ts";
+import {
+  appendAdaptation,
+  type EnvoyLocation,
+  type Graph,
+  type ResourceChange,
+  type Table,
+  topologyAdaptation,
+} from "../../core/lib/index.ts";
+import { objectKey, type Store } from "../../core/store/index.ts";
+import { buildAmendments, xdsResourceTypes } from "../../xds/index.ts";
 import { createDrainingTables } from "./draining-tables.ts";
-import { createEnvoyLocations } from "./envoy-locations.ts";
 import type { Publisher } from "./publisher.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
-import type { Sources } from "./sources.ts";
-import type { Tables } from "./tables.ts";
+import type { ReconcilerSources } from "./sources.ts";
+import type { ReconcilerTables } from "./tables.ts";
 
-export type Publications = {
+export type ChangePublisher = {
   /** Publishes the resources that have changed since the last call. Call it when the graph has settled. */
   readonly publish: () => Pick<Round, "wanted" | "proxies">;
   readonly isPublished: (proxy: ConfigurationKey) => boolean;
@@ -23,7 +30,7 @@ export type Publications = {
   readonly setRemoved: (proxy: ConfigurationKey, isRemoved: boolean) => void;
 };
 
-type Options = {
+type ChangePublisherOptions = {
   readonly publisher: Publisher | undefined;
   readonly removedTables: Table<RemovedTable>;
   /** Whether the changes of a configuration are held back until the module of an extension has been fetched. */
@@ -31,14 +38,14 @@ type Options = {
 };
 
 /** Follows the xDS tables, and hands their changes to the publisher by configuration. */
-export function createPublications(
+export function createChangePublisher(
   graph: Graph,
-  { store, placements }: Sources,
-  { translation, ir, xds }: Tables,
-  { publisher, removedTables, isHeld }: Options,
-): Publications {
+  { store, placements }: ReconcilerSources,
+  { translation, ir, xds }: ReconcilerTables,
+  { publisher, removedTables, isHeld }: ChangePublisherOptions,
+): ChangePublisher {
   const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables });
-  const published = new Map(resourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
+  const published = new Map(xdsResourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
   const changedProxies = [ir.proxies.watch(), translation.unclaimed.watch(), translation.waiting.watch()];
   const changedPlacements = placements.watch();
   const locations = createEnvoyLocations(graph, store);
@@ -49,7 +56,7 @@ export function createPublications(
   const publishedProxies = new Set<ConfigurationKey>();
   const heldBack = new Map<ConfigurationKey, readonly ResourceChange[]>();
 
-  function publish(): ReturnType<Publications["publish"]> {
+  function publish(): ReturnType<ChangePublisher["publish"]> {
     const wanted = new Set(changedProxies.flatMap((changed) => [...changed.take()]));
     const moved = [...changedPlacements.take()];
     // With HTTP/3, a new placement may change the Gateway's Service: whether it gets the UDP ports depends on its load
@@ -57,7 +64,7 @@ export function createPublications(
     for (const gateway of moved) if (ir.proxies.get(gateway)?.clients?.http3) wanted.add(gateway);
     for (const nodeId of changedLocations.take()) {
       const location = locations.get(nodeId);
-      publisher?.adapt?.(nodeId, "location", location === undefined ? [] : [preferring(location)]);
+      publisher?.adapt?.(nodeId, "location", location === undefined ? [] : [topologyAdaptation(location)]);
     }
     for (const name of changedNodes.take()) {
       const node = translation.meshNodes.get(name);
@@ -65,7 +72,7 @@ export function createPublications(
       publisher?.adapt?.(
         name,
         "receiver",
-        amendments.map((each) => appending(nodesConfiguration, each)),
+        amendments.map((each) => appendAdaptation(nodesConfiguration, each)),
       );
     }
     return { wanted, proxies: publishChanges([...wanted, ...moved]) };
@@ -126,4 +133,26 @@ export function createPublications(
       else removed.delete(proxy);
     },
   };
+}
+
+/**
+ * Where the Envoys of Gateways run, by node ID: `namespace/pod`. The EndpointSlices of a Gateway's Service have the node and zone of each pod,
+ * ready or not, on every version of Kubernetes.
+ */
+function createEnvoyLocations(graph: Graph, { objects: { EndpointSlice } }: Store): Table<EnvoyLocation> {
+  const slicesOf = graph.index("slices of Envoys", EndpointSlice, ({ metadata, endpoints = [] }) =>
+    // Take only the slices of our Envoys' Services. An EndpointSlice has the labels of its Service.
+    metadata.labels?.["app.kubernetes.io/name"] === "gatewright-proxy"
+      ? endpoints.map(({ targetRef }) => objectKey(metadata.namespace ?? "", targetRef?.name ?? ""))
+      : [],
+  );
+  return graph.map("locations of Envoys", {
+    from: slicesOf,
+    compute: (slices, nodeId): EnvoyLocation | undefined => {
+      const endpoint = [...slices]
+        .flatMap((key) => EndpointSlice.get(key)?.endpoints ?? [])
+        .find(({ targetRef }) => nodeId.endsWith(`/${targetRef?.name}`));
+      return endpoint && { node: endpoint.nodeName, zone: endpoint.zone };
+    },
+  });
 }

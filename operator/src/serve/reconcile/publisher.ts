@@ -1,11 +1,11 @@
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import type {
   Adaptation,
-  Fallback,
+  ListenerFallback,
   ResourceChange,
   ResourceType,
   TableSubscriptions,
-  Answer,
+  XdsAck,
 } from "../../core/lib/index.ts";
 
 /** The interface to the xDS server. `ads` implements it without depending on this folder. */
@@ -16,10 +16,10 @@ export type Publisher = {
   readonly remove: (proxy: ConfigurationKey) => void;
   /** Sends a rejected resource again if the cause was outside of it, such as a port in use. */
   readonly retry: (proxy: ConfigurationKey, type: ResourceType, name: string) => void;
-  /** Calls `listener` for every answer of an Envoy. Returns a function that unsubscribes. */
-  readonly onVerdict: (listener: (answer: Answer) => void) => () => void;
+  /** Calls `listener` for every ACK and NACK of an Envoy. Returns a function that unsubscribes. */
+  readonly onVerdict: (listener: (answer: XdsAck) => void) => () => void;
   /** Tells when Envoys fall back from split route tables, and when that ends. Without it, statuses do not show this. */
-  readonly onFallback?: (listener: (fallback: Fallback) => void) => () => void;
+  readonly onFallback?: (listener: (fallback: ListenerFallback) => void) => () => void;
   /**
    * Returns a function that tells whether the connected Envoys have applied all that is published now. If a publisher
    * lacks it, an edit removes old guards without waiting for the new ones.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Rejection } from "../../gatewayapi/index.ts";
+import type { RejectedConfig } from "../../gatewayapi/index.ts";
 import { createGraph, silentLogger } from "../../core/lib/index.ts";
 import { createQuarantine } from "./quarantine.ts";
 
@@ -11,7 +11,7 @@ const route = (name: string) => `HTTPRoute team-a/${name}`;
  * The version of a resource lists its objects.
  */
 function fixture(resources: Readonly<Record<string, readonly string[]>>, ...badAtFirst: readonly string[]) {
-  const table = createGraph().source<Rejection>("quarantine");
+  const table = createGraph().source<RejectedConfig>("quarantine");
   const bad = new Set(badAtFirst);
   const contents = new Map<string, string>(
     Object.values(resources).flatMap((objects) => objects.map((each) => [each, "1"] as const)),

@@ -1,14 +1,14 @@
-import { parseQuarantineKey, type Rejection } from "../../gatewayapi/index.ts";
-import type { Answer, Logger, ResourceChange, Source } from "../../core/lib/index.ts";
-import { afterAttempt, createSearch, nextStep, type Search } from "./search.ts";
-import type { Sent, Suspects } from "./suspects.ts";
+import { parseQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
+import type { Logger, ResourceChange, SourceTable, XdsAck } from "../../core/lib/index.ts";
+import { afterAttempt, createCulpritSearch, type CulpritSearch, nextStep } from "./culprit-search.ts";
+import type { SentResource, Suspects } from "./suspects.ts";
 
 /** What the quarantine needs to know about the published configuration. */
 export type QuarantineView = {
   /** The objects that a resource was made from. Undefined if another version has been published since. */
-  readonly suspectsOf: (sent: Sent) => Suspects | undefined;
+  readonly suspectsOf: (sent: SentResource) => Suspects | undefined;
   /** Whether this is the version of the resource that translation has built last. */
-  readonly isCurrent: (sent: Sent) => boolean;
+  readonly isCurrent: (sent: SentResource) => boolean;
   /** Publishes a dry run in place of a rejected resource. The next change of that resource replaces it. */
   readonly publish: (proxy: string, change: ResourceChange) => void;
   /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
@@ -16,12 +16,12 @@ export type QuarantineView = {
   /** Whether the object is left out already because Envoys of another replica reject it. Default: never. */
   readonly isRejectedElsewhere?: (suspect: string) => boolean;
   /** Called for a rejected resource in which no single object is the cause. */
-  readonly onUnexplained?: (sent: Sent, error: string) => void;
+  readonly onUnexplained?: (sent: SentResource, error: string) => void;
 };
 
 export type Quarantine = {
-  /** Processes Envoy's answer. Returns true if the quarantine has changed, so that the loop must run again. */
-  readonly handle: (answer: Answer) => boolean;
+  /** Processes Envoy's ACK or NACK. Returns true if the quarantine has changed, so that the loop must run again. */
+  readonly handle: (ack: XdsAck) => boolean;
   /** Call it after each publication. It ends the searches in resources that have changed. Returns true as `handle` does. */
   readonly published: () => boolean;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
@@ -35,13 +35,13 @@ export type Quarantine = {
   readonly release: (isSelected: (suspect: string) => boolean) => void;
 };
 
-type Rejected = Sent & { readonly error: string };
+type RejectedVersion = SentResource & { readonly error: string };
 
-type Running = {
-  readonly rejected: Rejected;
-  readonly search: Search;
+type QuarantineSearch = {
+  readonly rejected: RejectedVersion;
+  readonly search: CulpritSearch;
   readonly dryRun: Suspects["dryRun"];
-  /** The version of the dry run that Envoy has yet to answer, and the suspects in it. */
+  /** The version of the dry run that Envoy has yet to reject, and the suspects in it. */
   readonly attempt: { readonly version: string; readonly kept: readonly string[] };
 };
 
@@ -52,13 +52,13 @@ type Running = {
  * An object gets there at once if Envoy's error names it, or if it is the only new one in the resource. Otherwise a
  * search finds it with dry runs, which change neither what Envoy serves nor any status.
  */
-export function createQuarantine(table: Source<Rejection>, view: QuarantineView, logger: Logger): Quarantine {
+export function createQuarantine(table: SourceTable<RejectedConfig>, view: QuarantineView, logger: Logger): Quarantine {
   /** The last version of each object that some Envoy has found valid. */
   const proven = new Map<string, string>();
   /** One search at a time runs in each configuration, since one bad object is often in many resources. */
-  const searches = new Map<string, Running>();
+  const searches = new Map<string, QuarantineSearch>();
   /** The rejected resources that have not been examined yet, by proxy, type and name. */
-  const waiting = new Map<string, Rejected>();
+  const waiting = new Map<string, RejectedVersion>();
   /** The objects that have been left out since the last publication. Resources with them are about to be replaced. */
   const leaving = new Set<string>();
 
@@ -83,7 +83,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
     );
   }
 
-  function begin(rejected: Rejected): void {
+  function begin(rejected: RejectedVersion): void {
     const { proxy, error } = rejected;
     const found = view.suspectsOf(rejected);
     if (found === undefined) return view.onUnexplained?.(rejected, error);
@@ -95,11 +95,11 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
     const suspects = [...filters.filter((each) => !isNew(each)), ...news];
     const [only] = news.length === 1 ? news : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
     const culprit = found.namedIn(error) ?? only;
-    if (culprit === undefined) proceed(rejected, createSearch(suspects, error), found.dryRun);
+    if (culprit === undefined) proceed(rejected, createCulpritSearch(suspects, error), found.dryRun);
     else hold(culprit, proxy, error);
   }
 
-  function proceed(rejected: Rejected, search: Search, dryRun: Suspects["dryRun"]): void {
+  function proceed(rejected: RejectedVersion, search: CulpritSearch, dryRun: Suspects["dryRun"]): void {
     const { proxy, type, name } = rejected;
     const step = nextStep(search);
     searches.delete(proxy);
@@ -124,7 +124,7 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
     return leaving.size > 0;
   }
 
-  function answered(sent: Sent, error: string | undefined): void {
+  function answered(sent: SentResource, error: string | undefined): void {
     const running = searches.get(sent.proxy);
     if (running?.attempt.version === sent.version) {
       const { rejected, search, dryRun, attempt } = running;
@@ -136,8 +136,8 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
       if (found !== undefined) prove([...found.filters, ...found.routes]);
     } else if (view.isCurrent(sent)) {
       // The rejected version has been published again, and has replaced the dry run.
-      if (running !== undefined && keyOf(running.rejected) === keyOf(sent)) searches.delete(sent.proxy);
-      waiting.set(keyOf(sent), { ...sent, error });
+      if (running !== undefined && resourceKey(running.rejected) === resourceKey(sent)) searches.delete(sent.proxy);
+      waiting.set(resourceKey(sent), { ...sent, error });
     }
   }
 
@@ -174,14 +174,14 @@ export function createQuarantine(table: Source<Rejection>, view: QuarantineView,
   };
 }
 
-const keyOf = ({ proxy, type, name }: Sent): string => `${proxy} ${type} ${name}`;
+const resourceKey = ({ proxy, type, name }: SentResource): string => `${proxy} ${type} ${name}`;
 
 /**
  * The marker that Envoy's error contains if a dry run is otherwise valid. A user's error cannot imitate it, because the
  * version is a hash of everything that users have written. Each attempt has its own marker, since Envoy would not be
- * sent the same content twice in a row, and so would not answer.
+ * sent the same content twice in a row, and so would not respond.
  */
-const markOf = ({ version }: Sent, kept: readonly string[]): string =>
+const markOf = ({ version }: SentResource, kept: readonly string[]): string =>
   `dry-run-${kept.length}-${Buffer.from(version).toString("hex")}.invalid`;
 
 function objectOf(suspect: string): string {

@@ -5,9 +5,9 @@ import type {
   MeshNodes,
   Placement,
   ProxyState,
-  Rejection,
-  Settings,
+  RejectedConfig,
   Translation,
+  TranslationSettings,
   Unavailability,
   UsableCertificate,
 } from "../../gatewayapi/index.ts";
@@ -17,7 +17,7 @@ import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import type { Memory } from "./memory.ts";
+import type { LastKnownGoodStore } from "./last-known-good.ts";
 import type { Publisher } from "./publisher.ts";
 import type { SharedRejection } from "./rejections.ts";
 import type { Round } from "./round.ts";
@@ -25,7 +25,7 @@ import type { ReadStatistics } from "./envoy-statistics.ts";
 
 export type ReconcilerOptions = {
   readonly logger: Logger;
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   readonly checkExtension: ExtensionCheck;
   /** The xDS server. Undefined if nothing is served, as in `translate`. */
   readonly publisher?: Publisher;
@@ -57,7 +57,7 @@ export type Reconciler = {
   readonly store: Store;
   readonly translation: Translation;
   /** Objects that are left out because Envoys of any replica reject them. By `quarantineKey`. */
-  readonly quarantined: Table<Rejection>;
+  readonly quarantined: Table<RejectedConfig>;
   /** Calls `look` between rounds, when all tables agree with each other. */
   readonly read: <T>(look: () => T) => Promise<T>;
   readonly ir: Ir;
@@ -110,7 +110,7 @@ export type Reconciler = {
    * The last known good inputs. It is optional because programs written for earlier releases build a reconciler without
    * it.
    */
-  readonly memory?: Pick<Memory, "restore" | "watch"> & Pick<Memory["table"], "get">;
+  readonly memory?: Pick<LastKnownGoodStore, "restore" | "watch"> & Pick<LastKnownGoodStore["table"], "get">;
   /** This method and the next are the released forms of `memory.restore`. */
   readonly recall: (
     owner: { readonly kind: "GatewayClass" | "XMesh"; readonly name: string },

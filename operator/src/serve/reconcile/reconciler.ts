@@ -1,26 +1,25 @@
 import { preferredListenersKey } from "../../core/ir/index.ts";
 import { createGraph, systemClock } from "../../core/lib/index.ts";
 import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
-import { createAnswers } from "./answers.ts";
+import { createAckHandler } from "./acks.ts";
 import { createEnrolmentSteps } from "./enrolment-steps.ts";
-import { createFeed, supplyOfDatabases, supplyOfProviders } from "./feeds.ts";
+import { createFeed, databaseFeedSource, providerFeedSource } from "./feeds.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
 import { createOvertaking } from "./overtaking.ts";
-import { createPublications, type Publications } from "./publications.ts";
+import { type ChangePublisher, createChangePublisher } from "./publications.ts";
 import type { Reconciler, ReconcilerOptions } from "./reconciler-types.ts";
 import { createRemovedTables } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
-import { followRunningExtensions } from "./running-extensions.ts";
+import { createTransitions, followRunningExtensions } from "./transitions.ts";
 import { createSetters } from "./setters.ts";
 import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
 import { createCrashFeed } from "./crashed-plugins.ts";
 import { createStopFeed } from "./stopped-scripts.ts";
 import { createTables } from "./tables.ts";
-import { createTime } from "./time.ts";
+import { createTranslationTime } from "./time.ts";
 import { keepLeavingLimits } from "./leaving-limits.ts";
-import { createTransitions } from "./transitions.ts";
 import { followUnservedRules } from "./unserved-rules.ts";
 
 /** How long a round may block the event loop before streams and watches get a turn. */
@@ -37,7 +36,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       ),
   });
   const sources = createSources(graph);
-  const time = createTime(graph, clock, () => loop.wake());
+  const time = createTranslationTime(graph, clock, () => loop.wake());
   const tables = createTables(graph, sources, time.table, options);
   const { store, rejections } = sources;
   const { translation, ir, xds } = tables;
@@ -67,12 +66,12 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const moduleFeed =
     options.modules && createModuleFeed(options.modules, translation.extensionPlans, moduleInputs, clock, enqueue);
   const providerFeed =
-    options.providers && createFeed(supplyOfProviders(options.providers, translation), sources.providers, enqueue);
+    options.providers && createFeed(providerFeedSource(options.providers, translation), sources.providers, enqueue);
   const { databases } = options.modules ?? {};
   const databaseFeed =
     databases &&
     translation.databaseOrders &&
-    createFeed(supplyOfDatabases(databases, translation.databaseOrders), sources.databases, enqueue);
+    createFeed(databaseFeedSource(databases, translation.databaseOrders), sources.databases, enqueue);
   const statisticsFeeds = options.readStatistics
     ? [
         createStopFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue }),
@@ -84,13 +83,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     enqueue,
   });
-  const answers = createAnswers(graph, sources, tables, {
+  const acks = createAckHandler(graph, sources, tables, {
     publisher,
     isPublished: (proxy) => publications.isPublished(proxy),
     clock,
     logger,
   });
-  const publications: Publications = createPublications(graph, sources, tables, {
+  const publications: ChangePublisher = createChangePublisher(graph, sources, tables, {
     publisher,
     removedTables: removedTables.table,
     isHeld: transitions.isHeld,
@@ -120,7 +119,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
     if (fetched.length > 0) {
-      answers.retryModules(fetched);
+      acks.retryModules(fetched);
       await settle();
     }
     if (transitions.sync()) await settle();
@@ -157,13 +156,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       problems: changedProblems.take(),
     };
     for (const listener of listeners) listener(round);
-    if (answers.published()) loop.wake();
+    if (acks.published()) loop.wake();
   }
 
-  const stopAnswers = publisher?.onVerdict((answer) =>
+  const stopAcks = publisher?.onVerdict((ack) =>
     loop.between(() => {
-      if (answers.handle(answer)) loop.wake();
-      transitions.answered(answer.proxy, answer.kind === "refused");
+      if (acks.handle(ack)) loop.wake();
+      transitions.answered(ack.proxy, ack.kind === "refused");
     }),
   );
   const stopFallbacks = publisher?.onFallback?.(({ proxy, error }) => {
@@ -186,7 +185,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     apply: (changes) => {
       const lane = inbox.addChanges(changes, () => {
         store.apply(changes);
-        answers.forget(changes);
+        acks.forget(changes);
       });
       loop.wake(lane);
     },
@@ -204,7 +203,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         }),
       ),
     needsPods: () => meshSettingsOf(translation.mesh)?.allowsConsumerRoutes === true,
-    refusals: answers.refusals,
+    refusals: acks.refusals,
     settled: loop.settled,
     onRound: (listener) => {
       listeners.add(listener);
@@ -213,13 +212,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     computations: graph.computations,
     inspectTables: graph.inspect,
     close: async () => {
-      stopAnswers?.();
+      stopAcks?.();
       stopFallbacks?.();
       for (const feed of [moduleFeed, providerFeed, databaseFeed, ...statisticsFeeds]) feed?.close();
       transitions.close();
       leavingLimits.close();
       enrolmentSteps.close();
-      answers.close();
+      acks.close();
       time.close();
       await loop.stop();
       removedTables.close();

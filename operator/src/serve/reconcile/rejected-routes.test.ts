@@ -9,7 +9,7 @@ import {
 } from "../../../../test/e2e/support/manifests.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { silentLogger } from "../../core/lib/index.ts";
-import { createReconciler, type Publisher, type ResourceChange, type Answer } from "./index.ts";
+import { createReconciler, type Publisher, type ResourceChange, type XdsAck } from "./index.ts";
 
 const proxy = "team-a/gw";
 
@@ -25,7 +25,7 @@ spec:
 /** A proxy that accepts or rejects virtual hosts as the test says. */
 function fakeProxy() {
   const versions = new Map<string, string>();
-  const listeners = new Set<(answer: Answer) => void>();
+  const listeners = new Set<(answer: XdsAck) => void>();
   const clusters = new Map<string, string>();
   const note = (changes: readonly ResourceChange[]) => {
     for (const { type, name, resource } of changes)
@@ -42,7 +42,7 @@ function fakeProxy() {
       return () => listeners.delete(listener);
     },
   };
-  const say = (kind: Answer["kind"], message = "", type: "virtualHost" | "cluster" = "virtualHost") => {
+  const say = (kind: XdsAck["kind"], message = "", type: "virtualHost" | "cluster" = "virtualHost") => {
     const of = type === "virtualHost" ? versions : clusters;
     const resources = [...of].map(([name, version]) => ({ name, version }));
     for (const listener of listeners) listener({ kind, proxy, type, resources, message });

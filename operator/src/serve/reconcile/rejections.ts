@@ -1,27 +1,30 @@
-import { ownerOf, type Rejection } from "../../gatewayapi/index.ts";
+import { ownerQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, parseListenerKey, preferredListenersKey } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, type SourceTable, type Table } from "../../core/lib/index.ts";
 
 /**
  * What Envoys reject: listeners (by `listenerKey`), objects (by `quarantineKey`) and clusters (by name; `content` is
  * their version).
  */
-export type SharedRejection = Rejection & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
+export type SharedRejection = RejectedConfig & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
 
 /** A cluster that an Envoy with this configuration rejected, or only its endpoints. */
-export type ClusterRejection = Rejection & { readonly proxy: ConfigurationKey; readonly type?: "cluster" | "endpoint" };
+export type ClusterRejection = RejectedConfig & {
+  readonly proxy: ConfigurationKey;
+  readonly type?: "cluster" | "endpoint";
+};
 
-export type Rejections = {
+export type RejectionTables = {
   /** What the Envoys that are connected to this replica reject. */
   readonly own: {
-    readonly listeners: Source<Rejection>;
-    readonly objects: Source<Rejection>;
-    readonly clusters: Source<ClusterRejection>;
+    readonly listeners: SourceTable<RejectedConfig>;
+    readonly objects: SourceTable<RejectedConfig>;
+    readonly clusters: SourceTable<ClusterRejection>;
   };
   /** What any Envoy rejects, as long as it applies to the current version of the object. */
   readonly all: {
-    readonly listeners: Table<Rejection>;
-    readonly objects: Table<Rejection>;
+    readonly listeners: Table<RejectedConfig>;
+    readonly objects: Table<RejectedConfig>;
     readonly clusters: Table<string>;
   };
   /** Whether Envoys of another replica reject the current version of this object. */
@@ -40,22 +43,25 @@ export type Rejections = {
 };
 
 /** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
-export function createRejections(graph: Graph, contentOf: (object: string) => string | undefined): Rejections {
+export function createRejectionTables(
+  graph: Graph,
+  contentOf: (object: string) => string | undefined,
+): RejectionTables {
   const own = {
-    listeners: graph.source<Rejection>("rejectedListeners"),
-    objects: graph.source<Rejection>("quarantine", deepEqual),
+    listeners: graph.source<RejectedConfig>("rejectedListeners"),
+    objects: graph.source<RejectedConfig>("quarantine", deepEqual),
     clusters: graph.source<ClusterRejection>("rejectedClusters", deepEqual),
   };
   const adopted = {
-    listener: graph.source<readonly Rejection[]>("listeners rejected elsewhere", deepEqual),
-    object: graph.source<readonly Rejection[]>("objects rejected elsewhere", deepEqual),
-    cluster: graph.source<readonly Rejection[]>("clusters rejected elsewhere", deepEqual),
+    listener: graph.source<readonly RejectedConfig[]>("listeners rejected elsewhere", deepEqual),
+    object: graph.source<readonly RejectedConfig[]>("objects rejected elsewhere", deepEqual),
+    cluster: graph.source<readonly RejectedConfig[]>("clusters rejected elsewhere", deepEqual),
   };
   /** Configurations without a connected Envoy here. */
   const away = graph.source<true>("proxies without Envoys");
   const byReplica = new Map<string, readonly SharedRejection[]>();
 
-  const isPresent = (object: string, { content }: Rejection) => content === contentOf(object);
+  const isPresent = (object: string, { content }: RejectedConfig) => content === contentOf(object);
   const isHere = (proxy: ConfigurationKey) => away.get(proxy) === undefined;
 
   function adopt(replica: string, rejections: readonly SharedRejection[] | undefined): void {
@@ -63,11 +69,11 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
     if (rejections === undefined) byReplica.delete(replica);
     else byReplica.set(replica, rejections);
     for (const { of, key } of [...before, ...(rejections ?? [])]) {
-      const standing = [...byReplica.values()]
+      const current = [...byReplica.values()]
         .flat()
         .filter((rejection) => rejection.of === of && rejection.key === key);
-      const words = standing.map(({ message, content }) => ({ message, content }));
-      adopted[of].set(key, words.length === 0 ? undefined : words);
+      const errors = current.map(({ message, content }) => ({ message, content }));
+      adopted[of].set(key, errors.length === 0 ? undefined : errors);
     }
   }
 
@@ -82,9 +88,9 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
    * The rejection of a listener applies to one version of the object that owns it. The rejection of its preferred form
    * has its cause in an Envoy, so that one applies until it is retracted.
    */
-  function holdsForListener(key: string, rejection: Rejection): boolean {
+  function holdsForListener(key: string, rejection: RejectedConfig): boolean {
     const { proxy } = parseListenerKey(key);
-    return key === preferredListenersKey(proxy) || isPresent(ownerOf(proxy), rejection);
+    return key === preferredListenersKey(proxy) || isPresent(ownerQuarantineKey(proxy), rejection);
   }
 
   const ownListener = (key: string) => (isHere(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
@@ -97,18 +103,18 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
    * The first of these rejections that is for the object's current version. Another replica may still report one for an
    * older version.
    */
-  const present = (object: string, mine: Rejection | undefined, others: readonly Rejection[] | undefined) =>
+  const present = (object: string, mine: RejectedConfig | undefined, others: readonly RejectedConfig[] | undefined) =>
     [mine ?? [], others ?? []].flat().find((rejection) => isPresent(object, rejection));
 
   return {
     own,
     all: {
-      listeners: graph.join<Rejection>("rejected listeners of all", {
+      listeners: graph.join<RejectedConfig>("rejected listeners of all", {
         keysOf: [own.listeners, adopted.listener],
         compute: (key) =>
           [ownListener(key) ?? [], adopted.listener.get(key) ?? []].flat().find((each) => holdsForListener(key, each)),
       }),
-      objects: graph.join<Rejection>("rejected objects of all", {
+      objects: graph.join<RejectedConfig>("rejected objects of all", {
         keysOf: [own.objects, adopted.object],
         compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
       }),
@@ -144,7 +150,7 @@ export function createRejections(graph: Graph, contentOf: (object: string) => st
 function entriesOf(
   of: SharedRejection["of"],
   keys: Iterable<string>,
-  rejectionOf: (key: string) => Rejection | undefined,
+  rejectionOf: (key: string) => RejectedConfig | undefined,
 ): readonly SharedRejection[] {
   return [...keys].flatMap((key) => {
     const rejection = rejectionOf(key);

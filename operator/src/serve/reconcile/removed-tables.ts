@@ -23,7 +23,7 @@ export type RemovedTables = {
   readonly close: () => void;
 };
 
-type Options = {
+type RemovedTableOptions = {
   readonly subscriptions: TableSubscriptions | undefined;
   readonly clock: Clock;
   readonly enqueue: (action: () => void) => void;
@@ -37,7 +37,7 @@ export function createRemovedTables(
   graph: Graph,
   ir: Ir,
   xds: XdsTables,
-  { subscriptions, clock, enqueue }: Options,
+  { subscriptions, clock, enqueue }: RemovedTableOptions,
 ): RemovedTables {
   const table = graph.source<RemovedTable>("removed route tables");
   if (subscriptions === undefined) return { table, sync: () => false, close: () => undefined };

@@ -9,14 +9,14 @@ import {
 } from "../../core/ir/index.ts";
 import { parsePem } from "../../core/lib/index.ts";
 import { isStoredKind, type Store } from "../../core/store/index.ts";
-import { buildDryCluster, buildDryListener, type TlsMaterial, trustBundleName } from "../../xds/index.ts";
-import { type DryRun, type DrySearch, findFailing } from "./dry-runs.ts";
-import type { Tables } from "./tables.ts";
+import { buildDryCluster, buildDryListener, type SecretMaterial, trustBundleName } from "../../xds/index.ts";
+import { type DryRunRequest, type DrySearch, findFailing } from "./dry-runs.ts";
+import type { ReconcilerTables } from "./tables.ts";
 
 /** Returns a function that puts a suspect into quarantine, unless its object has changed since this call. */
 export type Accuse = (suspect: string) => (error: string) => void;
 
-export type SearchContext = Pick<Tables, "ir" | "xds" | "translation"> & {
+export type SearchContext = Pick<ReconcilerTables, "ir" | "xds" | "translation"> & {
   readonly store: Store;
   readonly proxy: ConfigurationKey;
   readonly accuse: Accuse;
@@ -59,7 +59,7 @@ export function contextsWith(ir: Ir, proxy: ConfigurationKey, secrets: ReadonlyS
   );
 }
 
-const inCluster = (parts: readonly { readonly material: TlsMaterial }[]): DryRun => ({
+const inCluster = (parts: readonly { readonly material: SecretMaterial }[]): DryRunRequest => ({
   type: "cluster",
   build: (mark) =>
     buildDryCluster(

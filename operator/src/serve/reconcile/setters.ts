@@ -1,8 +1,8 @@
-import type { Kept, Unavailability } from "../../gatewayapi/index.ts";
+import type { LastKnownGood, Unavailability } from "../../gatewayapi/index.ts";
 import { configurationOf, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import type { Publications } from "./publications.ts";
+import type { ChangePublisher } from "./publications.ts";
 import type { Reconciler } from "./reconciler-types.ts";
-import type { Sources } from "./sources.ts";
+import type { ReconcilerSources } from "./sources.ts";
 
 type Setters = Pick<
   Reconciler,
@@ -35,11 +35,11 @@ export function createSetters(
     nodeReports,
     proxyStates,
     rejections,
-  }: Sources,
-  publications: Publications,
+  }: ReconcilerSources,
+  publications: ChangePublisher,
   enqueue: (action: () => void) => void,
 ): Setters {
-  const restore = (kept: Kept) => enqueue(() => memory.restore(kept));
+  const restore = (kept: LastKnownGood) => enqueue(() => memory.restore(kept));
   return {
     invalidate: (names) =>
       enqueue(() => {

@@ -10,9 +10,9 @@ import {
 import { allowingClass } from "../../../../test/e2e/support/filters.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { listenerKey } from "../../core/ir/index.ts";
-import { type Fallback, silentLogger } from "../../core/lib/index.ts";
+import { type ListenerFallback, silentLogger } from "../../core/lib/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
-import { createReconciler, type Publisher, type Answer } from "./index.ts";
+import { createReconciler, type Publisher, type XdsAck } from "./index.ts";
 
 const proxy = "team-a/gw";
 
@@ -21,8 +21,8 @@ function createReplica() {
   const versions = new Map<ResourceType, Map<string, string>>();
   /** Envoy is not sent these again, so it cannot reject them. */
   const acceptedHosts = new Set<string>();
-  const answerListeners = new Set<(answer: Answer) => void>();
-  const fallbackListeners = new Set<(fallback: Fallback) => void>();
+  const answerListeners = new Set<(answer: XdsAck) => void>();
+  const fallbackListeners = new Set<(fallback: ListenerFallback) => void>();
   const publisher: Publisher = {
     onFallback: (listener) => {
       fallbackListeners.add(listener);
@@ -58,7 +58,7 @@ function createReplica() {
       reconciler.apply(changesOf(yaml, generation));
       await reconciler.settled();
     },
-    say: async (kind: Answer["kind"], type: ResourceType, message = "") => {
+    say: async (kind: XdsAck["kind"], type: ResourceType, message = "") => {
       const all = [...(versions.get(type) ?? [])].map(([name, version]) => ({ name, version }));
       if (kind === "accepted" && type === "virtualHost") for (const { version } of all) acceptedHosts.add(version);
       const resources = all.filter(({ version }) => kind === "accepted" || !acceptedHosts.has(version));

@@ -1,29 +1,32 @@
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
-import { type Clock, namespaceOf, type Source } from "../../core/lib/index.ts";
+import { type Clock, namespaceOf, type SourceTable } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
-import { createFeed, type Feed, supplyOfModules } from "./feeds.ts";
+import { createFeed, type Feed, moduleFeedSource } from "./feeds.ts";
 
 /** How long a module's download may hold back a new listener, and the other changes of its configuration. */
-const patienceMs = 2_000;
+const downloadWaitMs = 2_000;
 /** How long a module's trial may hold them back. That is longer, since the trial's pod has to start. */
-const trialPatienceMs = 14_000;
+const trialWaitMs = 14_000;
 /**
  * How long the modules of one namespace may hold back other changes in total, however many extensions it creates
  * meanwhile. This matters because the Envoys of the mesh serve all namespaces.
  */
-const namespacePatienceMs = 30_000;
+const namespaceWaitMs = 30_000;
 
-type ModuleInputs = { readonly states: Source<ReadonlyMap<string, ModuleState>>; readonly slow: Source<true> };
+type ModuleSources = {
+  readonly states: SourceTable<ReadonlyMap<string, ModuleState>>;
+  readonly slow: SourceTable<true>;
+};
 
 /** The feed of modules, which also marks an extension as `slow` once its module has been pending for too long. */
 export function createModuleFeed(
   store: ModuleStore,
   plans: ExtensionPlans,
-  { states, slow }: ModuleInputs,
+  { states, slow }: ModuleSources,
   clock: Clock,
   enqueue: (action: () => void) => void,
 ): Feed {
-  const feed = createFeed(supplyOfModules(store, plans), states, enqueue);
+  const feed = createFeed(moduleFeedSource(store, plans), states, enqueue);
   /** For each pending extension, the function that cancels its timer. */
   const timers = new Map<string, () => void>();
   /**
@@ -38,7 +41,7 @@ export function createModuleFeed(
       timers.delete(key);
       slow.set(key, undefined);
     } else if (!timers.has(key)) {
-      wait(key, patienceMs);
+      wait(key, downloadWaitMs);
       const namespace = namespaceOf(key);
       if (!namespaces.has(namespace)) waitForNamespace(namespace, 0);
       if (namespaces.get(namespace)?.isOver) slow.set(key, true);
@@ -47,23 +50,23 @@ export function createModuleFeed(
 
   function waitForNamespace(namespace: string, waitedMs: number): void {
     const awaited = () => [...timers.keys()].filter((key) => namespaceOf(key) === namespace && !slow.get(key));
-    const isOver = waitedMs >= namespacePatienceMs;
+    const isOver = waitedMs >= namespaceWaitMs;
     if (isOver) for (const key of awaited()) slow.set(key, true);
-    const cancel = clock.after(patienceMs, () =>
+    const cancel = clock.after(downloadWaitMs, () =>
       enqueue(() => {
         if (awaited().length === 0) namespaces.delete(namespace);
-        else waitForNamespace(namespace, waitedMs + patienceMs);
+        else waitForNamespace(namespace, waitedMs + downloadWaitMs);
       }),
     );
     namespaces.set(namespace, { cancel, isOver });
   }
 
   function wait(key: string, totalMs: number): void {
-    const cancel = clock.after(patienceMs, () =>
+    const cancel = clock.after(downloadWaitMs, () =>
       enqueue(() => {
         if (timers.get(key) !== cancel) return;
         const isOnTrial = [...(states.get(key)?.values() ?? [])].some((state) => "isOnTrial" in state);
-        if (isOnTrial && totalMs < trialPatienceMs) wait(key, totalMs + patienceMs);
+        if (isOnTrial && totalMs < trialWaitMs) wait(key, totalMs + downloadWaitMs);
         else slow.set(key, true);
       }),
     );

@@ -13,10 +13,10 @@ import type { NodeReport, ProviderState, ScriptStop, TrafficExtension } from "..
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
-import { createMemory } from "./memory.ts";
-import { createRejections } from "./rejections.ts";
+import { createLastKnownGoodStore } from "./last-known-good.ts";
+import { createRejectionTables } from "./rejections.ts";
 
-export type Sources = ReturnType<typeof createSources>;
+export type ReconcilerSources = ReturnType<typeof createSources>;
 
 /** The tables that the reconciler writes. Translation derives all other tables from them. */
 export function createSources(graph: Graph) {
@@ -35,8 +35,8 @@ export function createSources(graph: Graph) {
     store,
     modules,
     contentOfSuspect,
-    rejections: createRejections(graph, contentOfSuspect),
-    memory: createMemory(graph),
+    rejections: createRejectionTables(graph, contentOfSuspect),
+    memory: createLastKnownGoodStore(graph),
     runningExtensions: graph.source<readonly TrafficExtension[]>("runningExtensions", deepEqual),
     placements: graph.source<Placement>("placements"),
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),

@@ -1,24 +1,24 @@
 // Asks the Envoys that run users' scripts which of them they have stopped at a limit. Only statuses read the result.
 import type { Ir, ScriptStop } from "../../core/ir/index.ts";
-import { type Clock, compareText, deepEqual, pause, type Source } from "../../core/lib/index.ts";
+import { type Clock, compareText, deepEqual, sleep, type SourceTable } from "../../core/lib/index.ts";
 import { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "../../filters/index.ts";
-import { follow, pollIntervalMs, type ReadStatistics } from "./envoy-statistics.ts";
+import { followCode, pollIntervalMs, type ReadStatistics } from "./envoy-statistics.ts";
 import type { Feed } from "./feeds.ts";
 
 const path = `/stats/prometheus?usedonly&filter=${stopsFilter}`;
 
 export function createStopFeed(
   ir: Ir,
-  stopped: Source<readonly ScriptStop[]>,
+  stopped: SourceTable<readonly ScriptStop[]>,
   read: ReadStatistics,
   { clock, enqueue }: { readonly clock: Clock; readonly enqueue: (action: () => void) => void },
 ): Feed {
-  const places = [follow(ir.virtualHosts, scriptsOfHost), follow(ir.listeners, scriptsOfListener)];
+  const holders = [followCode(ir.virtualHosts, scriptsOfHost), followCode(ir.listeners, scriptsOfListener)];
   const closed = new AbortController();
   let isPolling = false;
   let known: ReturnType<typeof stopsIn> = [];
 
-  /** Earlier readings count too, since Envoy forgets the statistics of a route table that it replaces. */
+  /** Earlier scrapes count too, since Envoy forgets the statistics of a route table that it replaces. */
   async function stopsAt(proxy: string, scripts: readonly RunningScript[]) {
     const earlier = known.flatMap(({ stop, line }) => (stop.proxy === proxy ? [line] : []));
     const lines = [...earlier, ...(await Promise.all(read(proxy, path).values()))].join("\n").split("\n");
@@ -29,10 +29,10 @@ export function createStopFeed(
 
   async function poll(): Promise<void> {
     isPolling = true;
-    while (known.length > 0 || places.some(({ found }) => found.size > 0)) {
-      await pause(pollIntervalMs, closed.signal, clock);
+    while (known.length > 0 || holders.some(({ found }) => found.size > 0)) {
+      await sleep(pollIntervalMs, closed.signal, clock);
       if (closed.signal.aborted) return;
-      const all = places.flatMap((place) => [...place.found.values()].flat());
+      const all = holders.flatMap((holder) => [...holder.found.values()].flat());
       const byProxy = [...Map.groupBy(all, ({ proxy }) => proxy)].toSorted(([left], [right]) =>
         compareText(left, right),
       );
@@ -53,7 +53,7 @@ export function createStopFeed(
 
   return {
     sync: () => {
-      for (const { update } of places) update();
+      for (const { update } of holders) update();
       if (!isPolling) void poll();
       return new Set();
     },

@@ -9,7 +9,7 @@ import {
   type VirtualHost,
   virtualHostKeyOf,
 } from "../../core/ir/index.ts";
-import { type Answer, failedScriptOf, type Resource } from "../../core/lib/index.ts";
+import { failedScriptOf, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
 import {
   buildDryHost,
   buildDryStage,
@@ -20,7 +20,7 @@ import {
 } from "../../xds/index.ts";
 
 /** A version of a resource, as Envoy's ACK or NACK names it. */
-export type Sent = Pick<Answer, "proxy" | "type"> & Answer["resources"][number];
+export type SentResource = Pick<XdsAck, "proxy" | "type"> & XdsAck["resources"][number];
 
 /** The objects that a resource was made from, each by its `quarantineKey`. */
 export type Suspects = {
@@ -30,36 +30,36 @@ export type Suspects = {
   /** The object that an error of Envoy names as its cause, if it names one. */
   readonly namedIn: (error: string) => string | undefined;
   /** Builds a dry run of the resource without some objects. Envoy's error has `mark` if all the rest is valid. */
-  readonly dryRun: (leftOut: ReadonlySet<string>, mark: string) => Resource | undefined;
+  readonly dryRun: (leftOut: ReadonlySet<string>, mark: string) => XdsResource | undefined;
 };
 
-type Content = {
+type SuspectContent = {
   readonly filters: readonly Origin[];
   readonly routes: readonly Origin[];
-  readonly build: (run: DryRun) => Omit<Resource, "name"> | undefined;
+  readonly build: (run: DryRun) => Omit<XdsResource, "name"> | undefined;
 };
 
 /** Undefined if another version of the resource has been published since. */
-export function suspectsOf(ir: Ir, xds: XdsTables, sent: Sent): Suspects | undefined {
+export function suspectsOf(ir: Ir, xds: XdsTables, sent: SentResource): Suspects | undefined {
   const { proxy, type, name, version } = sent;
   const published = xds[type].get(useKey(proxy, name));
   if (published?.version !== version) return undefined;
   const content = type === "extension" ? stageContent(xds, sent) : routeContent(ir, xds, sent);
   if (content === undefined) return undefined;
-  const keyOf = (origin: Origin) => {
+  const suspectKeyOf = (origin: Origin) => {
     const key = quarantineKey(origin.kind, origin.namespace, origin.name);
     return type === "extension" ? quarantineKeyIn(key, proxy) : key;
   };
   return {
-    filters: [...new Set(content.filters.map(keyOf))],
-    routes: [...new Set(content.routes.map(keyOf))],
+    filters: [...new Set(content.filters.map(suspectKeyOf))],
+    routes: [...new Set(content.routes.map(suspectKeyOf))],
     namedIn: (error) => {
       const script = failedScriptOf(error);
       const origin = content.filters.find((each) => scriptNameOf(each) === script);
-      return origin && keyOf(origin);
+      return origin && suspectKeyOf(origin);
     },
     dryRun: (leftOut, mark) => {
-      const built = content.build({ mark, isLeftOut: (origin) => leftOut.has(keyOf(origin)) });
+      const built = content.build({ mark, isLeftOut: (origin) => leftOut.has(suspectKeyOf(origin)) });
       // A dry run of routes has all the modules of the resource, but a dry run of a stage may lack some.
       const facts = type === "extension" ? undefined : published.facts;
       // Envoy rejects a response as a whole, so a dry run must be sent in a response of its own.
@@ -68,7 +68,7 @@ export function suspectsOf(ir: Ir, xds: XdsTables, sent: Sent): Suspects | undef
   };
 }
 
-function stageContent(xds: XdsTables, { proxy, name }: Sent): Content | undefined {
+function stageContent(xds: XdsTables, { proxy, name }: SentResource): SuspectContent | undefined {
   const group = xds.extensionGroups.get(useKey(proxy, name));
   if (group === undefined) return undefined;
   const filters = group.extensions.flatMap(({ origin, code }) =>
@@ -77,7 +77,7 @@ function stageContent(xds: XdsTables, { proxy, name }: Sent): Content | undefine
   return { filters, routes: [], build: (run) => buildDryStage(name, group, run) };
 }
 
-function routeContent(ir: Ir, xds: XdsTables, { type, name }: Sent): Content | undefined {
+function routeContent(ir: Ir, xds: XdsTables, { type, name }: SentResource): SuspectContent | undefined {
   if (type === "virtualHost") {
     const host = ir.virtualHosts.get(virtualHostKeyOf(name));
     const table = host && ir.routeTables.get(host.routeTable);

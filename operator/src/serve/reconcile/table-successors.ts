@@ -1,4 +1,4 @@
-import { anyHost, covers, widerHostnames } from "../../gatewayapi/index.ts";
+import { anyHost, coversHostname, widerHostnames } from "../../gatewayapi/index.ts";
 import {
   type FilterChain,
   type Ir,
@@ -45,7 +45,9 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
   // server name covers, since one wildcard may replace thousands of listeners.
   const all = ir.virtualHostsOf.get(table);
   const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
-  const within = serverName.startsWith("*") ? hostsOf(table, ir).filter(([host]) => covers(serverName, host)) : [];
+  const within = serverName.startsWith("*")
+    ? hostsOf(table, ir).filter(([host]) => coversHostname(serverName, host))
+    : [];
   return { table, hosts: new Map([...closed.hosts, [serverName, closest], ...within]) };
 }
 

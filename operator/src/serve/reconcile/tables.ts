@@ -3,13 +3,18 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { createXdsTables } from "../../xds/index.ts";
 import { createServedLimits } from "./leaving-limits.ts";
 import type { ReconcilerOptions } from "./reconciler-types.ts";
-import type { Sources } from "./sources.ts";
+import type { ReconcilerSources } from "./sources.ts";
 import { createServedListeners } from "./transitions.ts";
 
-export type Tables = ReturnType<typeof createTables>;
+export type ReconcilerTables = ReturnType<typeof createTables>;
 
 /** Derives the translation from the sources, and the xDS resources from the translation. */
-export function createTables(graph: Graph, sources: Sources, time: Table<number>, options: ReconcilerOptions) {
+export function createTables(
+  graph: Graph,
+  sources: ReconcilerSources,
+  time: Table<number>,
+  options: ReconcilerOptions,
+) {
   const { providers, databases, rejections, memory, ...inputs } = sources;
   const translation = createTranslation(graph, {
     ...inputs,

@@ -4,7 +4,7 @@ import { type Clock, type Graph, isDue, type Table, tickMs } from "../../core/li
  * The time as translation sees it. It moves only at a deadline, when some result changes, or when the clock is set
  * back, so that the passing of time causes no other recomputation.
  */
-export type Time = {
+export type TranslationTime = {
   readonly table: Table<number>;
   /**
    * `deadlines` has the times at which results change. Returns a function to call after each update of the graph, which
@@ -14,18 +14,18 @@ export type Time = {
   readonly close: () => void;
 };
 
-export function createTime(graph: Graph, clock: Clock, wake: () => void): Time {
+export function createTranslationTime(graph: Graph, clock: Clock, wake: () => void): TranslationTime {
   const table = graph.source<number>("clock");
-  /** No result changes during this term. */
-  const term = { fromMs: Date.now(), untilMs: Infinity };
-  table.set("now", term.fromMs);
+  /** No result changes during this period. */
+  const period = { fromMs: Date.now(), untilMs: Infinity };
+  table.set("now", period.fromMs);
   let cancel: (() => void) | undefined;
   wait();
 
   function wait(): void {
     cancel?.();
-    cancel = clock.after(Math.min(term.untilMs - Date.now(), tickMs), () =>
-      isDue(term, Date.now()) ? wake() : wait(),
+    cancel = clock.after(Math.min(period.untilMs - Date.now(), tickMs), () =>
+      isDue(period, Date.now()) ? wake() : wait(),
     );
   }
 
@@ -37,12 +37,12 @@ export function createTime(graph: Graph, clock: Clock, wake: () => void): Time {
       return () => {
         const keys = changed.take();
         for (const key of hasMoved ? deadlines.keys() : keys)
-          term.untilMs = Math.min(term.untilMs, deadlines.get(key) ?? Infinity);
+          period.untilMs = Math.min(period.untilMs, deadlines.get(key) ?? Infinity);
         const nowMs = Date.now();
-        hasMoved = isDue(term, nowMs);
+        hasMoved = isDue(period, nowMs);
         if (hasMoved) {
           table.set("now", nowMs);
-          Object.assign(term, { fromMs: nowMs, untilMs: Infinity });
+          Object.assign(period, { fromMs: nowMs, untilMs: Infinity });
         }
         wait();
         return hasMoved;

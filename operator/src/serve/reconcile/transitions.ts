@@ -11,10 +11,10 @@ import {
   type TrafficExtension,
   useKey,
 } from "../../core/ir/index.ts";
-import { type Clock, deepEqual, type Graph, type Source, type Table } from "../../core/lib/index.ts";
+import { type Clock, deepEqual, type Graph, type SourceTable, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import { without, withLeaving } from "./leaving.ts";
+import { withLeavingExtensions, withoutExtensions } from "./leaving-extensions.ts";
 import type { Publisher } from "./publisher.ts";
 
 type Extensions = readonly TrafficExtension[];
@@ -45,15 +45,15 @@ export type Transitions = {
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
   /** Call it after each publication. */
   readonly published: () => void;
-  /** Call it with each answer of an Envoy. */
+  /** Call it with each ACK or NACK of an Envoy. */
   readonly answered: (proxy: ConfigurationKey, isRejection: boolean) => void;
   readonly close: () => void;
 };
 
-type Options = {
+type TransitionOptions = {
   readonly barrier: Publisher["barrier"];
   /** Filled with the keys of the TrafficExtensions that some Envoy has yet to apply. */
-  readonly unapplied: Source<true>;
+  readonly unapplied: SourceTable<true>;
   readonly isPublished: (proxy: ConfigurationKey) => boolean;
   readonly isRejected: (key: string, proxy: ConfigurationKey) => boolean;
   readonly clock: Clock;
@@ -66,12 +66,12 @@ type Options = {
  */
 const checkMs = 100;
 /**
- * How often a transition is checked before it ends anyway, so that an Envoy that does not answer holds up the others
- * for a minute at most.
+ * How often a transition is checked before it ends anyway, so that an Envoy that does not acknowledge it holds up the
+ * others for a minute at most.
  */
 const maxChecks = 600;
 
-const keyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespace, origin.name);
+const extensionKeyOf = ({ origin }: TrafficExtension): string => objectKey(origin.namespace, origin.name);
 
 /**
  * Returns `served`, the listeners as Envoys get them, and `overlapping`, which replaces a listener's extensions during
@@ -96,8 +96,8 @@ export function createServedListeners(graph: Graph, listeners: Table<Listener>) 
 /** Keeps the extensions that leave a listener running until its Envoys have applied the rest of the edit. */
 export function createTransitions(
   graph: Graph,
-  { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: Source<Extensions> },
-  { barrier, isPublished, unapplied, isRejected, clock, enqueue }: Options,
+  { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: SourceTable<Extensions> },
+  { barrier, isPublished, unapplied, isRejected, clock, enqueue }: TransitionOptions,
 ): Transitions {
   if (barrier === undefined)
     return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
@@ -125,7 +125,7 @@ export function createTransitions(
   function begin(key: string, last: Extensions, listener: Listener, changes: RouteChanges): void {
     const { proxy, extensions: next = [], awaits } = listener;
     const before = overlapping.get(key) ?? last;
-    const extensions = withLeaving({
+    const extensions = withLeavingExtensions({
       before,
       next,
       isAlone: !changes.concern(proxy) && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
@@ -135,17 +135,21 @@ export function createTransitions(
         if (changes.overridden.has(use)) return overridden.get(use) ? "after" : "before";
         return overridden.get(use) ? "throughout" : "never";
       },
-      isRejected: (extension) => isRejected(keyOf(extension), proxy),
+      isRejected: (extension) => isRejected(extensionKeyOf(extension), proxy),
     });
     overlapping.set(key, deepEqual(extensions, next) ? undefined : extensions);
-    const coming = new Set([...(running.get(key)?.coming ?? []), ...without(next, before).map(keyOf)]);
+    const coming = new Set([
+      ...(running.get(key)?.coming ?? []),
+      ...withoutExtensions(next, before).map(extensionKeyOf),
+    ]);
     running.set(key, { proxy, coming, isApplied: undefined, checks: 0 });
   }
 
   function finish(key: string, transition: Transition, changes: RouteChanges): void {
     const listener = known.get(key);
     const { extensions: next = [], awaits } = listener ?? {};
-    if (listener && without(next, overlapping.get(key) ?? next).length > 0) begin(key, next, listener, changes);
+    if (listener && withoutExtensions(next, overlapping.get(key) ?? next).length > 0)
+      begin(key, next, listener, changes);
     else if (awaits === undefined) end(key);
     else running.set(key, { ...transition, coming: new Set() });
   }
@@ -237,5 +241,19 @@ export function createTransitions(
       enqueue(() => {});
     },
     close: () => cancelCheck?.(),
+  };
+}
+
+/** Returns a function that notes which extensions each listener runs. The graph need not settle again after it. */
+export function followRunningExtensions(
+  listeners: Table<Listener>,
+  running: SourceTable<readonly TrafficExtension[]>,
+): () => void {
+  const changed = listeners.watch();
+  return () => {
+    for (const key of changed.take()) {
+      const listener = listeners.get(key);
+      running.set(key, listener && (listener.extensions ?? []));
+    }
   };
 }

@@ -1,22 +1,22 @@
-import { ownerOf, type Rejection, routesKeyOf } from "../../gatewayapi/index.ts";
+import { ownerQuarantineKey, type RejectedConfig, routesKeyOf } from "../../gatewayapi/index.ts";
 import { type Ir, routeTableKeyOf, virtualHostKeyOf } from "../../core/ir/index.ts";
-import { deepEqual, type Source } from "../../core/lib/index.ts";
-import type { Sent } from "./suspects.ts";
+import { deepEqual, type SourceTable } from "../../core/lib/index.ts";
+import type { SentResource } from "./suspects.ts";
 
 export const withoutCulprit = (error: string): string => `${error}; no single object was found to be the cause`;
 
-export type Unexplained = {
-  readonly add: (sent: Sent, error: string) => void;
+export type UnexplainedRejections = {
+  readonly add: (sent: SentResource, error: string) => void;
   /** Call it when an Envoy has accepted a resource. */
-  readonly accepted: (sent: Sent) => void;
+  readonly accepted: (sent: SentResource) => void;
   /** Brings the table up to date, and returns whether it has changed. */
   readonly sync: () => boolean;
 };
 
-type Options = {
+type UnexplainedOptions = {
   /** The rejections of listeners. */
-  readonly rejected: Source<Rejection>;
-  readonly isCurrent: (sent: Sent) => boolean;
+  readonly rejected: SourceTable<RejectedConfig>;
+  readonly isCurrent: (sent: SentResource) => boolean;
   readonly contentOf: (object: string) => string | undefined;
 };
 
@@ -24,12 +24,15 @@ type Options = {
  * Reports the rejected route tables, hosts and extensions that have no culprit at the listeners that use them, until
  * they change.
  */
-export function createUnexplained(ir: Ir, { rejected, isCurrent, contentOf }: Options): Unexplained {
-  const resources = new Map<string, { readonly sent: Sent; readonly error: string }>();
-  let reported = new Map<string, Rejection>();
-  const keyOf = ({ proxy, type, name, version }: Sent) => `${proxy} ${type} ${name} ${version}`;
+export function createUnexplainedRejections(
+  ir: Ir,
+  { rejected, isCurrent, contentOf }: UnexplainedOptions,
+): UnexplainedRejections {
+  const resources = new Map<string, { readonly sent: SentResource; readonly error: string }>();
+  let reported = new Map<string, RejectedConfig>();
+  const resourceKey = ({ proxy, type, name, version }: SentResource) => `${proxy} ${type} ${name} ${version}`;
 
-  function tablesUsing({ proxy, type, name }: Sent): readonly string[] {
+  function tablesUsing({ proxy, type, name }: SentResource): readonly string[] {
     if (type === "route") return [routeTableKeyOf(name)];
     if (type === "virtualHost") return [ir.virtualHosts.get(virtualHostKeyOf(name))?.routeTable ?? []].flat();
     const all = [...ir.listeners.keys()]
@@ -43,15 +46,18 @@ export function createUnexplained(ir: Ir, { rejected, isCurrent, contentOf }: Op
   }
 
   return {
-    add: (sent, error) => resources.set(keyOf(sent), { sent, error }),
-    accepted: (sent) => resources.size > 0 && resources.delete(keyOf(sent)),
+    add: (sent, error) => resources.set(resourceKey(sent), { sent, error }),
+    accepted: (sent) => resources.size > 0 && resources.delete(resourceKey(sent)),
     sync: () => {
       const before = reported;
       reported = new Map();
       for (const [key, { sent, error }] of resources) {
         if (!isCurrent(sent)) resources.delete(key);
         else {
-          const rejection = { message: withoutCulprit(error), content: contentOf(ownerOf(sent.proxy)) ?? "" };
+          const rejection = {
+            message: withoutCulprit(error),
+            content: contentOf(ownerQuarantineKey(sent.proxy)) ?? "",
+          };
           for (const table of tablesUsing(sent)) reported.set(routesKeyOf(table), rejection);
         }
       }

@@ -1,5 +1,5 @@
 import { gatewayOf } from "../../core/ir/index.ts";
-import type { Graph, Source, Table } from "../../core/lib/index.ts";
+import type { Graph, SourceTable, Table } from "../../core/lib/index.ts";
 import { routeKey, type UnservedRule } from "../../gatewayapi/index.ts";
 import type { XdsProblem } from "../../xds/index.ts";
 
@@ -10,7 +10,7 @@ import type { XdsProblem } from "../../xds/index.ts";
 export function followUnservedRules(
   graph: Graph,
   problems: Table<XdsProblem>,
-  target: Source<readonly UnservedRule[]>,
+  target: SourceTable<readonly UnservedRule[]>,
 ): () => boolean {
   const ofObjects = graph.index("xds problems of objects", problems, ({ origin }) =>
     origin?.kind === "HTTPRoute" || origin?.kind === "GRPCRoute"

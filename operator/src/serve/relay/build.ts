@@ -6,18 +6,18 @@ import type { Assignment } from "./assignment.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
 
 /** A dynamic module with the settings of its assignment. */
-export type Build = ModuleReference &
+export type NativeBuild = ModuleReference &
   Pick<Assignment, "published"> &
   Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
 
-export const buildOf = (reference: ModuleReference, wanted: WantedModule): Build => ({
+export const nativeBuildOf = (reference: ModuleReference, wanted: WantedModule): NativeBuild => ({
   ...reference,
   use: wanted.request.use,
   settings: filledSettings(wanted),
 });
 
 /** The filter that loads a build: for a probe, or to run in place of a later build. */
-export function filterOf(build: Build): Any {
+export function filterOfBuild(build: NativeBuild): Any {
   const settings: Omit<NativeCode, "file"> = JSON.parse(build.settings);
   const file = { url: formatReference(build), cluster: mirrorCluster, sha256: build.sha256 };
   return buildNativeFilter({ ...settings, ...(build.startsThreads && { doNotClose: true }), file }, build.use);

@@ -6,20 +6,20 @@ import {
   DiscoveryRequestSchema,
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { frameMessage, type Protocol, status, substitutedSuffix, unframeMessage } from "../ads/index.ts";
+import { frameMessage, grpcStatus, substitutedSuffix, unframeMessage, type XdsProtocol } from "../ads/index.ts";
 import { type DatabaseKind, downloadError, messageOf } from "../../core/lib/index.ts";
 import { mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
-import type { Resolution } from "./resolution.ts";
+import type { ModuleResolution } from "./resolution.ts";
 import { mayHaveModules, typeUrls } from "./response.ts";
-import { type Files, type Resolve, rewrite } from "./rewrite.ts";
+import { type EnvoyFiles, type ResolveModule, rewriteResource } from "./rewrite.ts";
 
-export type Lookup = { readonly reference: ModuleReference; readonly resolution: Resolution };
+export type ModuleLookup = { readonly reference: ModuleReference; readonly resolution: ModuleResolution };
 
 /** `path` is undefined if Envoy lacks the database. */
 export type DatabaseLookup = { readonly kind: DatabaseKind; readonly path: string | undefined };
 
-export type Rejection = {
+export type RelayRejection = {
   readonly kind: "pending" | "invalid";
   readonly typeUrl: string;
   readonly nonce: string;
@@ -27,7 +27,10 @@ export type Rejection = {
 };
 
 /** What a response becomes, and the lookups that this depends on. */
-export type Conversion = { readonly lookups: readonly Lookup[]; readonly databases: readonly DatabaseLookup[] } & (
+export type Conversion = {
+  readonly lookups: readonly ModuleLookup[];
+  readonly databases: readonly DatabaseLookup[];
+} & (
   | {
       readonly kind: "converted";
       readonly framed: Buffer;
@@ -35,21 +38,21 @@ export type Conversion = { readonly lookups: readonly Lookup[]; readonly databas
        * Set if a module is not available yet, or is no longer wanted. In `framed`, routes then lack their configuration
        * for it, and its filter denies all traffic.
        */
-      readonly pending?: Rejection;
+      readonly pending?: RelayRejection;
     }
-  | Rejection
+  | RelayRejection
 );
 
 /** Whether Envoy gets something other than the file that the resource names. */
-export const deviates = ({ reference, resolution }: Lookup): boolean =>
+export const deviates = ({ reference, resolution }: ModuleLookup): boolean =>
   resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
 
 /** Resolves the modules and databases of a response. Throws if the bytes are not a response. */
-export function convertResponse(protocol: Protocol, framed: Buffer, { resolve, pathOf }: Files): Conversion {
-  const lookups: Lookup[] = [];
+export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve, pathOf }: EnvoyFiles): Conversion {
+  const lookups: ModuleLookup[] = [];
   const databases: DatabaseLookup[] = [];
   const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
-  const lookUp: Resolve = (reference) => {
+  const lookUp: ResolveModule = (reference) => {
     const resolution = resolve(reference);
     lookups.push({ reference, resolution });
     return resolution;
@@ -68,7 +71,9 @@ export function convertResponse(protocol: Protocol, framed: Buffer, { resolve, p
         pathOf !== undefined && typeUrl !== typeUrls.extension && mayHavePlaceholders(entry.resource.value);
       if (!hasPlaceholders && !mayHaveModules(entry.resource)) continue;
       const [modulesBefore, databasesBefore] = [lookups.length, databases.length];
-      if (rewrite(entry.resource, { resolve: lookUp, pathOf: hasPlaceholders ? locate : undefined }) === "changed")
+      if (
+        rewriteResource(entry.resource, { resolve: lookUp, pathOf: hasPlaceholders ? locate : undefined }) === "changed"
+      )
         isChanged = true;
       const lacksDatabase = databases.slice(databasesBefore).some(({ path }) => path === undefined);
       // Mark the version of a resource with a substitute. When Envoy reconnects and states that version, the server
@@ -103,14 +108,14 @@ export function convertResponse(protocol: Protocol, framed: Buffer, { resolve, p
   };
 }
 
-export type Response = {
+export type DecodedResponse = {
   readonly typeUrl: string;
   readonly nonce: string;
   readonly resources: readonly { readonly name?: string; readonly resource?: Any | undefined; version: string }[];
   readonly encode: () => Uint8Array;
 };
 
-export function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response {
+export function decodeResponse(protocol: XdsProtocol, bytes: Uint8Array): DecodedResponse {
   if (protocol === "delta") {
     const delta = fromBinary(DeltaDiscoveryResponseSchema, bytes);
     return { ...delta, encode: () => toBinary(DeltaDiscoveryResponseSchema, delta) };
@@ -121,19 +126,19 @@ export function decodeResponse(protocol: Protocol, bytes: Uint8Array): Response 
 }
 
 /** What each request repeats in the state-of-the-world protocol: the accepted version and the subscribed names. */
-export type Subscription = { readonly versionInfo: string; readonly resourceNames: string[] };
+export type SotwSubscription = { readonly versionInfo: string; readonly resourceNames: string[] };
 
-export function subscriptionOf(sotwRequest: Uint8Array): Subscription | undefined {
+export function subscriptionOf(sotwRequest: Uint8Array): SotwSubscription | undefined {
   const { typeUrl, versionInfo, resourceNames } = fromBinary(DiscoveryRequestSchema, sotwRequest);
   return typeUrl === typeUrls.extension ? { versionInfo, resourceNames } : undefined;
 }
 
 export function encodeNack(
-  protocol: Protocol,
-  { typeUrl, nonce, message }: Rejection,
-  subscription: Subscription | undefined,
+  protocol: XdsProtocol,
+  { typeUrl, nonce, message }: RelayRejection,
+  subscription: SotwSubscription | undefined,
 ): Buffer {
-  const nack = { typeUrl, responseNonce: nonce, errorDetail: { code: status.internal, message } };
+  const nack = { typeUrl, responseNonce: nonce, errorDetail: { code: grpcStatus.internal, message } };
   return Buffer.from(
     protocol === "delta"
       ? toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, nack))

@@ -10,27 +10,27 @@
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
   awaitedFiles,
+  backoffDelay,
   cannotOpen,
   type Clock,
-  growingPause,
   missingLibraryMessage,
-  pause,
   rejectionMessage,
+  sleep,
 } from "../../core/lib/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
-import { type Build, buildOf } from "./build.ts";
+import { type NativeBuild, nativeBuildOf } from "./build.ts";
 import type { Assignment, AssignmentFailure } from "./assignment.ts";
 import type { Probes } from "./probes.ts";
 import type { ModuleReference } from "./reference.ts";
-import type { ReadyFile, Resolution } from "./resolution.ts";
+import type { ModuleResolution, ReadyFile } from "./resolution.ts";
 import { typeUrls } from "./response.ts";
-import { rewritten } from "./rewrite.ts";
+import { rewrittenFilter } from "./rewrite.ts";
 
 /** The modules that the operator or an agent can offer one Envoy. */
 export type ModuleSupply = {
   /** The assignments, by id. The later builds of an extension come first. */
   readonly orders: () => ReadonlyMap<string, Assignment>;
-  readonly resolve: (id: string) => Resolution;
+  readonly resolve: (id: string) => ModuleResolution;
   /** A file that this process has lost, and that Envoy may still have. */
   readonly lost: (id: string) => ReadyFile | undefined;
   /** A failure that only an agent sees, and must report to the operator. */
@@ -42,15 +42,15 @@ export type ModuleSupply = {
 };
 
 /** The result of probing a build on this Envoy. Envoy never gets a build that has a `failure`. */
-type Probed = {
-  readonly build: Build;
+type BuildProbe = {
+  readonly build: NativeBuild;
   /** Whether the file had been deleted from the disk that Envoy reads. */
   readonly wasDeleted: boolean;
   readonly isMissing: boolean;
   readonly failure: ModuleFailure | undefined;
 };
 
-type Wait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
+type ModuleWait = { state: "holding" | "late" | "overdue"; readonly hold: Promise<void>; wake: () => void };
 
 /**
  * How long a serving Envoy waits for a module's file. It is short, since that Envoy gets no listeners, filters or
@@ -76,8 +76,8 @@ export class EnvoyModules {
   readonly #onChange: () => void;
   readonly #openedMs: number;
   /** This map and the next are keyed by the id of an assignment. */
-  readonly #probed = new Map<string, Probed>();
-  readonly #waits = new Map<string, Wait>();
+  readonly #probed = new Map<string, BuildProbe>();
+  readonly #waits = new Map<string, ModuleWait>();
   /** The assignments that existed when this Envoy started. Empty if it has only reconnected. */
   #atStart: ReadonlyMap<string, Assignment> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
@@ -125,7 +125,7 @@ export class EnvoyModules {
     return holds.length === 0 ? undefined : Promise.all(holds).then(() => this.prepare(references));
   }
 
-  readonly resolve = ({ order: id }: Pick<ModuleReference, "order">): Resolution => {
+  readonly resolve = ({ order: id }: Pick<ModuleReference, "order">): ModuleResolution => {
     const instead = this.#insteadOf(id);
     if (instead === undefined) return this.#resolve(id);
     this.#held.add(id);
@@ -136,12 +136,12 @@ export class EnvoyModules {
     return this.#supply.orders().get(id)?.held?.instead;
   }
 
-  #standIn(id: string): Resolution | undefined {
+  #standIn(id: string): ModuleResolution | undefined {
     const [file, build] = [this.#own(id), this.#buildOf(id)];
     return file.kind === "ready" && build ? { kind: "previous", build, file } : undefined;
   }
 
-  #resolve(id: string): Resolution {
+  #resolve(id: string): ModuleResolution {
     const own = this.#own(id);
     const { wanted } = this.#supply.orders().get(id) ?? {};
     const { state = "holding" } = this.#waits.get(id) ?? {};
@@ -196,7 +196,7 @@ export class EnvoyModules {
   }
 
   /** Resolves the module itself, and never another build in its place. */
-  #own(id: string): Resolution {
+  #own(id: string): ModuleResolution {
     const assignment = this.#supply.orders().get(id);
     const supplied = this.#supply.resolve(id);
     if (assignment?.wanted.request.kind !== "native") return supplied;
@@ -209,16 +209,16 @@ export class EnvoyModules {
     return supplied.kind === "failed" ? supplied : { kind: "pending" };
   }
 
-  #wait(id: string): Wait {
+  #wait(id: string): ModuleWait {
     const { promise: hold, resolve: release } = Promise.withResolvers<void>();
-    const wait: Wait = { state: "holding", hold, wake: () => undefined };
+    const wait: ModuleWait = { state: "holding", hold, wake: () => undefined };
     this.#waits.set(id, wait);
     void this.#follow(id, wait, release);
     return wait;
   }
 
   /** Probes until Envoy has the file, or no longer needs it. Never ends if the stream ends during a probe. */
-  async #follow(id: string, wait: Wait, release: () => void): Promise<void> {
+  async #follow(id: string, wait: ModuleWait, release: () => void): Promise<void> {
     const startMs = this.#now();
     const isServing = !this.#atStart.has(id) || startMs - this.#openedMs >= overdueMs;
     for (let attempt = 0; ; attempt++) {
@@ -237,7 +237,7 @@ export class EnvoyModules {
       const woken = new AbortController();
       wait.wake = () => woken.abort();
       const maxMs = wait.state === "overdue" ? 5_000 : 400;
-      await pause(growingPause(attempt, { firstMs: 25, maxMs }), woken.signal, this.#clock);
+      await sleep(backoffDelay(attempt, { firstMs: 25, maxMs }), woken.signal, this.#clock);
     }
     this.#waits.delete(id);
     this.#onChange();
@@ -248,7 +248,7 @@ export class EnvoyModules {
     const [file, build] = [this.#fileOf(id), this.#buildOf(id)];
     if (file === undefined || build === undefined || this.#isClosed) return;
     const wasDeleted = this.#isDeleted(id);
-    const error = await this.#probes.load(rewritten(build, () => file));
+    const error = await this.#probes.load(rewrittenFilter(build, () => file));
     const isMissing = awaitedFiles(error ?? "", true).length > 0 || (wasDeleted && cannotOpen(error ?? "", file.path));
     const failure = error === undefined || isMissing ? undefined : failureOf(error);
     this.#probed.set(id, { build, wasDeleted, isMissing, failure });
@@ -263,7 +263,7 @@ export class EnvoyModules {
     return this.#buildOf(id) !== undefined && this.#probeOf(id) === undefined;
   }
 
-  #probeOf(id: string): Probed | undefined {
+  #probeOf(id: string): BuildProbe | undefined {
     const [probe, build] = [this.#probed.get(id), this.#buildOf(id)];
     // Discard a probe from before the file was deleted. Envoy can load a deleted file only while it still runs that
     // code, which only a new probe can show.
@@ -285,12 +285,12 @@ export class EnvoyModules {
    * The build that an assignment names; undefined for wasm. It is also undefined for a build that was already replaced
    * when this Envoy started: that build may have crashed the previous Envoy.
    */
-  #buildOf(id: string): Build | undefined {
+  #buildOf(id: string): NativeBuild | undefined {
     const [assignment, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
     if (file === undefined || assignment?.wanted.request.kind !== "native") return undefined;
     if (assignment.isReplaced && this.#atStart.get(id)?.isReplaced) return undefined;
     return {
-      ...buildOf({ order: id, sha256: file.sha256 }, assignment.wanted),
+      ...nativeBuildOf({ order: id, sha256: file.sha256 }, assignment.wanted),
       startsThreads: file.startsThreads === true,
       published: assignment.published,
     };

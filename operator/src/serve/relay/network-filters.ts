@@ -5,7 +5,7 @@ import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/se
 import { frameMessage, type Relayed, substitutedSuffix, unframeMessage } from "../ads/index.ts";
 import { guardKey, parseExtensionName } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
-import { decodeResponse, encodeNack, type Response } from "./convert.ts";
+import { type DecodedResponse, decodeResponse, encodeNack } from "./convert.ts";
 import type { Probes } from "./probes.ts";
 import { readHead, typeUrls } from "./response.ts";
 
@@ -50,7 +50,7 @@ export class NetworkFilters {
     return this.#substituted.size === 0 ? relayed : this.#markListeners(decode());
   }
 
-  #passFilters({ typeUrl, nonce, resources }: Response, relayed: Relayed): Relayed | Promise<Relayed> {
+  #passFilters({ typeUrl, nonce, resources }: DecodedResponse, relayed: Relayed): Relayed | Promise<Relayed> {
     const forward = (): Relayed => {
       for (const { name = "", version } of resources) {
         this.#awaited.delete(name);
@@ -71,7 +71,7 @@ export class NetworkFilters {
     });
   }
 
-  #markListeners(response: Response): Relayed {
+  #markListeners(response: DecodedResponse): Relayed {
     for (const entry of response.resources) {
       if (entry.resource === undefined) continue;
       const listener = fromBinary(ListenerSchema, entry.resource.value);

@@ -10,7 +10,7 @@ import type { AssignmentFailure } from "./assignment.ts";
 import { Probes } from "./probes.ts";
 import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
 import { readHead, typeUrls } from "./response.ts";
-import type { Resolve } from "./rewrite.ts";
+import type { ResolveModule } from "./rewrite.ts";
 
 export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
 
@@ -34,7 +34,7 @@ export function openEnvoyRelay(
   // Probes need the delta protocol: a state-of-the-world response with only the probe would remove all other listeners.
   // Without probes, Envoy simply rejects a filter until it has downloaded the file.
   const canProbe = client.protocol === "delta";
-  const untried: Resolve = ({ order: id }) => {
+  const untried: ResolveModule = ({ order: id }) => {
     const resolution = supply.resolve(id);
     return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
   };

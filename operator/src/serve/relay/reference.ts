@@ -13,10 +13,10 @@ export const mirrorPrefix = `${mirrorOrigin}/modules/`;
  * The id of the assignment that fetches the file for `id`. That is `id` itself, except for an assignment for earlier
  * settings of the same file, whose id is `OWNER+SUFFIX`.
  */
-export const ownerOf = (id: string): string => id.replace(/\+.*/, "");
+export const fetchingAssignmentOf = (id: string): string => id.replace(/\+.*/, "");
 
 export const formatReference = ({ order: id, sha256 }: ModuleReference): string =>
-  `${mirrorPrefix}${ownerOf(id)}/${sha256}`;
+  `${mirrorPrefix}${fetchingAssignmentOf(id)}/${sha256}`;
 
 export function parseReference(url: string): ModuleReference | undefined {
   if (!url.startsWith(mirrorPrefix)) return undefined;

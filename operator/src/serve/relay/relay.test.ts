@@ -17,11 +17,11 @@ import {
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { extensionName } from "../../core/ir/index.ts";
-import { frameMessage, type Protocol, type Relayed, unframeMessage } from "../ads/index.ts";
+import { frameMessage, type Relayed, unframeMessage, type XdsProtocol } from "../ads/index.ts";
 import { placeholderName } from "./geoip.ts";
 import { formatReference } from "./reference.ts";
 import { createConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
-import type { Resolution } from "./resolution.ts";
+import type { ModuleResolution } from "./resolution.ts";
 
 const sha256 = "a".repeat(64);
 const local = {
@@ -41,9 +41,9 @@ const filter = (typedConfig?: Any): Any =>
   pack(TypedExtensionConfigSchema, { name: "a", ...(typedConfig && { typedConfig }) });
 const moduleFilter = filter(pack(DynamicModuleFilterSchema, remote()));
 
-for (const protocol of ["delta", "sotw"] as const satisfies readonly Protocol[])
+for (const protocol of ["delta", "sotw"] as const satisfies readonly XdsProtocol[])
   describe(`The module relay (${protocol})`, () => {
-    let resolution: Resolution;
+    let resolution: ModuleResolution;
     let reconnects: number;
     let relay: ModuleRelay;
     const open = () =>

@@ -5,15 +5,15 @@ import {
   convertResponse,
   deviates,
   encodeNack,
-  type Lookup,
-  type Rejection,
-  type Subscription,
+  type ModuleLookup,
+  type RelayRejection,
+  type SotwSubscription,
   subscriptionOf,
 } from "./convert.ts";
 import { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
 import { readHead, typeUrls } from "./response.ts";
-import type { Resolve } from "./rewrite.ts";
+import type { ResolveModule } from "./rewrite.ts";
 
 /** Counts responses with modules, by outcome. */
 export type ConversionCounters = Record<"success" | "fallback" | "pending" | "invalid", number>;
@@ -35,7 +35,7 @@ export type ModuleRelay = {
 const conversions = new WeakMap<Buffer, readonly Conversion[]>();
 
 /**
- * How often a response may be postponed for a pending module. With the server's growing pauses, that takes about three
+ * How often a response may be postponed for a pending module. With the server's growing delays, that takes about three
  * seconds.
  */
 const maxPostponements = 6;
@@ -43,18 +43,18 @@ const maxPostponements = 6;
 /** Gives one Envoy the modules that it can load, and the fail strategy in place of the others; and the databases that it has. */
 export function createModuleRelay(
   { protocol, reconnect }: Pick<RelayClient, "protocol" | "reconnect">,
-  resolve: Resolve,
+  resolve: ResolveModule,
   counters: ConversionCounters,
   databases?: EnvoyDatabases,
 ): ModuleRelay {
-  const substitutes = new Map<string, Lookup>();
+  const substitutes = new Map<string, ModuleLookup>();
   const lacking = new Set<DatabaseKind>();
   /** How often in a row the responses of each type have been postponed. */
   const postponements = new Map<string, number>();
-  let subscription: Subscription | undefined;
-  const isCurrent = ({ reference, resolution }: Lookup) => deepEqual(resolve(reference), resolution);
+  let subscription: SotwSubscription | undefined;
+  const isCurrent = ({ reference, resolution }: ModuleLookup) => deepEqual(resolve(reference), resolution);
 
-  function reject(rejection: Rejection): Relayed {
+  function reject(rejection: RelayRejection): Relayed {
     counters[rejection.kind]++;
     return { kind: "reject", request: encodeNack(protocol, rejection, subscription) };
   }
@@ -97,7 +97,7 @@ export function createModuleRelay(
       return { kind: "forward", framed: conversion.framed };
     },
     refresh: () => {
-      const isOutdated = (lookup: Lookup) => {
+      const isOutdated = (lookup: ModuleLookup) => {
         const now = resolve(lookup.reference);
         const closes =
           now.kind === "failed" && !now.failOpen && lookup.resolution.kind === "failed" && lookup.resolution.failOpen;

@@ -1,8 +1,8 @@
 import type { ModuleState, ReadyModule, RunningModuleStore, WantedModule } from "../../modules/index.ts";
-import type { Build } from "./build.ts";
+import type { NativeBuild } from "./build.ts";
 
 /** What one Envoy gets for a module. */
-export type Resolution =
+export type ModuleResolution =
   | { readonly kind: "pending" }
   /** The module is no longer wanted. Routes lose their configuration for it; a filter waits for its next version. */
   | { readonly kind: "obsolete" }
@@ -12,7 +12,7 @@ export type Resolution =
    */
   | { readonly kind: "failed"; readonly failOpen: boolean; readonly isPassing?: true }
   /** Envoy runs an earlier revision, because it cannot get or load this one, or is not one of the first Envoys. */
-  | { readonly kind: "previous"; readonly build: Build; readonly file?: ReadyFile }
+  | { readonly kind: "previous"; readonly build: NativeBuild; readonly file?: ReadyFile }
   | ReadyFile;
 
 export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfig" | "startsThreads"> & {
@@ -21,7 +21,7 @@ export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfi
   /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
   readonly downloadFolder: string | undefined;
   /** @deprecated Resolve to `previous`. With it, a route table's own instance keeps the settings that it has accepted, if any. */
-  readonly rejectsSettings?: { readonly accepted: Build | undefined };
+  readonly rejectsSettings?: { readonly accepted: NativeBuild | undefined };
   /**
    * A number that changes the filter's bytes, so that Envoy loads it anew. Envoy 1.40 accepts a filter unchecked if it
    * equals the previous one, even if it rejected that one for a missing download.
@@ -55,14 +55,14 @@ export const resolveModule = (
   key: string,
   wanted: WantedModule | undefined,
   downloadFolder?: string,
-): Resolution => resolveState(store, store.state(key), wanted, downloadFolder);
+): ModuleResolution => resolveState(store, store.state(key), wanted, downloadFolder);
 
 export function resolveState(
   store: Pick<RunningModuleStore, "fileOf">,
   state: ModuleState | undefined,
   wanted: WantedModule | undefined,
   downloadFolder: string | undefined,
-): Resolution {
+): ModuleResolution {
   const module = usableOf(state);
   const path = module && store.fileOf(module.sha256);
   if (module !== undefined && path !== undefined) return readyFile(module, path, downloadFolder);

@@ -4,7 +4,7 @@ import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/conf
 import { DeltaDiscoveryResponseSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { parseExtensionName } from "../../core/ir/index.ts";
-import { fieldsAt, textAt, unframeMessage } from "../ads/index.ts";
+import { fieldsAt, stringFieldAt, unframeMessage } from "../ads/index.ts";
 
 /** The types of resources that depend on modules. */
 export const typeUrls = {
@@ -16,7 +16,7 @@ export const typeUrls = {
 
 /** Reads a field of a response, in either protocol: both have the same numbers for these fields. */
 export const readHead = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
-  textAt(unframeMessage(framed), DeltaDiscoveryResponseSchema.field[field].number);
+  stringFieldAt(unframeMessage(framed), DeltaDiscoveryResponseSchema.field[field].number);
 
 /** The field of a map's entry that has its key. */
 const keyNumber = 1;
@@ -33,5 +33,5 @@ const overrides = new Map<string, readonly number[]>([
 export function mayHaveModules({ typeUrl, value }: Any): boolean {
   const path = overrides.get(typeUrl);
   if (path === undefined) return typeUrl === typeUrls.extension;
-  return fieldsAt(value, ...path).some((entry) => parseExtensionName(textAt(entry, keyNumber)) !== undefined);
+  return fieldsAt(value, ...path).some((entry) => parseExtensionName(stringFieldAt(entry, keyNumber)) !== undefined);
 }

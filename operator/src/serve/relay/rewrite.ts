@@ -35,15 +35,15 @@ import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/env
 import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
 import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
 import { restrictCalls } from "../../modules/index.ts";
-import { type Build, filterOf } from "./build.ts";
+import { filterOfBuild, type NativeBuild } from "./build.ts";
 import { buildGeoip, mayHavePlaceholders, type PathOf, placeholderName } from "./geoip.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
-import type { ReadyFile, Resolution } from "./resolution.ts";
+import type { ModuleResolution, ReadyFile } from "./resolution.ts";
 
-export type Resolve = (reference: ModuleReference) => Resolution;
+export type ResolveModule = (reference: ModuleReference) => ModuleResolution;
 
 /** Finds the files of one Envoy. Without `pathOf`, the placeholders of GeoIP lookups stay. */
-export type Files = { readonly resolve: Resolve; readonly pathOf?: PathOf | undefined };
+export type EnvoyFiles = { readonly resolve: ResolveModule; readonly pathOf?: PathOf | undefined };
 
 /**
  * The messages that name a module, and those that can contain a module or a placeholder. Users cannot name a filter in
@@ -71,13 +71,13 @@ const registry = createRegistry(
  * The result of rewriting a message. `unusable` means that it is a route's configuration for a module that this Envoy
  * does not get, and must be removed.
  */
-type Outcome = "same" | "changed" | "unusable";
+type RewriteOutcome = "same" | "changed" | "unusable";
 
 /**
  * Rewrites a resource in place, so that it names the modules and databases of one Envoy. Throws if it cannot be decoded,
  * or names code that nobody has verified.
  */
-export function rewrite(any: Any, files: Files, isInRoutes = false): Outcome {
+export function rewriteResource(any: Any, files: EnvoyFiles, isInRoutes = false): RewriteOutcome {
   const schema = registry.getMessage(any.typeUrl.slice(any.typeUrl.lastIndexOf("/") + 1));
   if (schema === undefined) return "same";
   // There are many slots, and they hold no modules.
@@ -89,7 +89,7 @@ export function rewrite(any: Any, files: Files, isInRoutes = false): Outcome {
   const outcome =
     use === undefined
       ? rewriteFields(message, files, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
-      : rewriteUse(isInRoutes ? { ...use, place: use.place === "route" ? "route" : "table" } : use, files.resolve);
+      : rewriteUse(isInRoutes ? { ...use, usage: use.usage === "route" ? "route" : "table" } : use, files.resolve);
   if (typeof outcome === "object") {
     Object.assign(any, outcome);
     return "changed";
@@ -98,16 +98,16 @@ export function rewrite(any: Any, files: Files, isInRoutes = false): Outcome {
   return outcome;
 }
 
-function rewriteFields(value: unknown, files: Files, isInRoutes: boolean): Outcome {
+function rewriteFields(value: unknown, files: EnvoyFiles, isInRoutes: boolean): RewriteOutcome {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return "same";
-  if (isMessage(value, AnySchema)) return rewrite(value, files, isInRoutes);
+  if (isMessage(value, AnySchema)) return rewriteResource(value, files, isInRoutes);
   const filter = isMessage(value, TypedExtensionConfigSchema) ? value : undefined;
   if (filter?.name === placeholderName && filter.typedConfig && files.pathOf) {
     filter.typedConfig = buildGeoip(filter.typedConfig, files.pathOf);
     return "changed";
   }
   const inner = filter ? { ...files, resolve: renaming(filter, files.resolve) } : files;
-  let result: Outcome = "same";
+  let result: RewriteOutcome = "same";
   for (const [name, field] of Object.entries(value)) {
     const outcome = rewriteFields(field, inner, isInRoutes);
     if (outcome === "unusable") {
@@ -126,7 +126,7 @@ function rewriteFields(value: unknown, files: Files, isInRoutes: boolean): Outco
  * that build.
  */
 const renaming =
-  (filter: { name: string }, resolve: Resolve): Resolve =>
+  (filter: { name: string }, resolve: ResolveModule): ResolveModule =>
   (reference) => {
     const resolution = resolve(reference);
     if (resolution.kind === "previous" && !isSameFile(reference, resolution.build))
@@ -135,35 +135,38 @@ const renaming =
   };
 
 /** A build as the shared resources name it, whichever file this Envoy has for it. */
-const asPublished = ({ order, sha256, published = sha256 }: Build): ModuleReference => ({ order, sha256: published });
+const asPublished = ({ order, sha256, published = sha256 }: NativeBuild): ModuleReference => ({
+  order,
+  sha256: published,
+});
 
-const isSameFile = (reference: ModuleReference, build: Build): boolean =>
+const isSameFile = (reference: ModuleReference, build: NativeBuild): boolean =>
   reference.order === build.order || reference.sha256 === asPublished(build).sha256;
 
-type Use = {
+type ModuleUse = {
   /**
    * Where the module is used: as an HTTP or network filter, in a route's override, or as a route table's own instance
    * of the filter.
    */
-  readonly place: "http" | "network" | "route" | "table";
+  readonly usage: "http" | "network" | "route" | "table";
   readonly plugin?: PluginConfig | undefined;
   readonly source: AsyncDataSource | undefined;
 };
 
-function useOf(message: Message): Use | undefined {
-  const place = message.$typeName.includes(".network.") ? "network" : "http";
+function useOf(message: Message): ModuleUse | undefined {
+  const usage = message.$typeName.includes(".network.") ? "network" : "http";
   if (isMessage(message, DynamicModuleFilterPerRouteSchema))
-    return { place: "route", source: message.dynamicModuleConfig?.module };
+    return { usage: "route", source: message.dynamicModuleConfig?.module };
   if (isMessage(message, DynamicModuleFilterSchema) || isMessage(message, DynamicModuleNetworkFilterSchema))
-    return { place, source: message.dynamicModuleConfig?.module };
+    return { usage, source: message.dynamicModuleConfig?.module };
   if (isMessage(message, HttpWasmSchema) || isMessage(message, NetworkWasmSchema))
-    return { place, plugin: message.config, source: message.config?.vm.value?.code };
+    return { usage, plugin: message.config, source: message.config?.vm.value?.code };
   return undefined;
 }
 
-/** Rewrites one place that names a module. Returns an `Any` if another filter takes the module's place. */
-function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
-  const { place, source } = use;
+/** Rewrites one message that names a module. Returns an `Any` if another filter takes the module's place. */
+function rewriteUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcome | Any {
+  const { usage, source } = use;
   if (source?.specifier.case === undefined) throw new Error("a module has neither a local nor a remote source");
   if (source.specifier.case === "local") return "same";
   const remote = source.specifier.value;
@@ -172,12 +175,12 @@ function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
   const resolution = resolve(reference);
   if (resolution.kind === "previous" && resolution.file)
     return rewritePrevious(use, reference, resolution.build, resolution.file);
-  if (isOfRoutes(place) && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
-  if (resolution.kind === "previous") return rewritten(resolution.build, resolve);
-  if (resolution.kind !== "ready") return buildFallback(place, resolution.kind === "failed" && resolution.failOpen);
+  if (isOfRoutes(usage) && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
+  if (resolution.kind === "previous") return rewrittenFilter(resolution.build, resolve);
+  if (resolution.kind !== "ready") return buildFallback(usage, resolution.kind === "failed" && resolution.failOpen);
   const { rejectsSettings, ...file } = resolution;
-  if (place === "table" && rejectsSettings !== undefined)
-    return rejectsSettings.accepted ? rewritten(rejectsSettings.accepted, () => file, true) : "unusable";
+  if (usage === "table" && rejectsSettings !== undefined)
+    return rejectsSettings.accepted ? rewrittenFilter(rejectsSettings.accepted, () => file, true) : "unusable";
   const specifier = localSource(use, file);
   if (specifier === undefined) return redirect(remote, reference, file);
   source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
@@ -188,13 +191,24 @@ function rewriteUse(use: Use, resolve: Resolve): Outcome | Any {
  * Rewrites a use of a module for the earlier revision that Envoy runs instead. If only the settings differ, the
  * overrides of routes still fit.
  */
-function rewritePrevious(use: Use, reference: ModuleReference, build: Build, file: ReadyFile): Outcome | Any {
-  if (isOfRoutes(use.place) && !(isSameFile(reference, build) && file.acceptsRouteConfig)) return "unusable";
-  return use.place === "route" ? rewriteUse(use, () => file) : rewritten(build, () => file, use.place === "table");
+function rewritePrevious(
+  use: ModuleUse,
+  reference: ModuleReference,
+  build: NativeBuild,
+  file: ReadyFile,
+): RewriteOutcome | Any {
+  if (isOfRoutes(use.usage) && !(isSameFile(reference, build) && file.acceptsRouteConfig)) return "unusable";
+  return use.usage === "route"
+    ? rewriteUse(use, () => file)
+    : rewrittenFilter(build, () => file, use.usage === "table");
 }
 
 /** Points a download at the file for this Envoy's platform, which may differ from the one that the resource names. */
-function redirect(remote: RemoteDataSource, reference: ModuleReference, { sha256, variant }: ReadyFile): Outcome {
+function redirect(
+  remote: RemoteDataSource,
+  reference: ModuleReference,
+  { sha256, variant }: ReadyFile,
+): RewriteOutcome {
   if (remote.httpUri === undefined || (sha256 === reference.sha256 && variant === undefined)) return "same";
   if (remote.httpUri.timeout) remote.httpUri.timeout.nanos = variant ?? 0;
   remote.sha256 = sha256;
@@ -202,17 +216,17 @@ function redirect(remote: RemoteDataSource, reference: ModuleReference, { sha256
   return "changed";
 }
 
-const isOfRoutes = (place: Use["place"]): boolean => place === "route" || place === "table";
+const isOfRoutes = (usage: ModuleUse["usage"]): boolean => usage === "route" || usage === "table";
 
-export function rewritten(build: Build, resolve: Resolve, isInRoutes = false): Any {
-  const filter = filterOf(build);
-  rewrite(filter, { resolve }, isInRoutes);
+export function rewrittenFilter(build: NativeBuild, resolve: ResolveModule, isInRoutes = false): Any {
+  const filter = filterOfBuild(build);
+  rewriteResource(filter, { resolve }, isInRoutes);
   return filter;
 }
 
 /** The local file or the bytes that Envoy gets in place of a URL. Undefined if Envoy downloads the module. */
 function localSource(
-  { place, plugin }: Use,
+  { usage, plugin }: ModuleUse,
   { sha256, path, downloadFolder }: ReadyFile,
 ): DataSource["specifier"] | undefined {
   if (plugin !== undefined) {
@@ -226,7 +240,7 @@ function localSource(
   if (downloadFolder === undefined) return { case: "filename", value: path };
   // Envoy does not download modules for per-route configuration. So name the file that the filter's own download has
   // left on Envoy's disk.
-  return isOfRoutes(place) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
+  return isOfRoutes(usage) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
 }
 
 function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
@@ -237,10 +251,10 @@ function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConf
 /**
  * The filter that applies a fail strategy. RBAC without rules allows everything; with empty rules it denies everything.
  */
-function buildFallback(place: Use["place"], failOpen: boolean): Any {
+function buildFallback(usage: ModuleUse["usage"], failOpen: boolean): Any {
   const rules = failOpen ? {} : { rules: {} };
   const prefix = failOpen ? "module-default-allow" : "module-default-deny";
-  return place === "network"
+  return usage === "network"
     ? anyPack(NetworkRbacSchema, create(NetworkRbacSchema, { ...rules, statPrefix: prefix }))
     : anyPack(HttpRbacSchema, create(HttpRbacSchema, { ...rules, rulesStatPrefix: prefix }));
 }

@@ -6,17 +6,15 @@ import { defaultExtensionFilters, type KnownFilter, knownFilters, unwrapped } fr
 import { encode, protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
 import { ignoredFields } from "./ignored-fields.ts";
-import { isPlainObject } from "./json.ts";
-import { sizeProblem } from "./limits.ts";
-import { nestedProblem } from "./nested.ts";
-import { camelCase, fieldAt, placeWithin, spellPlace } from "./place.ts";
-import { type Finding, type Read, readJson, readType } from "./read-json.ts";
+import { isPlainObject, jsonSizeProblem } from "./json.ts";
+import { holderOf, nestedProblem, wrongTypeMessage } from "./wrong-type.ts";
+import { formatLocation, jsonNameOf, locationWithin, withField } from "./config-path.ts";
+import { type ConfigFinding, type ParsedConfig, readProtoJson, readType } from "./read-json.ts";
 import { createRegexReader, regexChecks, regexStepsIn } from "./regex-check.ts";
 import { removedHeadersCheck } from "./removed-headers.ts";
 import { sharedChecks } from "./shared-checks.ts";
 import { unavailableFilters } from "./unavailable-filters.ts";
 import { visitMessages } from "./visit.ts";
-import { holderOf, wrongTypeMessage } from "./wrong-type.ts";
 
 /**
  * Validates an HTTPFilter's Envoy configuration, as far as possible without Envoy, and encodes it for routes. The bytes
@@ -38,8 +36,8 @@ export function checkExtension(
     const whole = known.server?.withStandIn(encode(known.perRoute, result.message)) ?? result.message;
     const { findings: ofCode, regexProgramSize: stated } = codeFindings(known, result.message);
     const findings = [...ruleFindings(known.perRoute, whole), ...ofCode];
-    const placed = findings.map((each) => ({ ...each, place: each.place.slice(result.isHeld ? 1 : 0) }));
-    if (placed.length > 0) return refuse(placed, typedConfig);
+    const located = findings.map((each) => ({ ...each, location: each.location.slice(result.isHeld ? 1 : 0) }));
+    if (located.length > 0) return refuse(located, typedConfig);
     const value = encode(known.perRoute, result.message);
     const regexProgramSize = Math.max(
       stated,
@@ -57,16 +55,16 @@ const negligibleBytes = 512;
 /**
  * `isHeld` is set if the author wrote the filter's chain-level message, which we have wrapped in its per-route message.
  */
-function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly isHeld?: true } {
+function readConfig(known: KnownFilter, typedConfig: unknown): ParsedConfig & { readonly isHeld?: true } {
   const { perRoute } = known;
-  const invalid = (finding: Finding) => ({ kind: "invalid", findings: [finding] }) as const;
+  const invalid = (finding: ConfigFinding) => ({ kind: "invalid", findings: [finding] }) as const;
   if (typedConfig === undefined || typedConfig === null) {
-    return invalid({ reason: "MissingField", place: [], message: "is missing" });
+    return invalid({ reason: "MissingField", location: [], message: "is missing" });
   }
-  const tooLarge = sizeProblem(typedConfig);
-  if (tooLarge !== undefined) return invalid({ reason: "TooLarge", place: [], message: tooLarge });
+  const tooLarge = jsonSizeProblem(typedConfig);
+  if (tooLarge !== undefined) return invalid({ reason: "TooLarge", location: [], message: tooLarge });
   if (!isPlainObject(typedConfig)) {
-    return invalid({ reason: "InvalidValue", place: [], message: "must be an object with @type" });
+    return invalid({ reason: "InvalidValue", location: [], message: "must be an object with @type" });
   }
   const type = readType(typedConfig, []);
   const typeName = typeNameIn(typedConfig);
@@ -74,13 +72,17 @@ function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly
   // misspelled.
   const isOfEnvoy = typeName.startsWith("envoy.") && protoRegistry().getMessage(typeName) === undefined;
   if (type.kind === "invalid" && !(type.finding.reason === "UnknownType" && isOfEnvoy)) return invalid(type.finding);
-  if (typeName === perRoute.typeName) return readJson(perRoute, typedConfig);
+  if (typeName === perRoute.typeName) return readProtoJson(perRoute, typedConfig);
   const holder = holderOf(perRoute, typeName);
   if (holder?.message === undefined) {
     const reason = type.kind === "invalid" ? "UnknownType" : "WrongType";
-    return invalid({ reason, place: fieldAt([], "@type"), message: wrongTypeMessage(known, typeName, typedConfig) });
+    return invalid({
+      reason,
+      location: withField([], "@type"),
+      message: wrongTypeMessage(known, typeName, typedConfig),
+    });
   }
-  const inner = readJson(holder.message, typedConfig);
+  const inner = readProtoJson(holder.message, typedConfig);
   if (inner.kind === "invalid") return inner;
   const outer = reflect(perRoute);
   outer.set(holder, reflect(holder.message, inner.message));
@@ -90,21 +92,21 @@ function readConfig(known: KnownFilter, typedConfig: unknown): Read & { readonly
 const typeNameIn = (typedConfig: unknown): string => typeNameOf(textOf(fieldOf(unwrapped(typedConfig), "@type")));
 
 /** Violations of the validation rules in Envoy's API. */
-function ruleFindings(desc: DescMessage, message: Message): readonly Finding[] {
+function ruleFindings(desc: DescMessage, message: Message): readonly ConfigFinding[] {
   const result = validateMessage(desc, message);
   if (result.kind === "valid") return [];
   return result.violations.map(({ segments, rule, message: words }) => ({
     reason: "RuleViolation",
-    place: segments,
+    location: segments,
     // Names of fields are written as in proto-JSON.
-    message: `${rule === "oneof.required" ? camelCase(words) : words} (${rule})`,
+    message: `${rule === "oneof.required" ? jsonNameOf(words) : words} (${rule})`,
   }));
 }
 
 /** Violations of the checks in Envoy's code, and of our own restrictions. */
 function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, message: Message) {
   let regexProgramSize = 0;
-  const findings: Finding[] = [];
+  const findings: ConfigFinding[] = [];
   const readRegex = createRegexReader();
   const all = [
     ...regexChecks(readRegex, (size) => (regexProgramSize += size)),
@@ -113,14 +115,14 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
     ...ignoredFields,
     ...checks,
   ];
-  visitMessages(perRoute, message, (found, place) => {
+  visitMessages(perRoute, message, (found, location) => {
     const problem = nestedProblem(found, nested);
     if (problem !== undefined)
-      findings.push({ reason: "NotSupported", place: fieldAt(place, "@type"), message: problem });
+      findings.push({ reason: "NotSupported", location: withField(location, "@type"), message: problem });
     for (const { typeName, check } of all) {
       if (typeName !== found.$typeName) continue;
       check(found, (way, words, reason = "RefusedByEnvoy") => {
-        findings.push({ reason, place: placeWithin(place, way), message: words });
+        findings.push({ reason, location: locationWithin(location, way), message: words });
       });
     }
   });
@@ -130,10 +132,10 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
 /** The maximum number of problems that we report: more than a user will read, and few enough to fit in a status. */
 const maxProblems = 50;
 
-function refuse(findings: readonly Finding[], typedConfig: unknown): ExtensionResult {
-  const problems = findings.slice(0, maxProblems).map(({ reason, place, message }) => ({
+function refuse(findings: readonly ConfigFinding[], typedConfig: unknown): ExtensionResult {
+  const problems = findings.slice(0, maxProblems).map(({ reason, location, message }) => ({
     reason,
-    path: spellPlace(place, "typedConfig", typedConfig),
+    path: formatLocation(location, "typedConfig", typedConfig),
     message,
   }));
   const [first] = problems;

@@ -5,7 +5,7 @@ import { AnySchema, DurationSchema } from "@bufbuild/protobuf/wkt";
 import { parseDurationMs, textOf } from "../../core/lib/index.ts";
 import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
 import { isPlainObject } from "./json.ts";
-import { spellings } from "./place.ts";
+import { jsonKeysOf } from "./config-path.ts";
 
 /** Rewrites all durations in a message of the type `desc` in seconds. Everything else stays as it is. */
 export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonValue {
@@ -20,7 +20,7 @@ export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonV
   // The user chooses the keys of a Struct, so they are not fields.
   if (own === undefined || own.typeName.startsWith("google.protobuf.")) return json;
   return mapValues(json, (value, key) => {
-    const field = own.fields.find((each) => spellings(each).includes(key));
+    const field = own.fields.find((each) => jsonKeysOf(each).includes(key));
     const convert = (item: JsonValue) => inSeconds(field?.message, item);
     if (Array.isArray(value)) return value.map(convert);
     return field?.fieldKind === "map" && isPlainObject(value) ? mapValues(value, convert) : convert(value);

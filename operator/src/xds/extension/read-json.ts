@@ -6,19 +6,23 @@ import { isTypedStruct, typeKeyOf, unwrapped } from "../../filters/index.ts";
 import { inSeconds } from "./durations.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
 import { hasOwnForm, keyProblem, leafProblem } from "./leaf.ts";
-import { fieldAt, indexAt, keyAt, type Place, spellings } from "./place.ts";
+import { type ConfigLocation, jsonKeysOf, withField, withIndex, withKey } from "./config-path.ts";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
 
 /** A problem whose path is not yet in the author's spelling. */
-export type Finding = { readonly reason: ExtensionProblemReason; readonly place: Place; readonly message: string };
+export type ConfigFinding = {
+  readonly reason: ExtensionProblemReason;
+  readonly location: ConfigLocation;
+  readonly message: string;
+};
 
-export type Read =
+export type ParsedConfig =
   | { readonly kind: "message"; readonly message: Message }
-  | { readonly kind: "invalid"; readonly findings: readonly Finding[] };
+  | { readonly kind: "invalid"; readonly findings: readonly ConfigFinding[] };
 
 /** Parses proto-JSON strictly and reports all problems, not only the first. The caller must check the size first. */
-export function readJson(desc: DescMessage, json: unknown): Read {
-  const findings: Finding[] = [];
+export function readProtoJson(desc: DescMessage, json: unknown): ParsedConfig {
+  const findings: ConfigFinding[] = [];
   readMessage(desc, unwrapped(json), [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));
   if (findings.length > 0 || !isJson(json)) return { kind: "invalid", findings };
   try {
@@ -31,7 +35,7 @@ export function readJson(desc: DescMessage, json: unknown): Read {
   } catch (error) {
     // An error that the walk above does not detect.
     const message = messageOf(error);
-    return { kind: "invalid", findings: [{ reason: "InvalidValue", place: [], message }] };
+    return { kind: "invalid", findings: [{ reason: "InvalidValue", location: [], message }] };
   }
 }
 
@@ -48,80 +52,91 @@ function withoutType(json: JsonValue): JsonValue {
   return Object.fromEntries(Object.entries(json).filter(([key]) => key !== "@type"));
 }
 
-function readMessage(desc: DescMessage, json: unknown, place: Place, findings: Finding[], typed = false): void {
+function readMessage(
+  desc: DescMessage,
+  json: unknown,
+  location: ConfigLocation,
+  findings: ConfigFinding[],
+  typed = false,
+): void {
   if (!isPlainObject(json)) {
-    findings.push({ reason: "InvalidValue", place, message: `must be an object (${desc.name})` });
+    findings.push({ reason: "InvalidValue", location: location, message: `must be an object (${desc.name})` });
     return;
   }
   const given = new Set<DescField>();
   for (const [key, value] of Object.entries(json)) {
     if (typed && key === "@type") continue;
-    const field = desc.fields.find((candidate) => spellings(candidate).includes(key));
+    const field = desc.fields.find((candidate) => jsonKeysOf(candidate).includes(key));
     if (field === undefined) {
-      findings.push({ reason: "UnknownField", place: fieldAt(place, key), message: unknownField(desc, key) });
+      findings.push({ reason: "UnknownField", location: withField(location, key), message: unknownField(desc, key) });
       continue;
     }
-    const at = fieldAt(place, key);
-    if (given.has(field)) findings.push({ reason: "InvalidValue", place: at, message: "is given in both spellings" });
+    const at = withField(location, key);
+    if (given.has(field))
+      findings.push({ reason: "InvalidValue", location: at, message: "is given in both spellings" });
     // Proto-JSON treats null as an absent field.
     if (value === null && field.message?.typeName !== "google.protobuf.Value") continue;
-    const rival = field.oneof && [...given].find((other) => other !== field && other.oneof === field.oneof);
-    if (rival !== undefined) {
-      const message = `cannot be given together with ${spellings(rival).find((name) => Object.hasOwn(json, name)) ?? rival.name}`;
-      findings.push({ reason: "InvalidValue", place: at, message });
+    const sameOneof = field.oneof && [...given].find((other) => other !== field && other.oneof === field.oneof);
+    if (sameOneof !== undefined) {
+      const message = `cannot be given together with ${jsonKeysOf(sameOneof).find((name) => Object.hasOwn(json, name)) ?? sameOneof.name}`;
+      findings.push({ reason: "InvalidValue", location: at, message });
     }
     given.add(field);
     readField(field, value, at, findings);
   }
 }
 
-function readField(field: DescField, value: unknown, place: Place, findings: Finding[]): void {
+function readField(field: DescField, value: unknown, location: ConfigLocation, findings: ConfigFinding[]): void {
   if (field.fieldKind === "list") {
-    if (Array.isArray(value)) value.forEach((item, index) => readItem(field, item, indexAt(place, index), findings));
-    else findings.push({ reason: "InvalidValue", place, message: "must be a list" });
+    if (Array.isArray(value))
+      value.forEach((item, index) => readItem(field, item, withIndex(location, index), findings));
+    else findings.push({ reason: "InvalidValue", location: location, message: "must be a list" });
   } else if (field.fieldKind === "map") {
     if (isPlainObject(value)) {
       for (const [key, item] of Object.entries(value)) {
         const problem = keyProblem(field, key);
         if (problem !== undefined)
-          findings.push({ reason: "InvalidValue", place: keyAt(place, key), message: problem });
-        else readItem(field, item, keyAt(place, key), findings);
+          findings.push({ reason: "InvalidValue", location: withKey(location, key), message: problem });
+        else readItem(field, item, withKey(location, key), findings);
       }
-    } else findings.push({ reason: "InvalidValue", place, message: "must be an object" });
-  } else readItem(field, value, place, findings);
+    } else findings.push({ reason: "InvalidValue", location: location, message: "must be an object" });
+  } else readItem(field, value, location, findings);
 }
 
-function readItem(field: DescField, value: unknown, place: Place, findings: Finding[]): void {
+function readItem(field: DescField, value: unknown, location: ConfigLocation, findings: ConfigFinding[]): void {
   const { message } = field;
-  if (message?.typeName === AnySchema.typeName) readAny(value, place, findings);
-  else if (message !== undefined && !hasOwnForm(message)) readMessage(message, value, place, findings);
+  if (message?.typeName === AnySchema.typeName) readAny(value, location, findings);
+  else if (message !== undefined && !hasOwnForm(message)) readMessage(message, value, location, findings);
   else {
     const problem = isJson(value) ? leafProblem(field, value) : "is not a JSON value";
-    if (problem !== undefined) findings.push({ reason: "InvalidValue", place, message: problem });
+    if (problem !== undefined) findings.push({ reason: "InvalidValue", location: location, message: problem });
   }
 }
 
-function readAny(value: unknown, place: Place, findings: Finding[]): void {
+function readAny(value: unknown, location: ConfigLocation, findings: ConfigFinding[]): void {
   if (!isPlainObject(value)) {
-    findings.push({ reason: "InvalidValue", place, message: "must be an object with @type" });
+    findings.push({ reason: "InvalidValue", location: location, message: "must be an object with @type" });
     return;
   }
-  const type = readType(value, place);
+  const type = readType(value, location);
   if (type.kind === "invalid") findings.push(type.finding);
   // A type with a special JSON form has it under `value`; the library reads that.
-  else if (!hasOwnForm(type.desc)) readMessage(type.desc, unwrapped(value), place, findings, true);
+  else if (!hasOwnForm(type.desc)) readMessage(type.desc, unwrapped(value), location, findings, true);
 }
 
 /** The message type that `@type` names, or for a TypedStruct its `type_url`. */
 export function readType(
   json: { readonly [key: string]: unknown },
-  place: Place,
-): { readonly kind: "type"; readonly desc: DescMessage } | { readonly kind: "invalid"; readonly finding: Finding } {
-  const at = fieldAt(place, "@type");
+  location: ConfigLocation,
+):
+  | { readonly kind: "type"; readonly desc: DescMessage }
+  | { readonly kind: "invalid"; readonly finding: ConfigFinding } {
+  const at = withField(location, "@type");
   const invalid = (reason: ExtensionProblemReason, message: string) =>
-    ({ kind: "invalid", finding: { reason, place: at, message } }) as const;
+    ({ kind: "invalid", finding: { reason, location: at, message } }) as const;
   const stray = isTypedStruct(json) ? wrapperProblem(json) : undefined;
-  if (stray !== undefined) return { kind: "invalid", finding: { reason: "InvalidValue", place, message: stray } };
+  if (stray !== undefined)
+    return { kind: "invalid", finding: { reason: "InvalidValue", location: location, message: stray } };
   const url = unwrapped(json)["@type"];
   if (url === undefined)
     return invalid("MissingField", `is missing: it names the type, as ${typeUrl({ typeName: "…" })}`);

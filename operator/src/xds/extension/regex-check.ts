@@ -7,7 +7,7 @@ import {
 import { RegexMatcherSchema as XdsRegexMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/regex_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
 import { maxStepsOfObject, parseRegex, type Regex, regexSteps } from "../../core/lib/index.ts";
-import { checkEach, type MessageCheck, type Report } from "../../filters/index.ts";
+import { checkEach, type MessageCheck, type ReportField } from "../../filters/index.ts";
 import { visitMessages } from "./visit.ts";
 
 /** Parses each regular expression of a configuration once. Undefined if their total size exceeds the limit. */
@@ -48,7 +48,7 @@ function substitutionProblem(text: string, groups: number): string | undefined {
 
 /** `count` gets the size of each program that Envoy compiles, also of a repeated one. */
 export function regexChecks(read: ReadRegex, count: (programSize: number) => void): readonly MessageCheck[] {
-  function check(pattern: string, maxProgramSize: number, report: Report): void {
+  function check(pattern: string, maxProgramSize: number, report: ReportField): void {
     const regex = read(pattern);
     if (regex === undefined) report(["regex"], "is one of too many large regular expressions", "TooLarge");
     else if (regex.kind === "invalid") report(["regex"], regex.message);

@@ -21,8 +21,8 @@ export const removedHeadersCheck = (read: ReadRegex): MessageCheck =>
         const { keyMatcher } = action.value;
         const taken = names.filter((name) => matchesText(keyMatcher, name, read));
         if (taken.length === 0) continue;
-        const way = [field, index, "remove_on_match", "key_matcher", ...fieldOf(keyMatcher)];
-        report(way, `takes ${taken.join(", ")}, which must not be removed`, "NotSupported");
+        const steps = [field, index, "remove_on_match", "key_matcher", ...fieldOf(keyMatcher)];
+        report(steps, `takes ${taken.join(", ")}, which must not be removed`, "NotSupported");
       }
     }
     check("request_mutations", requestMutations, ofRequests);

@@ -22,14 +22,14 @@ import {
 import { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
-import { type FormatPlace, isHeaderValue } from "../../core/lib/index.ts";
+import { type FormatContext, isHeaderValue } from "../../core/lib/index.ts";
 import {
   checkChangeable,
   checkCommands,
   checkEach,
   inlineText,
   type MessageCheck,
-  type Report,
+  type ReportField,
 } from "../../filters/index.ts";
 
 const caseOfRegex = "has no effect on safeRegex; put (?i) at the start of the regex";
@@ -46,7 +46,7 @@ const dataSourceCheck: MessageCheck = checkEach(DataSourceSchema, ({ specifier, 
 });
 
 /** What Envoy's code refuses, beyond the rules of its API, in messages that many filters share. Each was seen on Envoy 1.40. */
-export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
+export const sharedChecks = (context: FormatContext): readonly MessageCheck[] => [
   // Our rate limits read their keys from metadata in these namespaces. A filter that wrote there could use up the
   // limits of others.
   ...[SetMetadataSchema, MetadataSchema, FromHeaderSchema, FromJsonSchema].map((schema) =>
@@ -56,7 +56,7 @@ export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
     }),
   ),
   dataSourceCheck,
-  checkEach(SubstitutionFormatStringSchema, (format, report) => checkFormat(format, report, place)),
+  checkEach(SubstitutionFormatStringSchema, (format, report) => checkFormat(format, report, context)),
   ...[StringMatcherSchema, XdsStringMatcherSchema].map((schema) =>
     checkEach(schema, ({ matchPattern, ignoreCase }, report) => {
       if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], caseOfRegex);
@@ -78,7 +78,7 @@ export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
       report(["header", "raw_value"], "cannot be given together with value", "InvalidValue");
     if (!isHeaderValue(Buffer.from(header?.rawValue ?? []).toString("latin1")))
       report(["header", "raw_value"], "has control characters or is too long", "InvalidValue");
-    checkCommands(header?.value ?? "", ["header", "value"], report, place);
+    checkCommands(header?.value ?? "", ["header", "value"], report, context);
     if (append !== undefined && appendAction !== 0) report(["append"], "cannot be given together with appendAction");
   }),
   checkEach(HeaderMutationSchema, ({ action }, report) => {
@@ -103,12 +103,12 @@ export const sharedChecks = (place: FormatPlace): readonly MessageCheck[] => [
   }),
 ];
 
-function checkFormat({ format }: SubstitutionFormatString, report: Report, place: FormatPlace): void {
-  if (format.case === "textFormat") checkCommands(format.value, ["text_format"], report, place);
+function checkFormat({ format }: SubstitutionFormatString, report: ReportField, context: FormatContext): void {
+  if (format.case === "textFormat") checkCommands(format.value, ["text_format"], report, context);
   if (format.case === "textFormatSource")
-    checkCommands(inlineText(format.value) ?? "", ["text_format_source"], report, place);
+    checkCommands(inlineText(format.value) ?? "", ["text_format_source"], report, context);
   if (format.case === "jsonFormat")
-    for (const text of textsIn(format.value)) checkCommands(text, ["json_format"], report, place);
+    for (const text of textsIn(format.value)) checkCommands(text, ["json_format"], report, context);
 }
 
 function textsIn(value: JsonValue): readonly string[] {

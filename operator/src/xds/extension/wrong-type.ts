@@ -1,7 +1,8 @@
 // An EnvoyFilter for Istio often has two patches: one adds a filter to the chain, and one adjusts it for some routes.
 // An HTTPFilter is both at once, so people paste either half, and need to be told what to do with it.
-import type { DescField, DescMessage } from "@bufbuild/protobuf";
-import { typeUrl } from "../../core/proto/index.ts";
+import { type DescField, type DescMessage, isMessage, type Message } from "@bufbuild/protobuf";
+import { AnySchema } from "@bufbuild/protobuf/wkt";
+import { typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import type { KnownFilter } from "../../filters/index.ts";
 
 /** The field of a filter's per-route message that holds the message for the chain, if `typeName` names that. */
@@ -29,4 +30,15 @@ export function wrongTypeMessage({ name, perRoute }: KnownFilter, typeName: stri
   const fields = perRoute.fields.filter(({ deprecated }) => !deprecated).map(({ jsonName }) => jsonName);
   const some = [...fields.slice(0, maxFields), ...(fields.length > maxFields ? ["…"] : [])].join(", ");
   return `${typeName} is not what ${name} takes; write ${wanted}${some && `, whose fields are ${some}`}`;
+}
+
+/**
+ * Says why a message may not be packed into a filter's configuration. An extension inside of an extension can do what
+ * the filter itself cannot: run Lua, load code, call other services. A malformed path template even crashes Envoy. So
+ * only what is known to be harmless passes.
+ */
+export function nestedProblem(message: Message, allowed: readonly string[]): string | undefined {
+  if (!isMessage(message, AnySchema)) return undefined;
+  const typeName = typeNameOf(message.typeUrl);
+  return allowed.includes(typeName) ? undefined : `${typeName} may not be used here`;
 }

@@ -9,11 +9,11 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import {
   backstopBuckets,
-  type Counting,
   countingOf,
   fillTimeOf,
   fillTimesNear,
   formatFilterState,
+  type LimitCounting,
   mutatingRequest,
   type NamedFilter,
   removeHeader,
@@ -34,7 +34,7 @@ export const maxCharges = { enforce: 24, audit: 4 } as const;
  * The header with which a backstop marks a request that is over a limit. The backstop does not refuse the request
  * itself, because each limit has a response of its own.
  */
-const markOf = (mode: Counting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
+const markOf = (mode: LimitCounting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
 
 /**
  * Before and after authentication. Each side has its own backstops: a limit before authentication counts failed
@@ -42,11 +42,11 @@ const markOf = (mode: Counting["mode"]) => ({ key: `x-gatewright-${mode}`, value
  */
 const sides = ["anonymous", "authenticated"] as const;
 
-type Side = (typeof sides)[number];
+type BackstopSide = (typeof sides)[number];
 
 const modes = ["enforce", "audit"] as const;
 
-const backstopName = (side: Side, mode: Counting["mode"]): string => `${backstopFilter}.${side}.${mode}`;
+const backstopName = (side: BackstopSide, mode: LimitCounting["mode"]): string => `${backstopFilter}.${side}.${mode}`;
 
 export const backstopNames = sides.flatMap((side) => modes.map((mode) => backstopName(side, mode)));
 
@@ -55,7 +55,7 @@ export const backstopNames = sides.flatMap((side) => modes.map((mode) => backsto
  * descriptor, so each kind of key has its own. A client that invents header values then cannot evict the buckets of
  * addresses, and no limit with keys can evict the bucket of a limit without keys.
  */
-const poolOf = (mode: Counting["mode"], keys: Counting["keys"], seconds: number): string =>
+const poolOf = (mode: LimitCounting["mode"], keys: LimitCounting["keys"], seconds: number): string =>
   mode === "audit" ? String(seconds) : `${keys}/${seconds}`;
 
 const bucketOf = (tokens: number, seconds: number) => ({
@@ -80,7 +80,7 @@ const chargeKey = (section: string, backstop: string, index: number): string =>
   `${section}${backstop.slice(backstopFilter.length)}.${index}`;
 
 /** The backstops of one section of the chain. They are the same whatever limits the routes have. */
-export const buildBackstops = (section: string, side: Side): readonly NamedFilter[] =>
+export const buildBackstops = (section: string, side: BackstopSide): readonly NamedFilter[] =>
   modes.map((mode) => {
     const name = backstopName(side, mode);
     const rateLimits = Array.from({ length: maxCharges[mode] }, (_, index) => {
@@ -101,20 +101,20 @@ export const buildBackstops = (section: string, side: Side): readonly NamedFilte
     return limiter({ rateLimits, descriptors, maxDynamicDescriptors: perPool, ...marking(mode) }, name);
   });
 
-const marking = (mode: Counting["mode"]) => ({
+const marking = (mode: LimitCounting["mode"]) => ({
   requestHeadersToAddWhenNotEnforced: [
     { header: markOf(mode), appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD },
   ],
 });
 
 /** A limit that a backstop counts. Its `id` changes with the limit, which then starts with full buckets. */
-type Counted = Counting & {
+type CountedLimit = LimitCounting & {
   readonly id: string;
   readonly exception: FilterStep["exception"];
   readonly spansParts: boolean;
 };
 
-function countedOf({ limit, exception, spansParts, filters: [filter] }: FilterStep): Counted | undefined {
+function countedOf({ limit, exception, spansParts, filters: [filter] }: FilterStep): CountedLimit | undefined {
   const counting = limit && filter && countingOf(filter);
   const bytes = filter?.typedConfig?.value ?? Buffer.of();
   if (limit === undefined || counting === undefined) return undefined;
@@ -122,11 +122,8 @@ function countedOf({ limit, exception, spansParts, filters: [filter] }: FilterSt
   return { ...counting, id, exception, spansParts: spansParts === true };
 }
 
-type Split = {
-  /**
-   * The steps, split at the places where backstops run: before and after authentication, if there are limits on that
-   * side.
-   */
+type BackstopSplit = {
+  /** The steps, split where backstops run: before and after authentication, if there are limits on that side. */
   readonly parts: readonly (readonly FilterStep[])[];
   /** The names of the backstops that count. */
   readonly used: readonly string[];
@@ -138,11 +135,11 @@ type Split = {
  * Splits the steps where backstops must run: after the last limit before authentication, and after the last limit that
  * follows it. With `endsLast`, the second backstop runs only after all steps.
  */
-export function splitAtBackstops(section: string, steps: readonly FilterStep[], endsLast = false): Split {
+export function splitAtBackstops(section: string, steps: readonly FilterStep[], endsLast = false): BackstopSplit {
   const counted = steps.map(countedOf);
   const own = steps.map((step, index) => onlyMarking(step, counted[index]));
   const login = steps.findIndex(({ authenticates }) => authenticates);
-  const sideAt = (index: number): Side => (login === -1 || index < login ? "anonymous" : "authenticated");
+  const sideAt = (index: number): BackstopSide => (login === -1 || index < login ? "anonymous" : "authenticated");
   const [parts, used]: [FilterStep[][], string[]] = [[], []];
   let [start, answers, fits] = [0, [] as FilterStep[], true];
   for (const side of sides) {
@@ -161,9 +158,9 @@ export function splitAtBackstops(section: string, steps: readonly FilterStep[], 
       // A request that has skipped a limit is not charged for it.
       for (const [index, charge] of charges.entries()) {
         const { exception } = charge.limit;
-        part.push({ filters: announce(chargeKey(section, name, index), charge), ...(exception && { exception }) });
+        part.push({ filters: chargeFilters(chargeKey(section, name, index), charge), ...(exception && { exception }) });
       }
-      answers.unshift({ filters: answerMarked(last) });
+      answers.unshift({ filters: respondToMarked(last) });
       used.push(name);
       fits &&= mode === "audit" || charges.length <= maxCharges.enforce;
     }
@@ -172,8 +169,10 @@ export function splitAtBackstops(section: string, steps: readonly FilterStep[], 
   return { parts: [...parts, [...answers, ...own.slice(start)]], used, fits };
 }
 
-/** Makes a limit in mode `AUDIT` only mark requests, as its backstop does, so that `answerMarked` counts each once. */
-const onlyMarking = (step: FilterStep, limit: Counted | undefined): FilterStep =>
+/**
+ * Makes a limit in mode `AUDIT` only mark requests, as its backstop does, so that `respondToMarked` counts each once.
+ */
+const onlyMarking = (step: FilterStep, limit: CountedLimit | undefined): FilterStep =>
   limit?.mode === "audit"
     ? {
         ...step,
@@ -185,14 +184,14 @@ const onlyMarking = (step: FilterStep, limit: Counted | undefined): FilterStep =
     : step;
 
 /** What a request costs in one bucket. */
-type Charge = { readonly limit: Counted; readonly seconds: number; readonly cost: number };
+type Charge = { readonly limit: CountedLimit; readonly seconds: number; readonly cost: number };
 
 /**
  * The buckets in which a limit counts, and what a request costs in each. A limit whose bucket fills in none of the
  * `fillTimes` counts in the buckets of the two neighbouring times: the faster bucket enforces its burst, and the slower
  * one its rate. Neither refuses a request that the limit allows.
  */
-function chargesOf(limit: Counted): readonly Charge[] {
+function chargesOf(limit: CountedLimit): readonly Charge[] {
   const { burst, perSecond } = limit;
   if (limit.spansParts) return [{ limit, seconds: fillTimeOf(limit), cost: Math.floor(capacity / burst) }];
   return fillTimesNear(limit).flatMap((seconds) => {
@@ -208,7 +207,7 @@ function chargesOf(limit: Counted): readonly Charge[] {
  * from the limit, an `rbac` filter alters the bucket's descriptor, so that it matches none and the request is not
  * counted.
  */
-function announce(key: string, { limit, seconds, cost }: Charge): readonly NamedFilter[] {
+function chargeFilters(key: string, { limit, seconds, cost }: Charge): readonly NamedFilter[] {
   const { id, mode, keys, format, exempt } = limit;
   const policy = {
     permissions: [{ rule: { case: "any", value: true } } as const],
@@ -235,7 +234,7 @@ function announce(key: string, { limit, seconds, cost }: Charge): readonly Named
  * `Retry-After` is the time in which a bucket gains one request. Where the backstop counts alone, or for the clients
  * that a small table has forgotten, its refusals appear in the limit's metrics.
  */
-function answerMarked({ config, mode, perSecond, spansParts, hasUsualTable }: Counted): readonly NamedFilter[] {
+function respondToMarked({ config, mode, perSecond, spansParts, hasUsualTable }: CountedLimit): readonly NamedFilter[] {
   const { statPrefix, filterEnforced, status, rateLimitedAsResourceExhausted, enableRetryAfterHeader } = config;
   const retryAfter = { header: { key: "retry-after", value: String(Math.ceil(1 / perSecond - 1e-6)) } };
   const mark = markOf(mode);

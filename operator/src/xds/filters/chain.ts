@@ -7,8 +7,8 @@ import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { AccessLog, HttpConnectionManager } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
-import { typed } from "../typed-config.ts";
-import type { Limit } from "./limits.ts";
+import { typedFilter } from "../typed-config.ts";
+import type { LimitInstance } from "./limits.ts";
 
 export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
@@ -26,7 +26,10 @@ export type ChainSettings = HttpConnectionManager & {
 export type ChainBuilder = (http: ChainSettings, listener: string) => readonly HttpFilterInit[];
 
 /** An entry that does nothing unless a route or a virtual host configures it. */
-export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({ ...typed(name, value), disabled: true });
+export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({
+  ...typedFilter(name, value),
+  disabled: true,
+});
 
 /** An entry whose configuration comes by ECDS, in the resource of its name. */
 export const discoveredEntry = (name: string, schema: DescMessage = FilterChainConfigSchema): HttpFilterInit => ({
@@ -44,17 +47,17 @@ export type FilterConfigs = Readonly<Record<string, Any>>;
  * Filters placed in the chain: the `configs` for a route or virtual host, and the `limits` that these refer to, which
  * must be added to the route table.
  */
-export type Placed = { readonly configs: FilterConfigs; readonly limits: readonly Limit[] };
+export type PlacedFilters = { readonly configs: FilterConfigs; readonly limits: readonly LimitInstance[] };
 
-export const merged = (...parts: readonly Placed[]): Placed => ({
+export const mergePlaced = (...parts: readonly PlacedFilters[]): PlacedFilters => ({
   configs: Object.fromEntries(parts.flatMap(({ configs }) => Object.entries(configs))),
   limits: parts.flatMap(({ limits }) => limits),
 });
 
 /** Enables an entry without configuring it. */
-export const switchedOn = packAny(FilterConfigSchema, { config: {} });
+export const enabledEntryConfig = packAny(FilterConfigSchema, { config: {} });
 
-export const switchedOff = packAny(FilterConfigSchema, { disabled: true });
+export const disabledEntryConfig = packAny(FilterConfigSchema, { disabled: true });
 
 export const doNothing = (name = "envoy.filters.http.set_filter_state"): NamedFilter => ({
   name,

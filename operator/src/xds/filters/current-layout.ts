@@ -1,34 +1,34 @@
 import {
   type BackendFilters,
+  type FilterPath,
+  filterPathOf,
   filtersAfter,
   filtersBefore,
+  filtersInOrder,
   filtersOfBackend,
   filtersOfRoute,
   filtersOfRule,
-  owners,
+  listOwners,
   type RequestFilter,
   type Route,
-  sequenceOf,
   type VirtualHost,
-  type Way,
-  wayOf,
 } from "../../core/ir/index.ts";
 import {
   gateName,
   keepsMethods,
   keepsPath,
-  markOf,
   maxExceptedSettings,
   mayReroute,
   type NamedFilter,
+  skipMarkOfFilter,
 } from "../../filters/index.ts";
-import { merged } from "./chain.ts";
+import { mergePlaced } from "./chain.ts";
 import { lockingSteps, needsLocks, recheckOf } from "./exceptions.ts";
 import type { FastPath } from "./fast-path.ts";
-import { type Layout, ownEntries } from "./layout.ts";
+import { type FilterLayout, ownNameConfigs } from "./layout.ts";
 import { listenerLayout, needsBuffer } from "./listener-layout.ts";
 import { foreignCookies, withoutRepeatedLogins } from "./logins.ts";
-import { alwaysFit, excessOf, inLists, inSlots } from "./sections.ts";
+import { alwaysFit, inLists, inSlots, whyTooMany } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
 import { backendFiltersOf, hasOwnEntry, stepsOf } from "./steps.ts";
 
@@ -36,12 +36,12 @@ import { backendFiltersOf, hasOwnEntry, stepsOf } from "./steps.ts";
  * Puts the filters of routes into lists. It uses slots instead if a request may
  * change its route, or if some requests skip a filter. `hasBackstops` says whether the entry for listeners has any.
  */
-export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: FastPath): Layout {
+export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: FastPath): FilterLayout {
   // A request also changes its route when it leaves the temporary one that gives a listener's filter its buffer.
   const reroutes = mayReroute(host) || (host.filters ?? []).some(needsBuffer);
   const needsSlots = (steps: readonly FilterStep[]) =>
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
-  const place = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
+  const layOut = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
   const { filters: ofHost = [] } = host;
   const stepsOfShare = sharesOf(host, reroutes);
   const layoutOf = (filters: readonly RequestFilter[]) => listenerLayout({ filters, reroutes, hasBackstops, fast });
@@ -50,9 +50,12 @@ export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: Fas
     listener: (filters) => (filters === ofHost ? placed : layoutOf(filters).placed),
     ...temporaryRoutes,
     route: (route, first) =>
-      merged(ownEntries(filtersOfRule(route)), place(isByShare(route) ? [] : stepsOfShare(route, first))),
+      mergePlaced(ownNameConfigs(filtersOfRule(route)), layOut(isByShare(route) ? [] : stepsOfShare(route, first))),
     share: (route, first, backend) =>
-      merged(ownEntries(filtersOfBackend(backend)), place(isByShare(route) ? stepsOfShare(route, first, backend) : [])),
+      mergePlaced(
+        ownNameConfigs(filtersOfBackend(backend)),
+        layOut(isByShare(route) ? stepsOfShare(route, first, backend) : []),
+      ),
     excess: (route, first) => {
       if (hostExcess !== undefined) return `the listener and its Gateway have ${hostExcess}`;
       const filters = filtersOfRoute(route);
@@ -61,7 +64,7 @@ export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: Fas
         return `the rule and its backends have more than ${maxExceptedSettings} CORS filters with exceptions`;
       if (filters.length <= alwaysFit && ![...ofHost, ...filters].some(({ except }) => except)) return undefined;
       const shares = [undefined, ...backendFiltersOf(route)].map((backend) => stepsOfShare(route, first, backend));
-      const [excess] = shares.flatMap((steps) => excessOf(steps, needsSlots(steps)) ?? []);
+      const [excess] = shares.flatMap((steps) => whyTooMany(steps, needsSlots(steps)) ?? []);
       return excess && `the rule, a backendRef and its Service together have ${excess}`;
     },
     retriesByMethod: fast !== undefined && keepsMethods(host),
@@ -81,13 +84,14 @@ const isByShare = (route: Route): boolean => backendFiltersOf(route).some((filte
 function sharesOf(host: VirtualHost, reroutes: boolean) {
   const removalOf = foreignCookies(host);
   return (route: Route, first: readonly NamedFilter[], backend?: BackendFilters): readonly FilterStep[] => {
-    const way = wayOf(host, route, backend);
-    const stepsIn = (owner: keyof Way) => stepsOf(withoutRepeatedLogins(way[owner], filtersBefore(way, owner)));
-    const removal = removalOf(filtersAfter(way, "listener"));
-    const all = sequenceOf(way).filter((each) => concerns(route, each));
+    const path = filterPathOf(host, route, backend);
+    const stepsIn = (owner: keyof FilterPath) =>
+      stepsOf(withoutRepeatedLogins(path[owner], filtersBefore(path, owner)));
+    const removal = removalOf(filtersAfter(path, "listener"));
+    const all = filtersInOrder(path).filter((each) => concerns(route, each));
     return [
       ...(removal.length > 0 ? [{ filters: removal }] : []),
-      ...owners.flatMap((owner) => {
+      ...listOwners.flatMap((owner) => {
         if (owner === "listener") return [];
         if (owner !== "rule") return stepsIn(owner);
         const own = stepsIn(owner).map((step) => (route.action.kind === "forward" ? step : asWithoutBackend(step)));
@@ -101,7 +105,7 @@ function sharesOf(host: VirtualHost, reroutes: boolean) {
 
 /** An exception's gate is listed among the filters of the host, but applies to only some of its routes. */
 const concerns = ({ skips = [] }: Route, filter: RequestFilter): boolean =>
-  filter.filter !== gateName || skips.some((gate) => markOf(gate) === markOf(filter));
+  filter.filter !== gateName || skips.some((gate) => skipMarkOfFilter(gate) === skipMarkOfFilter(filter));
 
 /** Checks the exceptions of guards again, where a later filter or an extension may have changed the path, the method or the route. */
 function rechecksOf(

@@ -1,8 +1,8 @@
 // Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
 // that its other steps follow: docs/adr/0120-exceptions.md
-import { extraTestsOf } from "../../access/index.ts";
+import { exceptionHeaderTests } from "../../access/index.ts";
 import {
-  type ExceptedDetour,
+  type ExceptionBypass,
   type FilterException,
   type HeaderTest,
   isAlwaysSkipped,
@@ -14,41 +14,49 @@ import { escapeRegex } from "../../core/lib/index.ts";
 import {
   buildRespond,
   cookiePrefixOf,
-  flagOf,
-  flagOfDetour,
+  exceptionFlagOf,
+  filterPathsHandledBy,
+  flagOfBypass,
   formatFilterState,
   gateName,
   identityHeadersOf,
   ignoringParameters,
-  markOf,
   mutatingRequest,
   type NamedFilter,
   overridingHeaders,
   pathInAnyCase,
-  pathsOf,
   removeCookies,
   removeOtherSpellings,
   removeSpellings,
-  setFilterState,
+  skipMarkOfFilter,
+  storeFilterState,
   traitsOf,
   wholePathPattern,
 } from "../../filters/index.ts";
 import { doNothing } from "./chain.ts";
-import { allOf, anyOf, clientIsIn, headerMatches, not, type Predicate, stateIsTrue } from "./predicates.ts";
+import {
+  allPredicates,
+  anyPredicate,
+  clientIsIn,
+  headerMatches,
+  notPredicate,
+  type Predicate,
+  stateIsTrue,
+} from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
 
 /** The filter that sets a mark. It has the mark's name, by which `explain` finds the HTTPFilter. */
-export const marking = (mark: string): NamedFilter => ({ ...setFilterState(mark, "true"), name: mark });
+export const markFilter = (mark: string): NamedFilter => ({ ...storeFilterState(mark, "true"), name: mark });
 
 /** The steps of a filter, as its exceptions need them. */
 export function withExceptions(filter: RequestFilter, steps: readonly FilterStep[]): readonly FilterStep[] {
   if (filter.except === undefined) return steps;
-  const [mark, instead] = [markOf(filter), whenSkipped(filter)];
+  const [mark, instead] = [skipMarkOfFilter(filter), whenSkipped(filter)];
   const early = steps[0]?.early && { early: steps[0].early };
   if (isAlwaysSkipped(filter)) {
     // A filter that also works outside of its steps, such as the cache, learns only from the mark that it is skipped.
     const needsMark = traitsOf(filter).runsInCluster ?? isIdle(steps);
-    return [{ filters: [...(needsMark ? [marking(mark)] : []), ...instead], ...early }];
+    return [{ filters: [...(needsMark ? [markFilter(mark)] : []), ...instead], ...early }];
   }
   // The route table fills the slot of a limit, so the decision needs a step before it.
   const lead: readonly FilterStep[] = steps[0]?.limit || isIdle(steps) ? [{ filters: [doNothing()], ...early }] : [];
@@ -58,7 +66,7 @@ export function withExceptions(filter: RequestFilter, steps: readonly FilterStep
     exception:
       index > 0
         ? { mark, predicate: marked }
-        : { mark, predicate: anyOf([marked, matchesExceptions(filter)]), instead },
+        : { mark, predicate: anyPredicate([marked, matchesExceptions(filter)]), instead },
   }));
 }
 
@@ -73,9 +81,12 @@ export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   const mayBeLeft =
     entries && (guard.exceptOnHost ?? entries.find((entry) => locks.some(({ dependsOn }) => dependsOn(entry))));
   if (!mayBeLeft) return [];
-  const predicate = allOf([stateIsTrue(markOf(guard)), ...(guard.except ? [not(matchesExceptions(guard))] : [])]);
+  const predicate = allPredicates([
+    stateIsTrue(skipMarkOfFilter(guard)),
+    ...(guard.except ? [notPredicate(matchesExceptions(guard))] : []),
+  ]);
   const instead = [buildRespond({ status: 403 })];
-  return [{ filters: [doNothing()], exception: { mark: `${markOf(guard)}/left`, predicate, instead } }];
+  return [{ filters: [doNothing()], exception: { mark: `${skipMarkOfFilter(guard)}/left`, predicate, instead } }];
 }
 
 /**
@@ -144,48 +155,53 @@ export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterS
       const entries = exceptionsToCheck(guard) ?? [];
       if (!entries.some(dependsOn)) return [];
       const others = entries.filter((entry) => !dependsOn(entry));
-      return allOf([stateIsTrue(markOf(guard)), ...others.map((entry) => not(matchesEntry(entry, guard)))]);
+      return allPredicates([
+        stateIsTrue(skipMarkOfFilter(guard)),
+        ...others.map((entry) => notPredicate(matchesEntry(entry, guard))),
+      ]);
     });
     if (skipping.length === 0) return [];
     const instead = [{ ...formatFilterState({ [key]: format }), name: reroutingFilter }];
-    return { filters: [doNothing()], exception: { mark, predicate: anyOf(skipping), instead } };
+    return { filters: [doNothing()], exception: { mark, predicate: anyPredicate(skipping), instead } };
   });
 
 /** Whether a request skips the filter. */
 export function matchesExceptions(filter: RequestFilter): Predicate {
   // An OIDC filter must never be skipped for its own callback and logout paths, or nobody could log in.
-  const own = pathsOf(filter).map(({ path }) => not(pathIs({ kind: "exact", value: path })));
-  return allOf([anyOf((filter.except ?? []).map((entry) => matchesEntry(entry, filter))), ...own]);
+  const own = filterPathsHandledBy(filter).map(({ path }) => notPredicate(pathIs({ kind: "exact", value: path })));
+  return allPredicates([anyPredicate((filter.except ?? []).map((entry) => matchesEntry(entry, filter))), ...own]);
 }
 
 function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
   const { hostnames, methods, path, clients, routes, isByRoute, detours = [] } = entry;
   const unless = isByRoute ? undefined : entry.unless;
-  const { ofMethod, ofPath } = extraTestsOf(entry, filter);
-  return allOf([
-    ...(isByRoute ? [routes ? stateIsTrue(flagOf(entry)) : not(stateIsTrue(flagOf(entry)))] : []),
+  const { ofMethod, ofPath } = exceptionHeaderTests(entry, filter);
+  return allPredicates([
+    ...(isByRoute
+      ? [routes ? stateIsTrue(exceptionFlagOf(entry)) : notPredicate(stateIsTrue(exceptionFlagOf(entry)))]
+      : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
     ...ofMethod.tests.map(passes),
-    ...(hostnames ? [anyOf(hostnames.map(hostIs))] : []),
+    ...(hostnames ? [anyPredicate(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
     ...ofPath.tests.map(passes),
-    ...(unless ?? []).map((rule) => not(pathIs(pathInAnyCase(rule.path)))),
-    ...detours.map((each) => not(takesDetour(each, isByRoute))),
+    ...(unless ?? []).map((rule) => notPredicate(pathIs(pathInAnyCase(rule.path)))),
+    ...detours.map((each) => notPredicate(takesBypass(each, isByRoute))),
   ]);
 }
 
-const takesDetour = (detour: ExceptedDetour, isByRoute = false): Predicate =>
-  allOf([
-    ...(isByRoute ? [stateIsTrue(flagOfDetour(detour))] : []),
-    anyOf(detour.guarded.map(passesAll)),
-    ...detour.open.map(passesAll).map(not),
+const takesBypass = (bypass: ExceptionBypass, isByRoute = false): Predicate =>
+  allPredicates([
+    ...(isByRoute ? [stateIsTrue(flagOfBypass(bypass))] : []),
+    anyPredicate(bypass.guarded.map(passesAll)),
+    ...bypass.open.map(passesAll).map(notPredicate),
   ]);
 
 const passes = ({ header, pattern, isNegated }: HeaderTest): Predicate =>
-  isNegated ? not(headerMatches(header, pattern)) : headerMatches(header, pattern);
+  isNegated ? notPredicate(headerMatches(header, pattern)) : headerMatches(header, pattern);
 
-const passesAll = (tests: readonly HeaderTest[]): Predicate => allOf(tests.map(passes));
+const passesAll = (tests: readonly HeaderTest[]): Predicate => allPredicates(tests.map(passes));
 
 function hostIs(hostname: string): Predicate {
   const name = hostname.startsWith("*") ? String.raw`[\w.-]+${escapeRegex(hostname.slice(1))}` : escapeRegex(hostname);

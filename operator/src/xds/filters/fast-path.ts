@@ -14,13 +14,21 @@ import { packAny } from "../../core/proto/index.ts";
 import {
   buildFilter,
   etagsScript,
-  headersOf,
+  headerUseOf,
   type NamedFilter,
   normalizeSchemes,
   traitsOf,
 } from "../../filters/index.ts";
-import { type ChainBuilder, disabledEntry, discoveredEntry, type Placed, switchedOn } from "./chain.ts";
-import { action, anyOf, headerHas, not, type Predicate, responseHas, when } from "./predicates.ts";
+import { type ChainBuilder, disabledEntry, discoveredEntry, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
+import {
+  anyPredicate,
+  headerHas,
+  matcherAction,
+  matcherWhen,
+  notPredicate,
+  type Predicate,
+  responseHas,
+} from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
 
 /** The name of a chain's entry for a limit, and the `counter` of the limit that hosts leave to it. */
@@ -45,7 +53,7 @@ type LazyScript = {
 function ofScheme(scheme: string): readonly LazyScript[] {
   const header = "authorization";
   const startsWith = (text: string) => headerHas(header, "prefix", `${scheme} ${text}`);
-  const isNeeded = anyOf([not(startsWith("")), startsWith(" "), startsWith("\t")]);
+  const isNeeded = anyPredicate([notPredicate(startsWith("")), startsWith(" "), startsWith("\t")]);
   const entry = `gatewright.scheme/${scheme}`;
   return normalizeSchemes([{ header, scheme }]).map((script) => ({ entry, script, isNeeded, headers: [header] }));
 }
@@ -55,7 +63,7 @@ function ofEtags(): LazyScript {
   return {
     entry: "gatewright.etags/marked",
     script: etagsScript(),
-    isNeeded: anyOf([...isMarked, responseHas("x-gatewright-etag")]),
+    isNeeded: anyPredicate([...isMarked, responseHas("x-gatewright-etag")]),
     headers: ["if-none-match", "if-match", "etag"],
   };
 }
@@ -65,8 +73,8 @@ let scripts: readonly LazyScript[] | undefined;
 const lazyScripts = () => (scripts ??= [...ofScheme("Basic"), ...ofScheme("Bearer"), ofEtags()]);
 
 function entryOf({ entry, script, isNeeded }: LazyScript) {
-  const run = action("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
-  return disabledEntry(entry, packAny(CompositeSchema, { matcher: when(isNeeded, run) }));
+  const run = matcherAction("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
+  return disabledEntry(entry, packAny(CompositeSchema, { matcher: matcherWhen(isNeeded, run) }));
 }
 
 export const fastEntries: ChainBuilder = ({ isFast, routeTable }) =>
@@ -79,7 +87,7 @@ export const fastEntries: ChainBuilder = ({ isFast, routeTable }) =>
 
 /** Whether the filter is known to do the same if the script runs before it. */
 function ignores(filter: RequestFilter, { headers }: LazyScript): boolean {
-  const [traits, use] = [traitsOf(filter), headersOf(filter)];
+  const [traits, use] = [traitsOf(filter), headerUseOf(filter)];
   const checksLocally = traits.authenticates && (traits.isInstant || traits.provides === "claims");
   if (use === undefined || !(traits.keepsHeaders || checksLocally)) return false;
   return !headers.some((header) => use.reads(header) || use.writes.includes(header));
@@ -96,16 +104,16 @@ function ownerOf(lazy: LazyScript, filters: readonly RequestFilter[]): RequestFi
   return undefined;
 }
 
-type Divided = {
+type DividedFilters = {
   /** The filters that remain for the lists. */
   readonly filters: readonly RequestFilter[];
-  readonly inEntries: Placed;
+  readonly inEntries: PlacedFilters;
   /** The steps of a filter without the scripts that entries run for it. */
   readonly withoutScripts: (steps: readonly FilterStep[], filter: RequestFilter) => readonly FilterStep[];
 };
 
 /** Divides the filters of a listener between the entries of the fast path and the lists. */
-export function takeFastPath(all: readonly RequestFilter[], fast: FastPath | undefined): Divided {
+export function takeFastPath(all: readonly RequestFilter[], fast: FastPath | undefined): DividedFilters {
   const filters = all.filter((filter) => !isInChain(filter, fast));
   const taken = (fast ? lazyScripts() : [])
     .map((lazy) => ({ lazy, owner: ownerOf(lazy, filters) }))
@@ -118,7 +126,7 @@ export function takeFastPath(all: readonly RequestFilter[], fast: FastPath | und
     taken.some(({ lazy, owner }) => owner === filter && deepEqual(each, lazy.script));
   return {
     filters,
-    inEntries: { configs: Object.fromEntries(entries.map((name) => [name, switchedOn])), limits: [] },
+    inEntries: { configs: Object.fromEntries(entries.map((name) => [name, enabledEntryConfig])), limits: [] },
     withoutScripts: (steps, filter) =>
       steps.map((step) => ({ ...step, filters: step.filters.filter((each) => !isTaken(each, filter)) })),
   };

@@ -1,25 +1,30 @@
-export { discoveredEntry, type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
+export { disabledEntryConfig, discoveredEntry, enabledEntryConfig, type FilterConfigs } from "./chain.ts";
 export { dotSegments, dotSegmentsFilter } from "./dot-segments.ts";
 export { locks, matchesExceptions, reroutingFilter } from "./exceptions.ts";
-export { buildRespond, formatFilterState, maxPageBytes, setFilterState } from "../../filters/index.ts";
-export type { NamedFilter } from "../../filters/index.ts";
-export { idleLimit, type Limit, tableLimits, withFewClients, withSmallTable } from "./limits.ts";
+export {
+  buildRespond,
+  formatFilterState,
+  maxPageBytes,
+  type NamedFilter,
+  storeFilterState,
+} from "../../filters/index.ts";
+export { idleLimit, type LimitInstance, tableLimits, withFewClients, withSmallTable } from "./limits.ts";
 export { corsFilter, routerFilter, skippableCors } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilter } from "./backstop.ts";
 export { currentLayout } from "./current-layout.ts";
 export { chainLimitName, type FastPath } from "./fast-path.ts";
 export { filteredMark } from "./listener-layout.ts";
-export { hasLimits, type Layout, limitsOf } from "./layout.ts";
+export { type FilterLayout, hasLimits, limitsOf } from "./layout.ts";
 export {
+  containerOf,
   entriesWithLimits,
-  containing,
   firstGates,
   listenerEntryName,
-  nested,
+  listEntry,
+  nestedFilter,
   sharedEntries,
   withoutUnusedSlots,
-  listEntry,
 } from "./sections.ts";
 export { routeFlagsOf } from "./route-flags.ts";
 export { shareFilters } from "./sharing.ts";
@@ -30,4 +35,4 @@ export { upgradeTypes } from "./upgrades.ts";
 export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
 export { countingMark } from "./counting-route.ts";
 export * from "./predicates.ts";
-export { list } from "./lists.ts";
+export { packFilterList } from "./lists.ts";

@@ -9,15 +9,15 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { formatFilterState, isEnvoyFilter, type NamedFilter } from "../../filters/index.ts";
-import type { FilterConfigs, Placed } from "./chain.ts";
-import type { Limit } from "./limits.ts";
+import type { FilterConfigs, PlacedFilters } from "./chain.ts";
+import type { LimitInstance } from "./limits.ts";
 import { corsFilter, skippableCors } from "./names.ts";
 import { backendFiltersOf, hasOwnEntry, skippableCorsOf } from "./steps.ts";
 
 /** How the routes of one virtual host carry their filters. */
-export type Layout = {
+export type FilterLayout = {
   /** Places the filters of the listener, in the virtual host. */
-  readonly listener: (filters: readonly RequestFilter[]) => Placed;
+  readonly listener: (filters: readonly RequestFilter[]) => PlacedFilters;
   /**
    * Set if upgrades, such as WebSockets, need a variant of the listener's filters. It is the configuration of the
    * temporary route that an upgrade has until those filters have run.
@@ -26,9 +26,9 @@ export type Layout = {
   /** Set if requests need a temporary route to this cluster while a limit of the listener counts them. */
   readonly countingCluster?: string;
   /** Places the filters of a route. `first` runs before the filters of the rule. */
-  readonly route: (route: Route, first: readonly NamedFilter[]) => Placed;
+  readonly route: (route: Route, first: readonly NamedFilter[]) => PlacedFilters;
   /** Places the filters for one backend of a route whose backends are weighted. */
-  readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => Placed;
+  readonly share: (route: Route, first: readonly NamedFilter[], backend: BackendFilters | undefined) => PlacedFilters;
   /** Why Envoy cannot run all filters of the route, which then returns 500. */
   readonly excess?: (route: Route, first: readonly NamedFilter[]) => string | undefined;
   /** Set if a route's match can decide which methods it retries. */
@@ -45,7 +45,7 @@ export const isLimit = (filter: RequestFilter): boolean => filter.counter !== un
  * The limits that a virtual host selects, which its route table must have. The argument `first` is left empty, since it
  * does not affect where limits are placed.
  */
-export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout): readonly Limit[] =>
+export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: FilterLayout): readonly LimitInstance[] =>
   [
     layout.listener(filters),
     ...routes
@@ -58,7 +58,7 @@ export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: Layout):
   ].flatMap(({ limits }) => limits);
 
 /** The configuration of the filters that Envoy reads only under their own name. */
-export const ownEntries = (filters: readonly RequestFilter[]): Placed => ({
+export const ownNameConfigs = (filters: readonly RequestFilter[]): PlacedFilters => ({
   configs: Object.fromEntries(
     filters.flatMap((filter) =>
       isEnvoyFilter(filter) && hasOwnEntry(filter) ? [[filter.filter, create(AnySchema, filter.config)]] : [],
@@ -68,8 +68,8 @@ export const ownEntries = (filters: readonly RequestFilter[]): Placed => ({
 });
 
 /** The CORS policy of a listener, under the name that its step has. */
-export function corsOfListener(filters: readonly RequestFilter[]): Placed {
-  const placed = ownEntries(filters);
+export function corsOfListener(filters: readonly RequestFilter[]): PlacedFilters {
+  const placed = ownNameConfigs(filters);
   const policy = skippableCorsOf(filters) && placed.configs[corsFilter];
   return policy ? { ...placed, configs: { [skippableCors]: policy } } : placed;
 }

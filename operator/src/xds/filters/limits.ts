@@ -8,13 +8,13 @@ import {
 import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import type { Origin } from "../../core/ir/index.ts";
-import { compareText, remembering } from "../../core/lib/index.ts";
+import { compareText, memoize } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { backstopBuckets } from "../../filters/index.ts";
-import { action, byValue } from "./predicates.ts";
+import { byValue, matcherAction } from "./predicates.ts";
 
 /** One instance of a limit. */
-export type Limit = {
+export type LimitInstance = {
   /** Where the limit runs: the name of its slot, or its `nameInList`. */
   readonly place: string;
   readonly counter: string;
@@ -33,7 +33,7 @@ export const nameInList = (counter: string): string => `gatewright.limit/${count
  * The route table's configurations for the limits of all its hosts. A limit in a slot is selected by filter state under
  * the slot's name.
  */
-export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
+export const tableLimits = (limits: readonly LimitInstance[]): Record<string, Any> =>
   Object.fromEntries(
     [...Map.groupBy(limits, ({ place }) => place)]
       .toSorted(([left], [right]) => compareText(left, right))
@@ -44,8 +44,8 @@ export const tableLimits = (limits: readonly Limit[]): Record<string, Any> =>
  * The limit with a small table of clients. Only this instance changes: a limit's configuration names its buckets in the
  * backstop, which must keep their counts when the table changes its size.
  */
-export const withSmallTable = remembering(
-  (limit: Limit): Limit => ({ ...limit, action: withFewClients(limit.action) }),
+export const withSmallTable = memoize(
+  (limit: LimitInstance): LimitInstance => ({ ...limit, action: withFewClients(limit.action) }),
 );
 
 /** The same for the configuration of a limit, or of its slot. */
@@ -64,12 +64,12 @@ export const idleLimit = packAny(LocalRateLimitSchema, {
   tokenBucket: { maxTokens: 1, fillInterval: { seconds: 1n } },
 });
 
-const isInList = ({ place, counter }: Limit): boolean => place === nameInList(counter);
+const isInList = ({ place, counter }: LimitInstance): boolean => place === nameInList(counter);
 
-function limitsAt(place: string, limits: readonly Limit[]): Any {
+function limitsAt(place: string, limits: readonly LimitInstance[]): Any {
   const entries = limits
     .toSorted((left, right) => compareText(left.counter, right.counter))
-    .map((limit) => [limit.counter, action("limit", limit.action)] as const);
+    .map((limit) => [limit.counter, matcherAction("limit", limit.action)] as const);
   const matcher = byValue("counter", packAny(FilterStateInputSchema, { key: place }), entries);
   return packAny(CompositePerRouteSchema, { matcher });
 }

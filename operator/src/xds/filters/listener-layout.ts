@@ -1,38 +1,40 @@
 // Places the filters of a listener. Thousands of hosts can have the same ones, so they share one result.
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { deepEqual, remembering } from "../../core/lib/index.ts";
+import { deepEqual, memoize } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { extensionGate, isOf, type NamedFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
-import { doNothing, merged, type Placed } from "./chain.ts";
+import { extensionGate, isFilterOf, type NamedFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
+import { doNothing, mergePlaced, type PlacedFilters } from "./chain.ts";
 import { onCountingRoute } from "./counting-route.ts";
 import { type FastPath, takeFastPath } from "./fast-path.ts";
-import { chooseRoute, corsOfListener, type Layout } from "./layout.ts";
-import { readingFlags } from "./route-flags.ts";
-import { alwaysFit, excessOf, inFirstGates, inListsOfListener } from "./sections.ts";
+import { chooseRoute, corsOfListener, type FilterLayout } from "./layout.ts";
+import { flagCopySteps } from "./route-flags.ts";
+import { alwaysFit, inFirstGates, inListsOfListener, whyTooMany } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
 import { stepsOfListener } from "./steps.ts";
 
 /** All that the result depends on. */
-type Input = {
+type ListenerLayoutInput = {
   readonly filters: readonly RequestFilter[];
   readonly reroutes: boolean;
   readonly hasBackstops: boolean;
   readonly fast: FastPath | undefined;
 };
 
-type ListenerLayout = Pick<Layout, "forUpgrades" | "countingCluster"> & {
-  readonly placed: Placed;
+type ListenerLayout = Pick<FilterLayout, "forUpgrades" | "countingCluster"> & {
+  readonly placed: PlacedFilters;
   /** What the listener has too many of. */
   readonly excess: string | undefined;
 };
 
 /** The latest results, by an HTTPFilter's origin. Hosts differ if exceptions name them, or if their rules need gates. */
-const resultsOf = remembering((_origin: object): { readonly input: Input; readonly layout: ListenerLayout }[] => []);
+const resultsOf = memoize(
+  (_origin: object): { readonly input: ListenerLayoutInput; readonly layout: ListenerLayout }[] => [],
+);
 const maxKeptResults = 16;
 const withoutOrigin = {};
 
-export function listenerLayout(input: Input): ListenerLayout {
+export function listenerLayout(input: ListenerLayoutInput): ListenerLayout {
   const results = resultsOf(input.filters.findLast(({ origin }) => origin)?.origin ?? withoutOrigin);
   const known = results.find((each) => deepEqual(each.input, input));
   if (known) return known.layout;
@@ -41,7 +43,7 @@ export function listenerLayout(input: Input): ListenerLayout {
   return layout;
 }
 
-function layOut({ filters: all, reroutes, hasBackstops, fast }: Input): ListenerLayout {
+function layOut({ filters: all, reroutes, hasBackstops, fast }: ListenerLayoutInput): ListenerLayout {
   const { filters, inEntries, withoutScripts } = takeFastPath(all, fast);
   const counting = reroutes ? countingLimits(filters) : [];
   const countingCluster = counting[0]?.servers?.[0]?.cluster;
@@ -53,16 +55,16 @@ function layOut({ filters: all, reroutes, hasBackstops, fast }: Input): Listener
   const place = (own: readonly FilterStep[], marks: readonly FilterStep[]) =>
     inListsOfListener(reroutes ? choosingRoute(own, marks) : [...own, ...marks], hasBackstops);
   return {
-    placed: merged(
+    placed: mergePlaced(
       inEntries,
       inFirstGates(stepsOfListener(gates)),
       corsOfListener(filters),
-      filters.length === 0 && all.length > 0 && !reroutes ? merged() : place(steps, markIfBuffered(filters)),
+      filters.length === 0 && all.length > 0 && !reroutes ? mergePlaced() : place(steps, markIfBuffered(filters)),
     ),
-    excess: all.length > alwaysFit ? excessOf(stepsOfListener(all), false) : undefined,
+    excess: all.length > alwaysFit ? whyTooMany(stepsOfListener(all), false) : undefined,
     ...(countingCluster !== undefined && { countingCluster }),
     ...(filters.some(treatsUpgradesApart) && {
-      forUpgrades: merged(
+      forUpgrades: mergePlaced(
         inFirstGates([...toOwnRoute(gates), ...stepsOfListener(gates)]),
         place([...toOwnRoute(filters), ...steps.map(asForUpgrades)], [{ filters: [markFiltered] }]),
       ).configs,
@@ -72,9 +74,9 @@ function layOut({ filters: all, reroutes, hasBackstops, fast }: Input): Listener
 
 /** The temporary route of an upgrade has no flags, so the upgrade leaves it before a step reads them. */
 const toOwnRoute = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
-  readingFlags(filters).map(() => ({ filters: [markFiltered, chooseRoute] }));
+  flagCopySteps(filters).map(() => ({ filters: [markFiltered, chooseRoute] }));
 
-const isFirstGate = (filter: RequestFilter): boolean => isOf(extensionGate, filter) && filter.config.isFirst;
+const isFirstGate = (filter: RequestFilter): boolean => isFilterOf(extensionGate, filter) && filter.config.isFirst;
 
 /**
  * The global limits of a listener that run while a request's route is not final. Envoy skips such a limit unless the

@@ -3,7 +3,7 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterChainConfigPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
-import { deepEqual, remembering } from "../../core/lib/index.ts";
+import { deepEqual, memoize } from "../../core/lib/index.ts";
 import { packAny, typeUrl } from "../../core/proto/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 
@@ -13,7 +13,7 @@ const largeBytes = 16_384;
 /** The last list of each large filter, by the filter's bytes. */
 const lastLists = new WeakMap<Uint8Array, { readonly filters: readonly NamedFilter[]; readonly packed: Any }>();
 
-export function list(filters: readonly NamedFilter[]): Any {
+export function packFilterList(filters: readonly NamedFilter[]): Any {
   const large = filters.find(({ typedConfig }) => (typedConfig?.value?.length ?? 0) >= largeBytes)?.typedConfig?.value;
   const last = large && lastLists.get(large);
   if (last && deepEqual(last.filters, filters)) return last.packed;
@@ -24,13 +24,13 @@ export function list(filters: readonly NamedFilter[]): Any {
 
 export type ListedFilter = { readonly name: string; readonly typedConfig: Any | undefined };
 
-const unpack = remembering(({ value }: Any) =>
+const unpack = memoize(({ value }: Any) =>
   (fromBinary(FilterChainConfigPerRouteSchema, value).filterChain?.filters ?? []).map(({ name, typedConfig }) => ({
     name,
     typedConfig,
   })),
 );
 
-/** The inverse of `list`. Other configurations of an entry have no filters. */
-export const filtersIn = (config: Any | undefined): readonly ListedFilter[] =>
+/** The inverse of `packFilterList`. Other configurations of an entry have no filters. */
+export const unpackFilterList = (config: Any | undefined): readonly ListedFilter[] =>
   config?.typeUrl === typeUrl(FilterChainConfigPerRouteSchema) ? unpack(config) : [];

@@ -1,11 +1,24 @@
+import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
+import { packAny } from "../../core/proto/index.ts";
+import { buildAttemptLogs } from "../access-log.ts";
+import { typedFilter } from "../typed-config.ts";
 import type { ChainBuilder, ChainSettings, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";
 import { fastEntries } from "./fast-path.ts";
-import { routerEntry } from "./router.ts";
+import { routerFilter } from "./names.ts";
 import { earlyEntry, listenerEntry, routeEntries } from "./sections.ts";
 import { stageEntry } from "./stages.ts";
 import { tableEntries, tableEntry } from "./table-lists.ts";
+
+/** The router. It keeps adding its `x-envoy-` headers, because access logs read the original path from one of them. */
+const routerEntry: ChainBuilder = ({ countsOnlyErrors, accessLog }) => {
+  const value = packAny(RouterSchema, {
+    ...(countsOnlyErrors && { dynamicStats: false }),
+    upstreamLog: buildAttemptLogs(accessLog),
+  });
+  return [typedFilter(routerFilter, value)];
+};
 
 /** The order of HTTP filters, the only place that knows it. Requests pass from top to bottom, responses from bottom to top. */
 const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: string }[] = [

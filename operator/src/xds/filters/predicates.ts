@@ -75,18 +75,18 @@ const joined =
       ? predicate[0]
       : { matchType: { case: how, value: { predicate: [...predicate] } } };
 
-export const allOf = joined("andMatcher");
-export const anyOf = joined("orMatcher");
+export const allPredicates = joined("andMatcher");
+export const anyPredicate = joined("orMatcher");
 
-export const not = (value: Predicate): Predicate => ({ matchType: { case: "notMatcher", value } });
+export const notPredicate = (value: Predicate): Predicate => ({ matchType: { case: "notMatcher", value } });
 
-export const action = (name: string, typedConfig: Any): OnMatch => ({
+export const matcherAction = (name: string, typedConfig: Any): OnMatch => ({
   onMatch: { case: "action", value: { name, typedConfig } },
 });
 
 export const nestedMatcher = (value: MatcherInit): OnMatch => ({ onMatch: { case: "matcher", value } });
 
-export const when = (predicate: Predicate, onMatch: OnMatch, onNoMatch?: OnMatch): MatcherInit => ({
+export const matcherWhen = (predicate: Predicate, onMatch: OnMatch, onNoMatch?: OnMatch): MatcherInit => ({
   matcherType: { case: "matcherList", value: { matchers: [{ predicate, onMatch }] } },
   ...(onNoMatch && { onNoMatch }),
 });

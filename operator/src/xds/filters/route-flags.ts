@@ -1,8 +1,8 @@
 // A listener's filters cannot see which route takes a request. So a route has a flag in its metadata for each exception
 // that depends on it, and the listener's first step copies the flags of the request's route to the filter state. If the
 // request later gets another route, `recheckOf` refuses it there.
-import { holdsFor, isSameRule, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
-import { flagOf, flagOfDetour, flagsNamespace, formatFilterState, markPrefix } from "../../filters/index.ts";
+import { appliesToRule, isSameRule, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { exceptionFlagOf, flagOfBypass, flagsNamespace, formatFilterState, markPrefix } from "../../filters/index.ts";
 import type { FilterStep } from "./step.ts";
 
 /** Each flag, with a test for the rules whose routes have it. */
@@ -10,9 +10,12 @@ const flagsIn = (filters: readonly RequestFilter[]) =>
   filters
     .flatMap(({ except = [] }) => except.filter(({ isByRoute }) => isByRoute))
     .flatMap((entry) => [
-      { flag: flagOf(entry), isOn: (rule: Origin) => holdsFor(entry, rule) === (entry.routes !== undefined) },
+      {
+        flag: exceptionFlagOf(entry),
+        isOn: (rule: Origin) => appliesToRule(entry, rule) === (entry.routes !== undefined),
+      },
       ...(entry.detours ?? []).map((each) => ({
-        flag: flagOfDetour(each),
+        flag: flagOfBypass(each),
         isOn: (rule: Origin) => isSameRule(each.rule, rule),
       })),
     ]);
@@ -28,7 +31,7 @@ export function routeFlagsOf(ofListener: readonly RequestFilter[] = []) {
   };
 }
 
-export function readingFlags(ofListener: readonly RequestFilter[]): readonly FilterStep[] {
+export function flagCopySteps(ofListener: readonly RequestFilter[]): readonly FilterStep[] {
   const flags = flagsIn(ofListener).map(({ flag }) => flag);
   if (flags.length === 0) return [];
   const formats = Object.fromEntries(flags.map((flag) => [flag, `%METADATA(ROUTE:${flagsNamespace}:${flag})%`]));

@@ -13,33 +13,33 @@ import { backstopNames, buildBackstops, maxCharges, splitAtBackstops } from "./b
 import {
   type ChainBuilder,
   disabledEntry,
-  doNothing,
   discoveredEntry,
+  doNothing,
+  enabledEntryConfig,
   type FilterConfigs,
-  merged,
-  type Placed,
-  switchedOn,
+  mergePlaced,
+  type PlacedFilters,
 } from "./chain.ts";
 import { type FastPath, isInChain } from "./fast-path.ts";
 import { isLimit } from "./layout.ts";
 import { nameInList } from "./limits.ts";
-import { list } from "./lists.ts";
+import { packFilterList } from "./lists.ts";
 import type { MatcherInit } from "./predicates.ts";
 import { skipWhileSwitched, switchConfigs, withSwitches } from "./skipping.ts";
-import { earlyExceptionsIn, emptySlot, fillSlots, type Group, groupsOf, maxEarlyExceptions } from "./slots.ts";
+import { earlyExceptionsIn, emptySlot, fillSlots, groupsOf, maxEarlyExceptions, type SlotGroup } from "./slots.ts";
 import type { FilterStep } from "./step.ts";
 
-type Part = { readonly name: string; readonly slots: readonly string[] };
+type SectionPart = { readonly name: string; readonly slots: readonly string[] };
 
 /**
  * A section of the filter chain has three parts. The backstops for limits before authentication run before `middle`,
  * and those for limits after it run before `last`. The entry of `last` contains all backstops.
  */
-type Section = { readonly first: Part; readonly middle: Part; readonly last: Part };
+type ChainSection = { readonly first: SectionPart; readonly middle: SectionPart; readonly last: SectionPart };
 
 const maxSlots = 40;
 
-const withSlots = (name: string, index: number): Part => ({
+const withSlots = (name: string, index: number): SectionPart => ({
   name,
   slots: Array.from({ length: maxSlots }, (_, slot) => `gatewright.slot.${index * maxSlots + slot}`),
 });
@@ -48,7 +48,7 @@ const withSlots = (name: string, index: number): Part => ({
  * The section for routes that use slots. Its first part is an entry of its own, so only requests with a limit pay for
  * the rest.
  */
-const routeSection: Section = {
+const routeSection: ChainSection = {
   first: withSlots("gatewright.route", 0),
   middle: withSlots("gatewright.route.middle", 1),
   last: withSlots("gatewright.route.limited", 2),
@@ -58,13 +58,13 @@ const routeSection: Section = {
  * The section for routes that have lists. If they used the entry with slots, each list would need a filter that does
  * nothing in place of the slots, which costs 1 % of a request.
  */
-const routeLists: Section = { ...routeSection, first: { name: "gatewright.route.list", slots: [] } };
+const routeLists: ChainSection = { ...routeSection, first: { name: "gatewright.route.list", slots: [] } };
 
 /**
  * The section for the filters of listeners. It needs no slots, since the host of a request does not change. `first` is
  * inside `last`, since every request pays for each entry.
  */
-const listenerSection: Section = {
+const listenerSection: ChainSection = {
   first: { name: "gatewright.listener.first", slots: [] },
   middle: { name: "gatewright.listener.middle", slots: [] },
   last: { name: "gatewright.listener", slots: [] },
@@ -74,7 +74,7 @@ const listenerSection: Section = {
  * The start of the stage `authn`, if requests can skip one of its extensions. Each host fills it with the filters that
  * evaluate those exceptions.
  */
-const gatesPart: Part = { name: "gatewright.authn.except", slots: [] };
+const gatesPart: SectionPart = { name: "gatewright.authn.except", slots: [] };
 
 export const listenerEntryName = listenerSection.last.name;
 /** The names of a listener's lists, in the order in which they run. */
@@ -95,13 +95,13 @@ export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
   [
     listenerSection.last.name,
     (hasBackstops) =>
-      containing([
-        nested(listenerSection.first.name, [], skipWhileSwitched),
+      containerOf([
+        nestedFilter(listenerSection.first.name, [], skipWhileSwitched),
         ...restOf(listenerSection, hasBackstops, skipWhileSwitched),
       ]),
   ],
-  [routeSection.first.name, () => containing(tierOf(routeSection.first, 0))],
-  [routeSection.last.name, (hasBackstops) => containing(restOf(routeSection, hasBackstops))],
+  [routeSection.first.name, () => containerOf(tierOf(routeSection.first, 0))],
+  [routeSection.last.name, (hasBackstops) => containerOf(restOf(routeSection, hasBackstops))],
 ]);
 
 /** The names of the entries whose backstops the host needs. */
@@ -110,18 +110,22 @@ export const entriesWithLimits = ({ filters = [], routes }: VirtualHost, fast?: 
   ...(routes.some((route) => filtersOfRoute(route).some(isLimit)) ? [routeSection.last.name] : []),
 ];
 
-const sharedEntry = ({ name }: Part) => ({ ...discoveredEntry(name), disabled: true });
+const sharedEntry = ({ name }: SectionPart) => ({ ...discoveredEntry(name), disabled: true });
 
 export const listenerEntry: ChainBuilder = () => [sharedEntry(listenerSection.last)];
 
 export const routeEntries: ChainBuilder = () => [
-  disabledEntry(routeLists.first.name, containing([])),
+  disabledEntry(routeLists.first.name, containerOf([])),
   ...[routeSection.first, routeSection.last].map(sharedEntry),
 ];
 
-const restOf = ({ middle, last }: Section, hasBackstops: boolean, matcher?: MatcherInit): readonly NamedFilter[] => [
+const restOf = (
+  { middle, last }: ChainSection,
+  hasBackstops: boolean,
+  matcher?: MatcherInit,
+): readonly NamedFilter[] => [
   ...(hasBackstops ? buildBackstops(last.name, "anonymous") : []),
-  nested(middle.name, tierOf(middle, 0), matcher),
+  nestedFilter(middle.name, tierOf(middle, 0), matcher),
   ...(hasBackstops ? buildBackstops(last.name, "authenticated") : []),
   ...tierOf(last, 0),
 ];
@@ -132,32 +136,32 @@ const restOf = ({ middle, last }: Section, hasBackstops: boolean, matcher?: Matc
  */
 const tierStarts = [0, 2, 6, 14];
 
-const tierName = ({ name }: Part, tier: number): string => `${name}/${tier}`;
+const tierName = ({ name }: SectionPart, tier: number): string => `${name}/${tier}`;
 
-function tierOf(entry: Part, tier: number): readonly NamedFilter[] {
+function tierOf(entry: SectionPart, tier: number): readonly NamedFilter[] {
   if (tier === tierStarts.length || entry.slots.length === 0) return [];
   const slots = entry.slots
     .slice(tierStarts[tier], tierStarts[tier + 1])
     .map((name) => ({ name, typedConfig: emptySlot }));
-  return [nested(tierName(entry, tier), [...slots, ...tierOf(entry, tier + 1)])];
+  return [nestedFilter(tierName(entry, tier), [...slots, ...tierOf(entry, tier + 1)])];
 }
 
 /**
  * Wraps filters in a container that can be nested in another. Envoy rejects a `filter_chain` filter directly inside
  * another one.
  */
-export function nested(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
-  const extensionConfig = { name, typedConfig: containing(filters) };
+export function nestedFilter(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
+  const extensionConfig = { name, typedConfig: containerOf(filters) };
   return { name, typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig, xdsMatcher }) };
 }
 
-export const containing = (filters: readonly NamedFilter[]) =>
+export const containerOf = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigSchema, filters.length === 0 ? {} : { defaultFilterChain: { filters: [...filters] } });
 
-export const firstGates = nested(gatesPart.name, [], skipWhileSwitched);
+export const firstGates = nestedFilter(gatesPart.name, [], skipWhileSwitched);
 
-export const inFirstGates = (steps: readonly FilterStep[]): Placed =>
-  merged(listOf(gatesPart, withSwitches(steps)), {
+export const inFirstGates = (steps: readonly FilterStep[]): PlacedFilters =>
+  mergePlaced(listOf(gatesPart, withSwitches(steps)), {
     configs: steps.some(({ exception }) => exception) ? switchConfigs : {},
     limits: [],
   });
@@ -165,20 +169,21 @@ export const inFirstGates = (steps: readonly FilterStep[]): Placed =>
 /** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
 export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
   const { first, middle, last } = routeSection;
-  const tiersOf = ({ slots }: Part) => tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));
+  const tiersOf = ({ slots }: SectionPart) =>
+    tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));
   // An entry with no used slot needs no cut: it is disabled, or a list replaces its slots.
   const parts = [first, last].filter((part) => used.has(part.slots[0] ?? ""));
   return Object.fromEntries(
     [...parts, ...(parts.includes(last) ? [middle] : [])].flatMap((part) => {
       const unused = tiersOf(part).length;
       const holder = unused === 0 ? part.name : tierName(part, unused - 1);
-      return unused < tierStarts.length ? [[holder, list([doNothing(tierName(part, unused))])]] : [];
+      return unused < tierStarts.length ? [[holder, packFilterList([doNothing(tierName(part, unused))])]] : [];
     }),
   );
 }
 
 /** Divides the steps among the parts of a section. Without a limit, `first` gets them all. */
-function divide(section: Section, steps: readonly FilterStep[], endsLast = false) {
+function divide(section: ChainSection, steps: readonly FilterStep[], endsLast = false) {
   const { parts, ...split } = splitAtBackstops(section.last.name, steps, endsLast);
   const [first = [], ...rest] = parts;
   return { ...split, first, middle: rest.at(-2) ?? [], last: rest.at(-1) ?? [] };
@@ -188,7 +193,7 @@ function divide(section: Section, steps: readonly FilterStep[], endsLast = false
  * Puts steps into a route's lists. This works only if requests keep their route, since Envoy takes a list from the
  * route that it selects first.
  */
-export function inLists(steps: readonly FilterStep[]): Placed {
+export function inLists(steps: readonly FilterStep[]): PlacedFilters {
   const { first, middle, last, used } = divide(routeLists, steps);
   if (last.length === 0) return listOf(routeLists.first, first);
   const cuts = cutsOf([...(middle.length === 0 ? [routeLists.middle.name] : []), ...idleBackstops(used)]);
@@ -199,7 +204,7 @@ export function inLists(steps: readonly FilterStep[]): Placed {
  * `hasBackstops` says whether the listener's entry has backstops. Its parts need not be cut off, since they cost
  * nothing while they are empty.
  */
-export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): Placed {
+export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): PlacedFilters {
   const isSkipping = steps.some(({ exception }) => exception);
   const { used, ...divided } = divide(listenerSection, steps, isSkipping);
   const { last, ...parts } = isSkipping
@@ -207,17 +212,17 @@ export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: bo
     : used.length > 0
       ? divided
       : { ...divided, first: [], last: steps };
-  return merged(
+  return mergePlaced(
     enabled(listenerEntryName),
     listsOf(listenerSection, { ...parts, last: [cutsOf(hasBackstops ? idleBackstops(used) : []), ...last] }),
     { configs: isSkipping ? switchConfigs : {}, limits: [] },
   );
 }
 
-type Parts = { readonly [part in keyof Section]: readonly FilterStep[] };
+type StepsByPart = { readonly [part in keyof ChainSection]: readonly FilterStep[] };
 
 /** Only the filters of `first` and `middle` can be skipped, so `last` gets no step with an exception. */
-function skipping({ first, middle, last }: Parts): Parts {
+function skipping({ first, middle, last }: StepsByPart): StepsByPart {
   const moves = last.some(({ exception }) => exception);
   return { first: withSwitches(first), middle: withSwitches(moves ? last : middle), last: moves ? [] : last };
 }
@@ -226,16 +231,18 @@ const idleBackstops = (used: readonly string[]) => backstopNames.filter((name) =
 
 const cutsOf = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => doNothing(name)) });
 
-const listsOf = (section: Section, parts: Parts): Placed =>
-  merged(...partNames.map((part) => listOf(section[part], parts[part])));
+const listsOf = (section: ChainSection, parts: StepsByPart): PlacedFilters =>
+  mergePlaced(...partNames.map((part) => listOf(section[part], parts[part])));
 
-function listOf(entry: Part, steps: readonly FilterStep[]): Placed {
+function listOf(entry: SectionPart, steps: readonly FilterStep[]): PlacedFilters {
   const filters = steps.flatMap(({ filters: own, limit }) =>
     limit ? own.map((filter) => ({ ...filter, name: nameInList(limit.counter) })) : own,
   );
-  if (filters.length === 0) return merged();
+  if (filters.length === 0) return mergePlaced();
   return {
-    configs: { [entry.name]: list([...(entry.slots.length > 0 ? [doNothing(tierName(entry, 0))] : []), ...filters]) },
+    configs: {
+      [entry.name]: packFilterList([...(entry.slots.length > 0 ? [doNothing(tierName(entry, 0))] : []), ...filters]),
+    },
     limits: steps.flatMap(({ filters: [filter], limit }) =>
       limit ? { ...limit, place: nameInList(limit.counter), action: create(AnySchema, filter?.typedConfig) } : [],
     ),
@@ -251,15 +258,15 @@ export const inSlotEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
 
 /**
  * Puts the filters of a route into slots. Filters beyond the last slot are left out, so the caller must first check
- * with `excessOf` that there are none.
+ * with `whyTooMany` that there are none.
  */
-export function inSlots(steps: readonly FilterStep[]): Placed {
+export function inSlots(steps: readonly FilterStep[]): PlacedFilters {
   const parts = divide(routeSection, steps);
   const groups = partNames.map((part) => usedGroups(parts[part]).slice(0, maxSlots));
   const slots = partNames.flatMap((part, index) => routeSection[part].slots.slice(0, groups[index]?.length));
-  if (slots.length === 0) return merged();
+  if (slots.length === 0) return mergePlaced();
   const entries = [routeSection.first, ...(parts.used.length > 0 ? [routeSection.last] : [])];
-  return merged(...entries.map(({ name }) => enabled(name)), fillSlots(slots, groups.flat(), earlySlot));
+  return mergePlaced(...entries.map(({ name }) => enabled(name)), fillSlots(slots, groups.flat(), earlySlot));
 }
 
 const partNames = ["first", "middle", "last"] as const;
@@ -268,7 +275,7 @@ const partNames = ["first", "middle", "last"] as const;
 export const alwaysFit = 6;
 
 /** Says what these steps have too many of, such as rate limits, if Envoy cannot run them all. */
-export function excessOf(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
+export function whyTooMany(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
   const parts = divide(routeSection, steps);
   if (!parts.fits) return `more rate limits than the ${maxCharges.enforce} that Envoy can count for a request`;
   if (earlyExceptionsIn(steps) > maxEarlyExceptions)
@@ -277,7 +284,7 @@ export function excessOf(steps: readonly FilterStep[], isInSlots: boolean): stri
   return isFull ? `more filters than fit in the ${maxSlots} slots of Envoy's filter chain` : undefined;
 }
 
-const usedGroups = (steps: readonly FilterStep[]): readonly Group[] =>
+const usedGroups = (steps: readonly FilterStep[]): readonly SlotGroup[] =>
   groupsOf(steps).filter((group, index) => group.length > 0 || (index === 0 && steps.some(({ limit }) => limit)));
 
-const enabled = (name: string): Placed => ({ configs: { [name]: switchedOn }, limits: [] });
+const enabled = (name: string): PlacedFilters => ({ configs: { [name]: enabledEntryConfig }, limits: [] });

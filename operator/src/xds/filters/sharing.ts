@@ -3,9 +3,9 @@
 import { hash } from "node:crypto";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { remembering, sumOf } from "../../core/lib/index.ts";
-import { switchedOff, switchedOn } from "./chain.ts";
-import { filtersIn, type ListedFilter } from "./lists.ts";
+import { memoize, sumOf } from "../../core/lib/index.ts";
+import { disabledEntryConfig, enabledEntryConfig } from "./chain.ts";
+import { type ListedFilter, unpackFilterList } from "./lists.ts";
 import { inListEntry, inSlotEntry, listEntry, slotEntry, slotNames } from "./sections.ts";
 import { idleSlot } from "./slots.ts";
 
@@ -16,7 +16,7 @@ import { idleSlot } from "./slots.ts";
 const leastSavedBytes = 1_000;
 
 /** A virtual host, a route or a weighted cluster. */
-type Holder = { readonly typedPerFilterConfig: Record<string, Any> };
+type ConfigHolder = { readonly typedPerFilterConfig: Record<string, Any> };
 
 /** Changes a finished host in place. Each request passes the same filters as before, in the same order. */
 export function shareFilters(host: VirtualHost): void {
@@ -26,34 +26,39 @@ export function shareFilters(host: VirtualHost): void {
   shareSlots(host, holders);
 }
 
-const hasFilters = ({ typedPerFilterConfig: configs }: Holder): boolean => listEntry in configs || slotEntry in configs;
+const hasFilters = ({ typedPerFilterConfig: configs }: ConfigHolder): boolean =>
+  listEntry in configs || slotEntry in configs;
 
 /** Either a route holds the filters of its requests, or its weighted clusters do. */
-export function holdersOf(route: Route): readonly Holder[] {
+export function holdersOf(route: Route): readonly ConfigHolder[] {
   const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
   return to?.case === "weightedClusters" && to.value.clusters.some(hasFilters) ? to.value.clusters : [route];
 }
 
 const bytesOf = (config: Any | undefined): number => config?.value.length ?? 0;
 
-const digestOf = remembering(({ typeUrl, value }: Any) => ({ key: `${typeUrl} ${hash("sha256", value)}` }));
+const digestOf = memoize(({ typeUrl, value }: Any) => ({ key: `${typeUrl} ${hash("sha256", value)}` }));
 
-const keyOf = (config: Any | undefined): string => (config ? digestOf(config).key : "");
+const configKey = (config: Any | undefined): string => (config ? digestOf(config).key : "");
 
-type List = { readonly holder: Holder; readonly filters: readonly ListedFilter[] };
+type HeldList = { readonly holder: ConfigHolder; readonly filters: readonly ListedFilter[] };
 
 /** A prefix that some lists of filters have in common. */
-type Start = { readonly filters: List["filters"]; readonly lists: readonly List[]; readonly savedBytes: number };
+type CommonPrefix = {
+  readonly filters: HeldList["filters"];
+  readonly lists: readonly HeldList[];
+  readonly savedBytes: number;
+};
 
 /**
  * Of the prefixes that have at least the first `length` filters, which all `lists` share, the one that saves the most.
  */
-function bestStart(lists: readonly List[], length: number): Start {
+function bestStart(lists: readonly HeldList[], length: number): CommonPrefix {
   const filters = lists[0]?.filters.slice(0, length) ?? [];
   const savedBytes = (lists.length - 1) * sumOf(filters, ({ typedConfig }) => bytesOf(typedConfig));
   const byNext = Map.groupBy(
     lists.filter((list) => list.filters.length > length),
-    ({ filters: { [length]: next } }) => `${next?.name} ${keyOf(next?.typedConfig)}`,
+    ({ filters: { [length]: next } }) => `${next?.name} ${configKey(next?.typedConfig)}`,
   );
   return byNext
     .values()
@@ -66,8 +71,10 @@ function bestStart(lists: readonly List[], length: number): Start {
  * Envoy runs the list of the host, and then that of the route. A route that does not start with the host's list switches
  * the entry off, and has its own list in the next entry.
  */
-function shareList(host: Holder, holders: readonly Holder[]): void {
-  const lists = holders.map((holder): List => ({ holder, filters: filtersIn(holder.typedPerFilterConfig[listEntry]) }));
+function shareList(host: ConfigHolder, holders: readonly ConfigHolder[]): void {
+  const lists = holders.map(
+    (holder): HeldList => ({ holder, filters: unpackFilterList(holder.typedPerFilterConfig[listEntry]) }),
+  );
   const start = bestStart(lists, 0);
   if (start.savedBytes < leastSavedBytes) return;
   Object.assign(host.typedPerFilterConfig, inListEntry(start.filters));
@@ -76,23 +83,23 @@ function shareList(host: Holder, holders: readonly Holder[]): void {
     const configs = list.holder.typedPerFilterConfig;
     delete configs[listEntry];
     const rest = list.filters.slice(start.filters.length);
-    if (!sharing.has(list)) Object.assign(configs, { [listEntry]: switchedOff }, inSlotEntry(list.filters));
+    if (!sharing.has(list)) Object.assign(configs, { [listEntry]: disabledEntryConfig }, inSlotEntry(list.filters));
     // In the same entry, a filter of the route would replace one of the host that has its name.
     else Object.assign(configs, rest.some(({ name }) => names.has(name)) ? inSlotEntry(rest) : inListEntry(rest));
   }
 }
 
 /** A slot runs the filters of the host unless the route has others for it. */
-function shareSlots(host: Holder, holders: readonly Holder[]): void {
-  const enables = ({ typedPerFilterConfig }: Holder) => typedPerFilterConfig[slotEntry] === switchedOn;
+function shareSlots(host: ConfigHolder, holders: readonly ConfigHolder[]): void {
+  const enables = ({ typedPerFilterConfig }: ConfigHolder) => typedPerFilterConfig[slotEntry] === enabledEntryConfig;
   const withSlots = enables(host) ? holders : holders.filter(enables);
   if (withSlots.length < 2) return;
   for (const slot of slotNames) {
-    const contentOf = ({ typedPerFilterConfig }: Holder) => typedPerFilterConfig[slot];
+    const contentOf = ({ typedPerFilterConfig }: ConfigHolder) => typedPerFilterConfig[slot];
     const filling = withSlots.filter(contentOf);
     // The route table fills the slot of a limit, and the host must not hide that.
-    if (filling.length < 2 || filling.some((holder) => contentOf(holder) === switchedOn)) continue;
-    const [best] = [...Map.groupBy(filling, (holder) => keyOf(contentOf(holder))).values()]
+    if (filling.length < 2 || filling.some((holder) => contentOf(holder) === enabledEntryConfig)) continue;
+    const [best] = [...Map.groupBy(filling, (holder) => configKey(contentOf(holder))).values()]
       .map((group) => ({ group, content: group[0] && contentOf(group[0]) }))
       .map((each) => ({ ...each, savedBytes: (each.group.length - 1) * bytesOf(each.content) }))
       .toSorted((left, right) => right.savedBytes - left.savedBytes);

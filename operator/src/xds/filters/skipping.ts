@@ -8,8 +8,8 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { packAny } from "../../core/proto/index.ts";
 import { decisionKey, formatFilterState, markPrefix, type NamedFilter } from "../../filters/index.ts";
 import type { FilterConfigs } from "./chain.ts";
-import { action, type MatcherInit, stateMatcher, when } from "./predicates.ts";
-import type { Exception, FilterStep } from "./step.ts";
+import { matcherAction, type MatcherInit, matcherWhen, stateMatcher } from "./predicates.ts";
+import type { FilterStep, StepException } from "./step.ts";
 
 const switchKey = "gatewright.skipping";
 
@@ -20,7 +20,7 @@ const switchName = `${markPrefix}switch`;
 export const skipWhileSwitched: MatcherInit = stateMatcher(
   switchKey,
   ["true", "not false"],
-  action("skip", packAny(SkipFilterSchema, {})),
+  matcherAction("skip", packAny(SkipFilterSchema, {})),
 );
 
 /** A host's matcher under a filter's name replaces the container's. This one never skips, so that the switch can be turned off. */
@@ -35,29 +35,29 @@ const turning = (format: string, first: Readonly<Record<string, string>> = {}): 
 
 const valueOf = (mark: string): string => `%FILTER_STATE(${mark}:PLAIN)%`;
 
-const verdict = (name: string) => action(name, packAny(ActionSchema, { name }));
+const verdict = (name: string) => matcherAction(name, packAny(ActionSchema, { name }));
 
 /**
  * Sets the mark to `true` or `false`, and the switch with it. A host's own matchers can read only headers, so shadow
  * rules of `rbac` decide. They refuse nothing, and always overwrite their result.
  */
-function opening({ mark, predicate, instead }: Exception): readonly NamedFilter[] {
+function opening({ mark, predicate, instead }: StepException): readonly NamedFilter[] {
   if (instead === undefined) return [turning(valueOf(mark))];
-  const shadowMatcher = when(predicate, verdict("true"), verdict("false"));
+  const shadowMatcher = matcherWhen(predicate, verdict("true"), verdict("false"));
   return [
     { name: mark, typedConfig: packAny(RBACSchema, { shadowMatcher, shadowRulesStatPrefix: "except_" }) },
     turning(valueOf(mark), { [mark]: `%DYNAMIC_METADATA(${decisionKey})%` }),
   ];
 }
 
-const closing = ({ mark, instead = [] }: Exception): readonly NamedFilter[] => [
+const closing = ({ mark, instead = [] }: StepException): readonly NamedFilter[] => [
   ...(instead.length === 0 ? [] : [turning(`not ${valueOf(mark)}`), ...instead]),
   turning("false"),
 ];
 
 /** Puts the switches around each run of steps that have the same exception. */
 export function withSwitches(steps: readonly FilterStep[]): readonly FilterStep[] {
-  let opened: Exception | undefined;
+  let opened: StepException | undefined;
   return steps.flatMap((step, index) => {
     const { exception } = step;
     if (exception === undefined) return step;

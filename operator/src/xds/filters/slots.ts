@@ -7,25 +7,24 @@ import {
   ExecuteFilterActionSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { doNothing, type Placed, switchedOn } from "./chain.ts";
-import { recordKey, recordOf } from "./early.ts";
-import { type NamedFilter, setFilterState } from "../../filters/index.ts";
-import { marking } from "./exceptions.ts";
-import { action, type MatcherInit, nestedMatcher, stateMatcher, when } from "./predicates.ts";
+import { type NamedFilter, storeFilterState } from "../../filters/index.ts";
+import { doNothing, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
+import { markFilter } from "./exceptions.ts";
+import { matcherAction, type MatcherInit, matcherWhen, nestedMatcher, stateMatcher } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
 import { forUpgrades } from "./upgrades.ts";
 
 export const emptySlot = packAny(CompositeSchema, {});
 
 /** The steps of one slot. */
-export type Group = readonly FilterStep[];
+export type SlotGroup = readonly FilterStep[];
 
 /**
  * Divides steps into groups that can share a slot. After a filter that waits, Envoy 1.40 skips the others of its slot,
  * so a step that waits is a group by itself. The groups before and after it may be empty. Steps that some requests
  * skip share a slot only with those of the same filter.
  */
-export function groupsOf(steps: readonly FilterStep[]): readonly Group[] {
+export function groupsOf(steps: readonly FilterStep[]): readonly SlotGroup[] {
   const groups: FilterStep[][] = [[]];
   for (const step of steps) {
     if (step.waits) groups.push([step], []);
@@ -37,7 +36,7 @@ export function groupsOf(steps: readonly FilterStep[]): readonly Group[] {
 }
 
 /** No request may skip the first group, which selects the route's limits. */
-function mayJoin({ exception }: FilterStep, groups: readonly Group[]): boolean {
+function mayJoin({ exception }: FilterStep, groups: readonly SlotGroup[]): boolean {
   const [head] = groups.at(-1) ?? [];
   return head === undefined ? groups.length > 1 || !exception : head.exception?.mark === exception?.mark;
 }
@@ -46,43 +45,45 @@ function mayJoin({ exception }: FilterStep, groups: readonly Group[]): boolean {
  * Puts groups of steps into slots. `slots` has a name for each group. If there are limits, the first group must not
  * wait, because the filters that select the route's limits are added to it.
  */
-export function fillSlots(slots: readonly string[], groups: readonly Group[], earlySlot: string): Placed {
+export function fillSlots(slots: readonly string[], groups: readonly SlotGroup[], earlySlot: string): PlacedFilters {
   const limits = slots.flatMap((place, index) =>
     (groups[index] ?? []).flatMap(({ limit, filters }) => (limit ? { ...limit, place, action: execute(filters) } : [])),
   );
-  const selection = { filters: limits.map(({ place, counter }) => setFilterState(place, counter)) };
+  const selection = { filters: limits.map(({ place, counter }) => storeFilterState(place, counter)) };
   // The steps that also run early, before extensions of phase AUTHZ. A limit among them gets a separate instance there,
   // which counts failed authentication attempts, and still runs in its usual slot.
   const early = groups.flat().filter((step) => step.early);
   const record = recordOf(early);
   const configs: Record<string, Any> = {};
   if (early.length > 0 && earlyExceptionsIn(early) <= maxEarlyExceptions)
-    configs[earlySlot] = holding(earlyMatcher([...early, { filters: [setFilterState(recordKey, record)] }]));
+    configs[earlySlot] = holding(earlyMatcher([...early, { filters: [storeFilterState(recordKey, record)] }]));
   for (const [index, slot] of slots.entries()) {
-    const group: Group = [...(groups[index] ?? []), ...(index === 0 ? [selection] : [])];
+    const group: SlotGroup = [...(groups[index] ?? []), ...(index === 0 ? [selection] : [])];
     // The route table fills the slot of a limit.
-    if (group[0]?.limit) configs[slot] = switchedOn;
+    if (group[0]?.limit) configs[slot] = enabledEntryConfig;
     else if (filtersIn(group).length > 0) {
       const usual = running(filtersIn(group), variantsOf(group, record));
       const exception = group[0]?.exception;
       const instead = exception?.instead
-        ? [marking(exception.mark), ...exception.instead, ...unselecting(exception.mark, slots, groups)]
+        ? [markFilter(exception.mark), ...exception.instead, ...unselecting(exception.mark, slots, groups)]
         : [];
       configs[slot] = holding(
-        exception ? when(exception.predicate, action("except", execute(instead)), nestedMatcher(usual)) : usual,
+        exception
+          ? matcherWhen(exception.predicate, matcherAction("except", execute(instead)), nestedMatcher(usual))
+          : usual,
       );
     }
   }
   return { configs, limits };
 }
 
-const filtersIn = (group: Group): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
+const filtersIn = (group: SlotGroup): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
 
 /** Deselects the limit for the requests that have this mark, and so skip it. */
-const unselecting = (mark: string, slots: readonly string[], groups: readonly Group[]): readonly NamedFilter[] =>
+const unselecting = (mark: string, slots: readonly string[], groups: readonly SlotGroup[]): readonly NamedFilter[] =>
   slots.flatMap((place, index) => {
     const [step] = groups[index] ?? [];
-    return step?.limit && step.exception?.mark === mark ? [setFilterState(place, "none")] : [];
+    return step?.limit && step.exception?.mark === mark ? [storeFilterState(place, "none")] : [];
   });
 
 /** The early slot has a list of filters for each combination of exceptions, so their number is limited. */
@@ -98,16 +99,16 @@ function earlyMatcher([step, ...rest]: readonly FilterStep[], chosen: readonly N
   if (step.exception?.instead === undefined) return usual;
   const { mark, predicate, instead } = step.exception;
   const others = rest.filter(({ exception }) => exception?.mark !== mark);
-  const skipping = earlyMatcher(others, [...chosen, marking(mark), ...instead]);
-  return when(predicate, nestedMatcher(skipping), nestedMatcher(usual));
+  const skipping = earlyMatcher(others, [...chosen, markFilter(mark), ...instead]);
+  return matcherWhen(predicate, nestedMatcher(skipping), nestedMatcher(usual));
 }
 
 /** Matches the requests that get other filters in a slot: upgrades, and those that have passed some filters early. */
-function variantsOf(group: Group, record: string) {
+function variantsOf(group: SlotGroup, record: string) {
   if (group[0]?.forUpgrades) return forUpgrades(execute(group[0].forUpgrades));
   const rest = group.filter(({ early }) => !early);
   if (rest.length === group.length) return undefined;
-  return stateMatcher(recordKey, [record], action("rest", execute(filtersIn(rest)))).matcherType;
+  return stateMatcher(recordKey, [record], matcherAction("rest", execute(filtersIn(rest)))).matcherType;
 }
 
 /**
@@ -121,10 +122,22 @@ const execute = (filters: readonly NamedFilter[]): Any =>
 
 const running = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeof variantsOf>): MatcherInit => ({
   ...(matcherType && { matcherType }),
-  onNoMatch: action("filters", execute(filters)),
+  onNoMatch: matcherAction("filters", execute(filters)),
 });
 
 const holding = (matcher: MatcherInit): Any => packAny(CompositePerRouteSchema, { matcher });
 
 /** Keeps a slot empty for a route, although its virtual host fills it. */
 export const idleSlot = holding({});
+
+// Filters that authenticate run early, before extensions of phase AUTHZ, and leave a record of their names in filter
+// state. They are also in their usual slots, which skip them only if the request has that record. So a request that an
+// extension moves to another rule still passes that rule's authentication.
+
+/** The key of the record in filter state. */
+const recordKey = "gatewright.authentication";
+
+const recordOf = (steps: readonly FilterStep[]): string =>
+  steps
+    .flatMap(({ early, exception }) => (early ? `${early.namespace}/${early.name}${exception?.mark ?? ""}` : []))
+    .join(" ");

@@ -22,11 +22,11 @@ export type FilterStep = {
   /** The step's HTTPFilter, if the step also runs before TrafficExtensions of phase AUTHZ. */
   readonly early?: Origin;
   /** Set if some requests skip the step. */
-  readonly exception?: Exception;
+  readonly exception?: StepException;
 };
 
 /** The requests that skip a step. */
-export type Exception = {
+export type StepException = {
   /** The same for all steps of one filter. */
   readonly mark: string;
   readonly predicate: Predicate;

@@ -1,9 +1,9 @@
 import {
   type BackendFilters,
-  backendsOf,
   filtersOfBackend,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
 } from "../../core/ir/index.ts";
 import { corsStep } from "./cors.ts";
 import { withExceptions } from "./exceptions.ts";
@@ -20,7 +20,7 @@ import {
   type NamedFilter,
   traitsOf,
 } from "../../filters/index.ts";
-import { readingFlags } from "./route-flags.ts";
+import { flagCopySteps } from "./route-flags.ts";
 
 /** The steps for the filters of a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
 export const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
@@ -41,7 +41,7 @@ export function stepsOfListener(
     const isBeforeCors = filter.filter === gateName && all.slice(index).some(hasOwnEntry);
     return [...adapt(stepsOfFilter(filter), filter), ...(isBeforeCors ? [followMarks] : [])];
   });
-  return [...readingFlags(filters), ...steps];
+  return [...flagCopySteps(filters), ...steps];
 }
 
 /** The CORS filter whose policy a listener has, if it has exceptions. Of several, the last one applies. */
@@ -87,7 +87,7 @@ export const hasOwnEntry = (filter: RequestFilter): boolean => traitsOf(filter).
 
 /** The filters of each backend of the route. */
 export const backendFiltersOf = (route: Route): readonly (BackendFilters | undefined)[] =>
-  backendsOf(route).map(({ filters }) => filters);
+  routeBackendsOf(route).map(({ filters }) => filters);
 
 /** The filters of each backend of the route, as one list each. */
 export const filtersOfBackends = (route: Route): readonly (readonly RequestFilter[])[] =>

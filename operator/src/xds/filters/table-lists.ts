@@ -6,21 +6,28 @@ import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
 import { type ConfigurationKey, configurationTraits, parseRouteTableKey } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { contentVersion } from "../version.ts";
 import { backstopNames } from "./backstop.ts";
-import { type ChainBuilder, disabledEntry, doNothing, type FilterConfigs, switchedOff, switchedOn } from "./chain.ts";
-import { filtersIn, list } from "./lists.ts";
-import { containing, listEntry, listenerParts, nested } from "./sections.ts";
+import {
+  type ChainBuilder,
+  disabledEntry,
+  disabledEntryConfig,
+  doNothing,
+  enabledEntryConfig,
+  type FilterConfigs,
+} from "./chain.ts";
+import { packFilterList, unpackFilterList } from "./lists.ts";
+import { containerOf, listenerParts, listEntry, nestedFilter } from "./sections.ts";
 import { holdersOf } from "./sharing.ts";
 import { skipWhileSwitched, switchConfigs } from "./skipping.ts";
 
 /** The entries that run a list of the table: before and after the listener's entry, and before the lists of rules. */
 export const tableEntries = { beforeListener: "0", afterListener: "1", beforeRules: "2" } as const;
 
-type Entry = (typeof tableEntries)[keyof typeof tableEntries];
+type TableEntry = (typeof tableEntries)[keyof typeof tableEntries];
 
 /** A list's ID is its entry, and then the hash of its filters. */
 const entryName = (id: string): string => `gatewright.shared.${id[0]}`;
@@ -42,9 +49,12 @@ const disarmed = packAny(HTTPFaultSchema, {});
  * A chain with an exact server name serves one host, and a port can have thousands of such chains. So they get a small
  * entry that returns 421. It runs only for a connection that was open when its listener got a wider hostname.
  */
-export function tableEntry(entry: Entry): ChainBuilder {
+export function tableEntry(entry: TableEntry): ChainBuilder {
   const matcher = entry === tableEntries.beforeRules ? {} : skipWhileSwitched;
-  const built = disabledEntry(entryName(entry), containing([nested(innerName(entry), [refusing(noList)], matcher)]));
+  const built = disabledEntry(
+    entryName(entry),
+    containerOf([nestedFilter(innerName(entry), [refusing(noList)], matcher)]),
+  );
   const misdirected = disabledEntry(entryName(entry), create(AnySchema, buildRespond({ status: 421 }).typedConfig));
   return ({ routeTable, hasExactName }) =>
     canShareLists(parseRouteTableKey(routeTable).proxy) ? [hasExactName ? misdirected : built] : [];
@@ -52,7 +62,7 @@ export function tableEntry(entry: Entry): ChainBuilder {
 
 /** What a table needs to run a list. */
 export const inTable = (id: string, filters: readonly NamedFilter[]): FilterConfigs => ({
-  [innerName(id)]: list([refusing(checkName(id)), ...filters]),
+  [innerName(id)]: packFilterList([refusing(checkName(id)), ...filters]),
   ...switchConfigs,
 });
 
@@ -81,7 +91,7 @@ export function movableLists(host: VirtualHost, first: NamedFilter | undefined):
     if (filters.length === 1 || bytes <= referenceBytes) return [];
     const move = (id: string) => {
       remove(id);
-      Object.assign(configs, { [entryName(id)]: switchedOn, [checkName(id)]: disarmed });
+      Object.assign(configs, { [entryName(id)]: enabledEntryConfig, [checkName(id)]: disarmed });
     };
     return {
       ids: entries.map((entry) => entry + hash),
@@ -96,16 +106,16 @@ export function movableLists(host: VirtualHost, first: NamedFilter | undefined):
 const noStart = doNothing();
 
 /** A host's list as its table would have it. Hosts share the lists of their listener, so each is encoded once. */
-const startingWith = remembering((start: NamedFilter) =>
-  remembering((config: Any) => {
-    const filters = [{ ...start, name: noList }, ...filtersIn(config).filter((filter) => !isCut(filter))];
-    const { value } = list(filters);
+const startingWith = memoize((start: NamedFilter) =>
+  memoize((config: Any) => {
+    const filters = [{ ...start, name: noList }, ...unpackFilterList(config).filter((filter) => !isCut(filter))];
+    const { value } = packFilterList(filters);
     return { filters, bytes: value.length, hash: contentVersion(value) };
   }),
 );
 
-type Found = {
-  readonly entries: readonly Entry[];
+type FoundList = {
+  readonly entries: readonly TableEntry[];
   readonly config: Any;
   readonly remove: (id: string) => void;
 };
@@ -113,17 +123,17 @@ type Found = {
 const isCut = ({ name }: NamedFilter): boolean => backstopNames.some((each) => each === name);
 
 /** What remains of a listener's last list when its filters move. */
-const cutsIn = remembering((config: Any) => {
-  const cuts = filtersIn(config).filter(isCut);
-  return cuts.length > 0 ? list(cuts) : switchedOn;
+const cutsIn = memoize((config: Any) => {
+  const cuts = unpackFilterList(config).filter(isCut);
+  return cuts.length > 0 ? packFilterList(cuts) : enabledEntryConfig;
 });
 
 /** Backstops stay in the listener's entry. So if there are limits, only the lists before and after them can move. */
-function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly Found[] {
+function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
   const { beforeListener, afterListener } = tableEntries;
   const parts = listenerParts.flatMap((name) => {
     const config = configs[name];
-    return config && !filtersIn(config).every(isCut) ? { name, config } : [];
+    return config && !unpackFilterList(config).every(isCut) ? { name, config } : [];
   });
   const [first, last] = [parts[0], parts.at(-1)];
   // The route for upgrades replaces filters of the host's lists, which works only within one entry.
@@ -134,7 +144,7 @@ function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): rea
   };
   if (first === last)
     return [{ entries: [beforeListener, afterListener], config: first.config, remove: () => drop(listenerParts) }];
-  const found = (entry: Entry, { name, config }: typeof first): Found => ({
+  const found = (entry: TableEntry, { name, config }: typeof first): FoundList => ({
     entries: [entry],
     config,
     remove: () => {
@@ -146,13 +156,13 @@ function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): rea
 }
 
 /** The list that `shareFilters` has moved from the routes to the host. */
-function ofRules({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly Found[] {
+function ofRules({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
   const isOff = (config: Any | undefined) =>
-    config?.typeUrl === switchedOff.typeUrl && Buffer.compare(config.value, switchedOff.value) === 0;
+    config?.typeUrl === disabledEntryConfig.typeUrl && Buffer.compare(config.value, disabledEntryConfig.value) === 0;
   const remove = (id: string) => {
     delete configs[listEntry];
     for (const { typedPerFilterConfig: own } of routes.flatMap(holdersOf))
-      if (isOff(own[listEntry])) own[entryName(id)] = switchedOff;
+      if (isOff(own[listEntry])) own[entryName(id)] = disabledEntryConfig;
   };
   const config = configs[listEntry];
   return config ? [{ entries: [tableEntries.beforeRules], config, remove }] : [];

@@ -13,7 +13,7 @@ import { callerFilter, clientHeader, type NodePod } from "../../core/ir/index.ts
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { mutatingRequest, removeHeader, textFormat, writeHeader } from "../../filters/index.ts";
 import { discoveredEntry } from "../filters/index.ts";
-import { typed } from "../typed-config.ts";
+import { typedFilter } from "../typed-config.ts";
 
 /**
  * The entry of the network filter that identifies the calling pod. Each node gets its configuration by ECDS, so that
@@ -102,6 +102,6 @@ export const plainCheckSockets: Init<typeof ClusterSchema>["transportSocketMatch
   {
     name: "health check",
     match: plainCheck,
-    transportSocket: typed("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
+    transportSocket: typedFilter("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
   },
 ];

@@ -11,7 +11,7 @@ import { originalDestination, passedOnChain } from "../../core/ir/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildTcpProxy } from "../tcp-proxy.ts";
-import { speakingHttp, typed } from "../typed-config.ts";
+import { speakingHttp, typedFilter } from "../typed-config.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */
 export type CapturePoint = {
@@ -39,12 +39,14 @@ export const captureListener = ({
   useOriginalDst: true,
   // The socket options that this filter sets stay with a connection when Envoy hands it to the listener of its destination.
   listenerFilters:
-    mark === undefined ? [] : [typed("envoy.filters.listener.original_src", packAny(OriginalSrcSchema, { mark }))],
+    mark === undefined
+      ? []
+      : [typedFilter("envoy.filters.listener.original_src", packAny(OriginalSrcSchema, { mark }))],
   filterChains: [
     {
       name: passedOnChain,
       filters: [
-        typed(
+        typedFilter(
           "envoy.filters.network.tcp_proxy",
           buildTcpProxy(
             { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },

@@ -12,17 +12,17 @@ import {
   nodesConfiguration,
   type PodAddress,
 } from "../../core/ir/index.ts";
-import { type Adaptation, remembering, type Resource } from "../../core/lib/index.ts";
+import { type Adaptation, memoize, type XdsResource } from "../../core/lib/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { action, byValue, type OnMatch } from "../filters/index.ts";
+import { byValue, matcherAction, type OnMatch } from "../filters/index.ts";
 import { withFields } from "../resource.ts";
 
 /**
  * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter
  * chain. With a `filter_chain_match` instead, Envoy would drain a chain whenever a pod comes or goes.
  */
-export function capturing({ captures, bind, extensions }: Listener): Init<typeof ListenerSchema> {
+export function captureSettings({ captures, bind, extensions }: Listener): Init<typeof ListenerSchema> {
   if (captures === undefined) return {};
   const { furtherAddresses, others = passedOnChain, isFiltered, failureMode } = captures;
   const actionName = others !== passedOnChain && (isFiltered ?? extensions) ? filteredAction : others;
@@ -41,7 +41,7 @@ export function capturing({ captures, bind, extensions }: Listener): Init<typeof
  * namespace), and returns other listeners unchanged. It lists the pods of all namespaces, because the node holds back
  * connections from addresses that are not listed.
  */
-export function withPods(listener: Resource, pods: readonly PodAddress[]): Resource {
+export function withPods(listener: XdsResource, pods: readonly PodAddress[]): XdsResource {
   const chains = chainNamesOf(listener);
   if (pods.length === 0 || !chains.some((chain) => consumerOf(chain) !== undefined)) return listener;
   const others = chains.find((chain) => consumerOf(chain) === undefined) ?? passedOnChain;
@@ -60,9 +60,9 @@ export const addingPods = (pods: readonly PodAddress[]): Adaptation => ({
 });
 
 /** Caches the names of a listener's filter chains, so that it is decoded once for all nodes. */
-const chainNamesOf = remembering((listener: Resource) =>
+const chainNamesOf = memoize((listener: XdsResource) =>
   fromBinary(ListenerSchema, listener.body).filterChains.map(({ name }) => name),
 );
 
 export const toChain = (chain: string, name: string): OnMatch =>
-  action(name, packAny(StringValueSchema, { value: chain }));
+  matcherAction(name, packAny(StringValueSchema, { value: chain }));

@@ -14,11 +14,11 @@ import {
 import { type CallerMatch, type DownstreamMtls, ownKeyName, type UpstreamMtls } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
 import { validatedBy } from "../trust-bundle.ts";
-import { typed } from "../typed-config.ts";
+import { typedFilter } from "../typed-config.ts";
 
 const tlsParams = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_3, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
 
-const socketOf = (value: Any) => typed("envoy.transport_sockets.tls", value);
+const socketOf = (value: Any) => typedFilter("envoy.transport_sockets.tls", value);
 
 export const onDemandSelector = "envoy.tls.certificate_selectors.on_demand_secret";
 

@@ -23,10 +23,10 @@ import {
   receiverName,
   useKey,
 } from "../../core/ir/index.ts";
-import type { Amendment, Graph, Table } from "../../core/lib/index.ts";
+import type { Graph, ResourceSuffix, Table } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { byValue, nestedMatcher, type OnMatch } from "../filters/index.ts";
-import { type Encoded, encodeResource } from "../resource.ts";
+import { type EncodedResource, encodeResource } from "../resource.ts";
 import { buildCallerIdentity } from "./caller-identity.ts";
 import { toChain } from "./captured-connections.ts";
 import { prefetchingSocket } from "./mtls-sockets.ts";
@@ -35,7 +35,7 @@ const keysCluster = "gatewright-keys";
 
 /** The blank cluster and filter, by `useKey`. They exist while the receiver's listener does. */
 export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
-  function blank(name: string, build: (trustDomain: string) => Encoded): Table<Encoded> {
+  function blank(name: string, build: (trustDomain: string) => EncodedResource): Table<EncodedResource> {
     const uses = graph.index(`xds uses of ${name}`, listeners, ({ proxy, receives }) =>
       receives ? [useKey(proxy, name)] : [],
     );
@@ -59,7 +59,7 @@ export function createBlankResources(graph: Graph, listeners: Table<Listener>) {
   };
 }
 
-export const buildAmendments = (node: MeshNode): readonly Amendment[] => [
+export const buildAmendments = (node: MeshNode): readonly ResourceSuffix[] => [
   {
     type: "cluster",
     name: keysCluster,

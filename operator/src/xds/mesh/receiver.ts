@@ -28,12 +28,12 @@ import { type Init, packAny } from "../../core/proto/index.ts";
 import { headerByRegex } from "../../filters/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { withoutForgedCertificates } from "../forwarding.ts";
-import { typed } from "../typed-config.ts";
+import { typedFilter } from "../typed-config.ts";
 import { toChain } from "./captured-connections.ts";
 import { stringMatcherOf } from "./mtls-sockets.ts";
 
 /** The fields of the listener that all nodes share. It closes every connection until `node-amendments.ts` has added the node's pods. */
-export const receiving = ({ receives }: Listener): Init<typeof ListenerSchema> =>
+export const receiverListenerSettings = ({ receives }: Listener): Init<typeof ListenerSchema> =>
   receives === undefined
     ? {}
     : {
@@ -46,7 +46,7 @@ export const receiving = ({ receives }: Listener): Init<typeof ListenerSchema> =
 export const receivedMark = 0x08;
 
 /** The fields of a cluster that leads to one port of the pod that the caller has dialled. */
-export const toPod = (port: number): Init<typeof ClusterSchema> => ({
+export const podClusterSettings = (port: number): Init<typeof ClusterSchema> => ({
   clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.ORIGINAL_DST },
   lbConfig: { case: "originalDstLbConfig", value: { upstreamPortOverride: port } },
   upstreamBindConfig: {
@@ -85,7 +85,10 @@ export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
 export const callersFilter = "gatewright.callers";
 
 /** The first filter of a receiver. It admits nobody unless the virtual host says otherwise. */
-export const callersEntry: Init<typeof HttpFilterSchema> = typed(callersFilter, packAny(RBACSchema, { rules: {} }));
+export const callersEntry: Init<typeof HttpFilterSchema> = typedFilter(
+  callersFilter,
+  packAny(RBACSchema, { rules: {} }),
+);
 
 type Principal = Init<typeof PrincipalSchema>;
 
@@ -108,7 +111,7 @@ function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> 
 }
 
 /** The fields of a receiver's virtual host that admit only these callers. */
-export function admitting({ trustDomain, matches, unservedPods = [] }: AdmittedCallers) {
+export function admittedCallersConfig({ trustDomain, matches, unservedPods = [] }: AdmittedCallers) {
   const hasClient: Principal = { identifier: { case: "header", value: headerByRegex(clientHeader, ".*[.:].*") } };
   // Matches a pod's request that arrives with the identity of the pod's node, which must not pass. That happens if the
   // pod's connection is older than the `callerEntry` of its chain. A node's own requests differ in that they lack the

@@ -10,14 +10,14 @@ import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/conf
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../../core/proto/index.ts";
 import { inTable, listEntry, movableLists, type NamedFilter } from "../filters/index.ts";
-import { type Encoded, encodeResource } from "../resource.ts";
-import { decodeHost, HostBytes, type HostParts, joined, splitHost } from "./host-bytes.ts";
+import { type EncodedResource, encodeResource } from "../resource.ts";
+import { concatBytes, decodeHost, HostBytes, type HostParts, splitEncodedHost } from "./host-bytes.ts";
 import { catchAllRoute } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
 
 /** What the compact form must know of a host's routes. They are most of its bytes, and so are decoded only to be changed. */
-type Outline = {
+type RoutesOutline = {
   /** Whether no filter can make Envoy select the route again. Released programs can read it. */
   readonly keepsRoute: boolean;
   /** The index of the route that a shared list can replace; -1 if there is none. */
@@ -28,15 +28,15 @@ type Outline = {
 };
 
 /** A list of filters that a host offers to move to its route table. */
-export type Offer = {
+export type ListOffer = {
   readonly ids: readonly string[];
   readonly savedBytes: number;
-  readonly host: HostParts & Outline;
+  readonly host: HostParts & RoutesOutline;
   /** Which of the host's lists it is. */
   readonly index: number;
 };
 
-export type EncodedHost = Pick<Encoded, "body" | "compact"> & { readonly offers?: readonly Offer[] };
+export type EncodedHost = Pick<EncodedResource, "body" | "compact"> & { readonly offers?: readonly ListOffer[] };
 
 const everyRequest = create(RouteMatchSchema, everyPath);
 
@@ -44,14 +44,14 @@ const everyRequest = create(RouteMatchSchema, everyPath);
  * Compiling the regex that refuses lower-case methods would be half of a host's cost, so a shared list refuses them
  * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
-const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): Outline => ({
+const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): RoutesOutline => ({
   keepsRoute,
   methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRoute) : -1,
   endsInVain: routes.at(-1)?.name === catchAllRoute && deepEqual(routes.at(-2)?.match, everyRequest),
   hasListOfRules: listEntry in typedPerFilterConfig,
 });
 
-const listsOf = (host: VirtualHost, { methodRoute }: Outline) =>
+const listsOf = (host: VirtualHost, { methodRoute }: RoutesOutline) =>
   movableLists(host, methodRoute === -1 ? undefined : methodCaseFilter);
 
 /** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists compare as equal. */
@@ -72,7 +72,7 @@ export class CompactForm {
 }
 
 /** Encodes a host that may have a compact form. It keeps the host's bytes and shared lists in memory, and not its message. */
-export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): Encoded & EncodedHost {
+export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): EncodedResource & EncodedHost {
   const outline = outlineOf(message, keepsRoute);
   const found = listsOf(message, outline);
   if (found.length === 0) return encodeResource(VirtualHostSchema, message);
@@ -82,7 +82,7 @@ export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): Enc
 }
 
 /** A function of its own, so that its closures do not keep the message alive. */
-function lazyHost(host: HostBytes & Offer["host"], offers: readonly Offer[]): Encoded & EncodedHost {
+function lazyHost(host: HostBytes & ListOffer["host"], offers: readonly ListOffer[]): EncodedResource & EncodedHost {
   const lists = offers.flatMap(({ ids }) => ids);
   return {
     version: host.version,
@@ -95,12 +95,14 @@ function lazyHost(host: HostBytes & Offer["host"], offers: readonly Offer[]): En
   };
 }
 
-const filtersOf = ({ host, index }: Offer): readonly NamedFilter[] =>
+const filtersOf = ({ host, index }: ListOffer): readonly NamedFilter[] =>
   listsOf(decodeHost(host), host)[index]?.filters ?? [];
 
-function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uint8Array {
+function compactHost(encoded: ListOffer["host"], inItsTable: readonly string[]): Uint8Array {
   // Only moving the list of rules changes routes.
-  const { host, routes } = encoded.hasListOfRules ? { host: decodeHost(encoded), routes: [] } : splitHost(encoded);
+  const { host, routes } = encoded.hasListOfRules
+    ? { host: decodeHost(encoded), routes: [] }
+    : splitEncodedHost(encoded);
   // Envoy rebuilds each route at any edit, even the catch-all after a rule that already takes every request.
   const needless = encoded.endsInVain ? [host.routes.length + routes.length - 1] : [];
   for (const { ids, hasFirst, move } of listsOf(host, encoded)) {
@@ -111,7 +113,7 @@ function compactHost(encoded: Offer["host"], inItsTable: readonly string[]): Uin
   }
   const isNeeded = (_: unknown, index: number) => !needless.includes(index);
   host.routes = host.routes.filter(isNeeded);
-  return joined([encode(VirtualHostSchema, host), ...routes.filter(isNeeded)]);
+  return concatBytes([encode(VirtualHostSchema, host), ...routes.filter(isNeeded)]);
 }
 
 /**
@@ -124,26 +126,26 @@ const leastSavedBytes = 32_768;
  * An offer that enough hosts make. Its rank grows only when the saving doubles, so that edits rarely change a table's
  * choice.
  */
-export type Candidate = { readonly offer: Offer; readonly rank: number };
+export type ListCandidate = { readonly offer: ListOffer; readonly rank: number };
 
-export function candidateOf(offer: Offer | undefined, hosts: number): Candidate | undefined {
+export function listCandidateOf(offer: ListOffer | undefined, hosts: number): ListCandidate | undefined {
   const saved = (hosts - 1) * (offer?.savedBytes ?? 0);
   return offer && saved >= leastSavedBytes ? { offer, rank: Math.floor(Math.log2(saved)) } : undefined;
 }
 
-export const keyOfOffer = ({ ids }: Offer): string => ids.join();
+export const keyOfOffer = ({ ids }: ListOffer): string => ids.join();
 
-export const candidatesAmong = (hosts: readonly EncodedHost[]): readonly Candidate[] =>
+export const candidatesAmong = (hosts: readonly EncodedHost[]): readonly ListCandidate[] =>
   [
     ...Map.groupBy(
       hosts.flatMap(({ offers = [] }) => offers),
       keyOfOffer,
     ).values(),
-  ].flatMap((same) => candidateOf(same[0], same.length) ?? []);
+  ].flatMap((same) => listCandidateOf(same[0], same.length) ?? []);
 
 /** Gives each entry of the chain to the list that saves most. Returns their IDs, and the bytes that add them to an encoded table. */
-export function chooseLists(candidates: readonly Candidate[]) {
-  const chosen = new Map<string, Offer>();
+export function chooseLists(candidates: readonly ListCandidate[]) {
+  const chosen = new Map<string, ListOffer>();
   const ranked = candidates.toSorted(
     (left, right) => right.rank - left.rank || compareText(keyOfOffer(left.offer), keyOfOffer(right.offer)),
   );

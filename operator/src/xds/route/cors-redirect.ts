@@ -1,12 +1,12 @@
 import type { Route } from "../../core/ir/index.ts";
 import { exposedHeaders, originMatch } from "./cors.ts";
-import { type HeaderOptionInit, literal } from "./headers.ts";
+import { escapePercent, type HeaderOptionInit } from "./headers.ts";
 import { buildMatch, ofOrigin } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 // Adds CORS to redirects and direct responses. Envoy's CORS filter works only on requests that are to be forwarded.
 
-/** The action of a route for preflights. The CORS filter answers all of them, so nothing is forwarded. */
+/** The action of a route for preflights. The CORS filter responds to all of them, so nothing is forwarded. */
 export const preflightAction: NonNullable<RouteInit["action"]> = {
   case: "route",
   value: { clusterSpecifier: { case: "cluster", value: "none" } },
@@ -26,7 +26,7 @@ export function redirectOrigins(
     { header: { key: "access-control-allow-origin", value: "%REQ(ORIGIN)%" } },
     ...(cors.allowCredentials ? [{ header: { key: "access-control-allow-credentials", value: "true" } }] : []),
     ...(exposed.length > 0
-      ? [{ header: { key: "access-control-expose-headers", value: literal(exposed.join(",")) } }]
+      ? [{ header: { key: "access-control-expose-headers", value: escapePercent(exposed.join(",")) } }]
       : []),
   ];
   return cors.allowOrigins.map((origin) => ({

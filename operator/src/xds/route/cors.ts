@@ -3,7 +3,7 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
-import { escapeRegex, remembering } from "../../core/lib/index.ts";
+import { escapeRegex, memoize } from "../../core/lib/index.ts";
 import { isEnvoyFilter, mutatingResponse, removeHeader, traitsOf } from "../../filters/index.ts";
 import { corsFilter } from "../filters/names.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
@@ -20,7 +20,8 @@ export function corsConfig(policy: CorsPolicy): Any {
     exposeHeaders: exposedHeaders(policy).join(","),
     maxAge: String(policy.maxAgeSeconds),
     ...(policy.allowCredentials ? { allowCredentials: true } : {}),
-    // A preflight that is not allowed is answered here, without the headers that would allow it; the backend never sees it.
+    // A preflight that is not allowed gets its response here, without the headers that would allow it; the backend
+    // never sees it.
     forwardNotMatchingPreflights: false,
   });
 }
@@ -33,7 +34,7 @@ export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
 export const variesByOrigin = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
-const policyIn = remembering((bytes: Uint8Array) => fromBinary(CorsPolicySchema, bytes));
+const policyIn = memoize((bytes: Uint8Array) => fromBinary(CorsPolicySchema, bytes));
 
 /** Whether a filter is a CORS policy that does not allow credentials. */
 export function forbidsCredentials(filter: RequestFilter): boolean {

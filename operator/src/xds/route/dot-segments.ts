@@ -7,22 +7,22 @@
 // arrives in one resource with their guards. The filter is on by default, and stays on under filters and extensions of
 // the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { dotSegments, dotSegmentsFilter, type FilterConfigs, switchedOff } from "../filters/index.ts";
-import { answering, everyPath, type RouteInit } from "./route-init.ts";
+import { disabledEntryConfig, dotSegments, dotSegmentsFilter, type FilterConfigs } from "../filters/index.ts";
+import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
 
 export const ambiguousPathRoute = "ambiguous-path";
 
-type Check = { readonly configs: FilterConfigs; readonly routes: readonly RouteInit[] };
+type DotSegmentsCheck = { readonly configs: FilterConfigs; readonly routes: readonly RouteInit[] };
 
-const byFilter: Check = { configs: {}, routes: [] };
-const none: Check = { configs: { [dotSegmentsFilter]: switchedOff }, routes: [] };
-const byRoute: Check = {
+const byFilter: DotSegmentsCheck = { configs: {}, routes: [] };
+const none: DotSegmentsCheck = { configs: { [dotSegmentsFilter]: disabledEntryConfig }, routes: [] };
+const byRoute: DotSegmentsCheck = {
   ...none,
-  routes: [answering(ambiguousPathRoute, { ...everyPath, headers: dotSegments }, 400)],
+  routes: [statusRoute(ambiguousPathRoute, { ...everyPath, headers: dotSegments }, 400)],
 };
 
 /** Chooses the host's check for dot segments. The check's routes go before those of the host's rules. */
-export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): Check {
+export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): DotSegmentsCheck {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
   if (filters !== undefined || rerouting !== undefined) return byFilter;
   // A host with filters gets the route: compared with those filters, it adds little to the size of the route table.

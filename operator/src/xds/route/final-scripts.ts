@@ -15,9 +15,9 @@ import {
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildScript, type FinalScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
-import { type FilterConfigs, type Layout, list, stageName } from "../filters/index.ts";
+import { type FilterConfigs, type FilterLayout, packFilterList, stageName } from "../filters/index.ts";
 import { labelHeader } from "../upstream-filters/index.ts";
-import { nowhere } from "../unresolved-backend.ts";
+import { unresolvedCluster } from "../typed-config.ts";
 import { changesAny, copyingOriginals, type ResponseEdits } from "./original-headers.ts";
 import type { RouteInit } from "./route-init.ts";
 
@@ -31,7 +31,7 @@ function listOf({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
     ...buildScript(filter, source),
     name: finalScriptName(filter),
   }));
-  return { [entry]: list(filters) };
+  return { [entry]: packFilterList(filters) };
 }
 
 const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
@@ -41,18 +41,18 @@ const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
  * Puts the scripts, disabled, on a host whose requests can change their route. Envoy takes the list of filters from a
  * request's first route, so a script must already be there for a later route to enable it.
  */
-export function finalScriptsOfHost(host: VirtualHost, layout: Layout): FilterConfigs {
+export function finalScriptsOfHost(host: VirtualHost, layout: FilterLayout): FilterConfigs {
   const scripts = layout.reroutes ? finalScriptsOf(host) : [];
   const disabled = scripts.map(({ filter }) => settingOf(filter, { override: { case: "disabled", value: true } }));
   return { ...listOf(host, scripts), ...Object.fromEntries(disabled) };
 }
 
-const tellLabel = {
+const addLabelHeader = {
   header: labelHeader,
   appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD,
 };
 
-type Destination = Pick<RouteInit, "typedPerFilterConfig"> & ResponseEdits;
+type RouteDestination = Pick<RouteInit, "typedPerFilterConfig"> & ResponseEdits;
 
 const originalsFor = ({ originals = [] }: FinalScript, route: Route, backend: WeightedBackend): readonly string[] =>
   [route, backend].some(({ responseHeaders }) => changesAny(responseHeaders, originals)) ? originals : [];
@@ -62,7 +62,7 @@ export function withFinalScripts(
   built: readonly RouteInit[],
   route: Route,
   host: VirtualHost,
-  layout: Layout,
+  layout: FilterLayout,
 ): readonly RouteInit[] {
   const scripts = finalScriptsOf(host);
   const { action } = route;
@@ -77,7 +77,7 @@ export function withFinalScripts(
   });
   // Adds the scripts only where the cluster is the backend's own. That leaves out the routes for upgrades and
   // preflights.
-  const adding = <T extends Destination>(to: T, cluster: unknown, index: number): T => {
+  const adding = <T extends RouteDestination>(to: T, cluster: unknown, index: number): T => {
     const [backend, own = {}] = [action.backends[index], configs[index]];
     if (backend === undefined || backend.cluster !== cluster || Object.keys(own).length === 0) return to;
     const edits = copyingOriginals(
@@ -88,7 +88,7 @@ export function withFinalScripts(
       ...to,
       ...edits,
       typedPerFilterConfig: { ...to.typedPerFilterConfig, ...own },
-      ...(backend.primaryLabel && { responseHeadersToAdd: [...(edits.responseHeadersToAdd ?? []), tellLabel] }),
+      ...(backend.primaryLabel && { responseHeadersToAdd: [...(edits.responseHeadersToAdd ?? []), addLabelHeader] }),
     };
   };
   return built.map((each) => {
@@ -97,7 +97,7 @@ export function withFinalScripts(
     const to = forward.clusterSpecifier;
     if (to?.case !== "weightedClusters") return adding(each, to?.value, 0);
     const shares = to.value.clusters ?? [];
-    const served = shares.filter(({ name }) => name !== nowhere);
+    const served = shares.filter(({ name }) => name !== unresolvedCluster);
     const clusters = shares.map((share) => adding(share, share.name, served.indexOf(share)));
     const { $typeName: _weighted, ...weighted } = to.value;
     const clusterSpecifier = { case: to.case, value: { ...weighted, clusters } };

@@ -22,10 +22,10 @@ import {
 import { removeSpellings, writeHeader } from "../../filters/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
 import { hashPolicies } from "../traffic-policy.ts";
-import { nowhere } from "../unresolved-backend.ts";
-import { composeChanges, headerEdit, splitHost } from "./headers.ts";
+import { unresolvedCluster } from "../typed-config.ts";
+import { composeChanges, headerEdit, separateHostChange } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
-import { retries } from "./tries.ts";
+import { retries } from "./retries.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 type ActionInit = Init<typeof RouteActionSchema>;
@@ -67,7 +67,7 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
   const { backends, failing } = action;
   const [first, ...others] = backends;
   const byBackend = changesByBackend(action);
-  const host = action.rewrite?.host ?? splitHost(headers).host;
+  const host = action.rewrite?.host ?? separateHostChange(headers).host;
   const rewrite: ActionInit =
     host === undefined || byBackend
       ? {}
@@ -79,13 +79,14 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
   // The share of invalid backends is a weighted cluster too, not an earlier route that matches at random. Envoy uses
   // one random number for all decisions about a request, so after such a route, the backends would see only part of the
   // range, and some would get no requests.
-  const failingShare = (weight = 0) => (weight > 0 ? [{ name: nowhere, weight, typedPerFilterConfig: ofShare() }] : []);
+  const failingShare = (weight = 0) =>
+    weight > 0 ? [{ name: unresolvedCluster, weight, typedPerFilterConfig: ofShare() }] : [];
   const { weight: failingWeight = 0, before = [] } = failing ?? {};
   const clusters = [
     ...backends.flatMap((backend, index) => [
       ...failingShare(before[index]),
       {
-        ...(byBackend ? ownRequest(backend, splitHost(headers).rest, host) : {}),
+        ...(byBackend ? ownRequest(backend, separateHostChange(headers).rest, host) : {}),
         ...weighted(backend),
         typedPerFilterConfig: ofShare(backend.filters),
       },
@@ -116,7 +117,7 @@ function ownRequest(
   rule: HeaderChange | undefined,
   ruleHost: string | undefined,
 ): WeightInit {
-  const { host: setHost, rest } = splitHost(backend.requestHeaders);
+  const { host: setHost, rest } = separateHostChange(backend.requestHeaders);
   const { add, remove } = composeChanges(rule ?? noChange, rest ?? noChange);
   const host = backend.hostRewrite ?? setHost ?? ruleHost;
   return {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HeaderChange } from "../../core/ir/index.ts";
-import { composeChanges, headerEdit, splitHost, untouchableHeader } from "./headers.ts";
+import { composeChanges, headerEdit, separateHostChange, untouchableHeader } from "./headers.ts";
 
 const change = (more: Partial<HeaderChange>): HeaderChange => ({ set: [], add: [], remove: [], ...more });
 const header = (name: string, value = "v") => ({ name, value });
@@ -24,15 +24,15 @@ describe("composeChanges()", () => {
   });
 });
 
-describe("splitHost()", () => {
+describe("splitEncodedHost()", () => {
   it("takes the host out of what is set", () => {
-    const { host, rest } = splitHost(change({ set: [header("Host", "h"), header("x")] }));
+    const { host, rest } = separateHostChange(change({ set: [header("Host", "h"), header("x")] }));
     assert.deepEqual([host, rest?.set], ["h", [header("x")]]);
   });
 
   it("leaves other changes alone", () => {
     const given = change({ add: [header("host")] });
-    assert.deepEqual(splitHost(given), { host: undefined, rest: given });
+    assert.deepEqual(separateHostChange(given), { host: undefined, rest: given });
   });
 });
 

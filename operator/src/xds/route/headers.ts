@@ -3,7 +3,7 @@ import {
   type HeaderValueOptionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange } from "../../core/ir/index.ts";
-import { isFraming } from "../../core/lib/index.ts";
+import { isFramingHeader } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 export type HeaderOptionInit = Init<typeof HeaderValueOptionSchema>;
@@ -50,27 +50,27 @@ export function otherSpellings(name: string, separators = ["-", "_"]): readonly 
             (starts, word) => starts.flatMap((start) => separators.map((separator) => start + separator + word)),
             words.slice(0, 1),
           );
-  return all.filter((spelling) => spelling !== own && !isFraming(spelling));
+  return all.filter((spelling) => spelling !== own && !isFramingHeader(spelling));
 }
 
 /** Merges a rule's header changes with those of one backend, which apply second. */
 export function composeChanges(rule: HeaderChange, backend: HeaderChange): HeaderEdit {
   const replaced = new Set([...backend.set.map(({ name }) => name), ...backend.remove]);
-  const stands = ({ name }: Header) => !replaced.has(name);
-  const first = requestEdit({ ...rule, set: rule.set.filter(stands), add: rule.add.filter(stands) });
+  const isKept = ({ name }: Header) => !replaced.has(name);
+  const first = requestEdit({ ...rule, set: rule.set.filter(isKept), add: rule.add.filter(isKept) });
   const second = requestEdit(backend);
   // Envoy removes before it adds: what the rule adds and the backend removes must not be added at all.
   return { add: [...first.add, ...second.add], remove: [...new Set([...first.remove, ...second.remove])] };
 }
 
 /** Escapes a header's value. Envoy reads it as a format string, but in the Gateway API it is literal. */
-export const literal = (value: string): string => value.replaceAll("%", "%%");
+export const escapePercent = (value: string): string => value.replaceAll("%", "%%");
 
 const headerOption = (
   { name, value }: Header,
   appendAction: HeaderValueOption_HeaderAppendAction,
 ): HeaderOptionInit => ({
-  header: { key: name, value: literal(value) },
+  header: { key: name, value: escapePercent(value) },
   appendAction,
   ...(value === "" && { keepEmptyValue: true }),
 });
@@ -78,7 +78,7 @@ const headerOption = (
 const isHost = ({ name }: Header) => name.toLowerCase() === "host";
 
 /** Separates a change of `Host`, which Envoy can make only by a host rewrite, from the other changes of headers. */
-export function splitHost(change: HeaderChange | undefined): {
+export function separateHostChange(change: HeaderChange | undefined): {
   readonly host: string | undefined;
   readonly rest: HeaderChange | undefined;
 } {

@@ -3,7 +3,7 @@ import { create, fromBinary } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { encode } from "../../core/proto/index.ts";
 import { listenerEntryName } from "../filters/index.ts";
-import { decodeHost, HostBytes, joined, splitHost } from "./host-bytes.ts";
+import { concatBytes, decodeHost, HostBytes, splitEncodedHost } from "./host-bytes.ts";
 
 const config = (text: string, typeUrl = "type") => ({ typeUrl, value: new TextEncoder().encode(text) });
 const usual = { before: config("a"), [listenerEntryName]: config("b"), after: config("c") };
@@ -40,9 +40,9 @@ describe("HostBytes", () => {
 
   it("splits a host into its encoded routes and the rest, which give the same host again", () => {
     for (const host of hosts) {
-      const { host: rest, routes } = splitHost(new HostBytes(host));
+      const { host: rest, routes } = splitEncodedHost(new HostBytes(host));
       assert.deepEqual([rest, routes.length], [{ ...host, routes: [] }, 2]);
-      assert.deepEqual(fromBinary(VirtualHostSchema, joined([encode(VirtualHostSchema, rest), ...routes])), host);
+      assert.deepEqual(fromBinary(VirtualHostSchema, concatBytes([encode(VirtualHostSchema, rest), ...routes])), host);
     }
   });
 

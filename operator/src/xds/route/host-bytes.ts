@@ -7,13 +7,13 @@ import {
   type VirtualHost,
   VirtualHostSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { remembering, sumOf } from "../../core/lib/index.ts";
+import { memoize, sumOf } from "../../core/lib/index.ts";
 import { encode } from "../../core/proto/index.ts";
 import { type FilterConfigs, listsOfListener } from "../filters/index.ts";
 import { contentVersion } from "../version.ts";
 
 /** The hosts of a listener have the same objects as their lists, so each list is hashed once. */
-const hashOf = remembering(({ typeUrl, value }: Any) => [typeUrl, contentVersion(value)]);
+const hashOf = memoize(({ typeUrl, value }: Any) => [typeUrl, contentVersion(value)]);
 
 /** A host in two parts. */
 export type HostParts = {
@@ -31,7 +31,7 @@ export function decodeHost({ body, shared }: HostParts): VirtualHost {
 }
 
 /** A host without its routes, and each route as an encoded field. Appending such fields to an encoded host adds the routes. */
-export function splitHost({ body, shared }: HostParts): { host: VirtualHost; routes: readonly Uint8Array[] } {
+export function splitEncodedHost({ body, shared }: HostParts): { host: VirtualHost; routes: readonly Uint8Array[] } {
   const routes: Uint8Array[] = [];
   const others: Uint8Array[] = [];
   for (const reader = new BinaryReader(body); reader.pos < reader.len; ) {
@@ -40,11 +40,11 @@ export function splitHost({ body, shared }: HostParts): { host: VirtualHost; rou
     reader.skip(type, number);
     (number === VirtualHostSchema.field.routes.number ? routes : others).push(body.subarray(start, reader.pos));
   }
-  return { host: decodeHost({ body: joined(others), ...(shared && { shared }) }), routes };
+  return { host: decodeHost({ body: concatBytes(others), ...(shared && { shared }) }), routes };
 }
 
 /** Unlike `Buffer.concat`, it takes no slice of a pool, which would stay in memory as long as the result does. */
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
+export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(sumOf(parts, ({ length }) => length));
   let at = 0;
   for (const part of parts) {
@@ -75,7 +75,7 @@ export class HostBytes implements HostParts {
   whole(): Uint8Array {
     if (this.#whole) return this.#whole;
     const rest = encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: this.shared }));
-    this.#whole = joined([this.body, rest]);
+    this.#whole = concatBytes([this.body, rest]);
     this.body = this.#whole.subarray(0, this.body.length);
     return this.#whole;
   }

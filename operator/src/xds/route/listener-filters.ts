@@ -9,11 +9,11 @@ import { matchingText } from "../../filters/index.ts";
 import {
   corsFilter,
   countingMark,
+  enabledEntryConfig,
   type FilterConfigs,
   filteredMark,
-  type Layout,
+  type FilterLayout,
   skippableCors,
-  switchedOn,
 } from "../filters/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { withBufferOfListener } from "./buffers.ts";
@@ -31,7 +31,7 @@ export const catchAllRoute = "none";
  * request's initial route. So we add a catch-all route, which gives every request an initial route. And if requests may
  * move to another route, the host enables every entry that any of its routes uses.
  */
-export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layout: Layout): FilteredHost {
+export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layout: FilterLayout): FilteredHost {
   const { filters } = host;
   const own = filters ? layout.listener(filters).configs : {};
   const { forUpgrades, countingCluster } = layout;
@@ -47,7 +47,7 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
     },
   ];
   return {
-    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, switchedOn])), ...own },
+    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, enabledEntryConfig])), ...own },
     routes: [
       ...(countingCluster === undefined ? [] : [countingRoute(countingCluster)]),
       ...(forUpgrades

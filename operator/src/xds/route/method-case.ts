@@ -4,13 +4,13 @@
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { mayHaveGuards } from "../../access/index.ts";
 import { buildRespond, headerByRegex, matchingText, restrictsAccess, traitsOf } from "../../filters/index.ts";
-import { answering, everyPath, type RouteInit } from "./route-init.ts";
+import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
 
 export const methodCaseRoute = "ambiguous-method";
 
 const headers = [headerByRegex(":method", ".*[a-z].*")];
 
-const refusal = answering(methodCaseRoute, { ...everyPath, headers }, 400);
+const refusal = statusRoute(methodCaseRoute, { ...everyPath, headers }, 400);
 
 /** The same refusal as a filter. Its first test spares most requests the regex. */
 export const methodCaseFilter = buildRespond({ status: 400 }, [

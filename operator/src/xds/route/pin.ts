@@ -3,9 +3,9 @@
 // before all routes and matches that name, which pins the request to its route.
 import { filtersOfRoute, type Route } from "../../core/ir/index.ts";
 import { matchingText, traitsOf } from "../../filters/index.ts";
-import { type NamedFilter, setFilterState } from "../filters/index.ts";
+import { type NamedFilter, storeFilterState } from "../filters/index.ts";
 import { buildMatch } from "./match.ts";
-import { answering, everyPath, type RouteInit } from "./route-init.ts";
+import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
 
 const key = "gatewright.route";
 const prefix = "pinned ";
@@ -18,7 +18,7 @@ const pinned = (how: "exact" | "prefix", value: string) => [{ key, matcher: matc
 
 /** The filters that pin a request to its route, if it needs that. They run before the filters of the rule. */
 export const pinFilters = (route: Route): readonly NamedFilter[] =>
-  needsPin(route) ? [setFilterState(key, pinOf(route))] : [];
+  needsPin(route) ? [storeFilterState(key, pinOf(route))] : [];
 
 /**
  * The copy of a route that takes its pinned requests; none if the route needs no pin. The copy keeps the match of the
@@ -38,4 +38,4 @@ export function pinnedFirst(routes: readonly RouteInit[]): readonly RouteInit[] 
 
 const isPinned = ({ match }: RouteInit): boolean => match?.filterState?.[0]?.key === key;
 
-const strayRoute = answering("left-its-rule", { ...everyPath, filterState: pinned("prefix", prefix) }, 500);
+const strayRoute = statusRoute("left-its-rule", { ...everyPath, filterState: pinned("prefix", prefix) }, 500);

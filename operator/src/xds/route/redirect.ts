@@ -5,7 +5,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { filtersOfRoute, type RedirectAction, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { keepsPath } from "../../filters/index.ts";
-import { type HeaderOptionInit, literal } from "./headers.ts";
+import { escapePercent, type HeaderOptionInit } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
 import type { Init } from "../../core/proto/index.ts";
 
@@ -46,7 +46,7 @@ export function locationEdits({ host, port, query, fragment }: RedirectAction): 
   const mayBeOwn = host === undefined && (port === undefined || port === 80 || port === 443);
   const end = (query ? `?${query}` : "") + (fragment === undefined ? "" : `#${fragment}`);
   if (!mayBeOwn && end === "") return [];
-  const value = (mayBeOwn ? withoutOwnPort : "%RESP(location)%") + literal(end);
+  const value = (mayBeOwn ? withoutOwnPort : "%RESP(location)%") + escapePercent(end);
   return [
     { header: { key: "location", value }, appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS },
   ];

@@ -9,7 +9,7 @@ export type RouteInit = Omit<Init<typeof RouteSchema>, "match"> & { match?: Init
 export const everyPath = { pathSpecifier: { case: "prefix", value: "/" } } as const;
 
 /** A route for which Envoy itself returns just a status. */
-export const answering = (name: string, match: NonNullable<RouteInit["match"]>, status: number): RouteInit => ({
+export const statusRoute = (name: string, match: NonNullable<RouteInit["match"]>, status: number): RouteInit => ({
   name,
   match,
   action: { case: "directResponse", value: { status } },

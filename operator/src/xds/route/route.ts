@@ -1,8 +1,23 @@
-import { type BackendFilters, type HeaderChange, isStandIn, pathChangeOf, type Route } from "../../core/ir/index.ts";
-import { buildAnswer, canBuild, mayCreateDotSegment, rewriteCheck } from "../../filters/index.ts";
-import { corsFilter, type FilterConfigs, filtersOfRoute, type Layout } from "../filters/index.ts";
+import {
+  type BackendFilters,
+  type HeaderChange,
+  isSubstituteResponse,
+  pathChangeOf,
+  type Route,
+} from "../../core/ir/index.ts";
+import {
+  buildDirectResponse,
+  canBuild,
+  isFilterOf,
+  mayCreateDotSegment,
+  rewriteCheck,
+  sessionPersistence,
+} from "../../filters/index.ts";
+import { corsFilter, type FilterConfigs, type FilterLayout, filtersOfRoute } from "../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
+import { withBufferOfRule } from "./buffers.ts";
+import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
 import {
   corsConfig,
   credentialsHeader,
@@ -12,25 +27,24 @@ import {
   variesByOrigin,
   varyByOrigin,
 } from "./cors.ts";
-import { withBufferOfRule } from "./buffers.ts";
-import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
 import { buildForward, changesByBackend, type ShareConfigs } from "./forward.ts";
-import { headerEdit, requestEdit, splitHost, untouchableHeader } from "./headers.ts";
-import { buildMatch, buildPreflightMatch, matchViolations, withoutAskedHeaders } from "./match.ts";
+import { headerEdit, requestEdit, separateHostChange, untouchableHeader } from "./headers.ts";
+import { buildMatch, buildPreflightMatch, matchViolations, ofSession, withoutAskedHeaders } from "./match.ts";
 import { pinFilters, pinnedRoutes } from "./pin.ts";
 import { buildRedirect, locationEdits } from "./redirect.ts";
-import { sessionRoutes } from "./session.ts";
-import { hasPlainRetry, routerSettings } from "./tries.ts";
+import { type RouteInit, statusRoute } from "./route-init.ts";
+import { hasPlainRetry, routerSettings } from "./retries.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 import { dividedByMethod, uploadRoutes } from "./uploads.ts";
-import { answering, type RouteInit } from "./route-init.ts";
 
 /** The Envoy routes for one route. Those that its CORS policy needs come first. */
-export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
+export function buildRoute(route: Route, layout: FilterLayout): readonly RouteInit[] {
   const first = firstFilters(route);
   const ofShare = (backend?: BackendFilters) => layout.share(route, first, backend).configs;
   const own = { ...layout.route(route, first).configs, ...buildOverrides(route) };
-  const request = requestEdit(changesByBackend(route.action) ? undefined : splitHost(route.requestHeaders).rest);
+  const request = requestEdit(
+    changesByBackend(route.action) ? undefined : separateHostChange(route.requestHeaders).rest,
+  );
   const response = headerEdit(route.responseHeaders);
   const isByMethod = layout.retriesByMethod === true && hasPlainRetry(route);
   const {
@@ -61,7 +75,7 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
     built,
   ].flatMap((each) => (isByMethod ? dividedByMethod(each) : [...uploadRoutes(each, route), each]));
   if (cors === undefined) return served;
-  const isLocal = route.action.kind !== "forward" && !isStandIn(route.action);
+  const isLocal = route.action.kind !== "forward" && !isSubstituteResponse(route.action);
   const needsOwn = isLocal || needsPreflightRoute(route);
   const match = needsOwn ? buildPreflightMatch(route.match) : buildMatch(route.match);
   const preflight = isLocal ? { ...built, action: preflightAction, responseHeadersToAdd: [] } : built;
@@ -80,11 +94,11 @@ export function buildRoute(route: Route, layout: Layout): readonly RouteInit[] {
  * Undefined if even its match is invalid for Envoy.
  */
 export function buildFailing({ name, match }: Route): RouteInit | undefined {
-  return matchViolations(match).length === 0 ? answering(name, buildMatch(match), 500) : undefined;
+  return matchViolations(match).length === 0 ? statusRoute(name, buildMatch(match), 500) : undefined;
 }
 
 /** Finds what Envoy's code rejects beyond its field rules, and what it would silently ignore. */
-export function codeViolations(route: Route, layout: Layout): readonly ProblemDetail[] {
+export function codeViolations(route: Route, layout: FilterLayout): readonly ProblemDetail[] {
   const headers = headerChanges(route).flatMap(([path, change]) => {
     const name = untouchableHeader(change);
     return name === undefined ? [] : [{ path, message: `Envoy does not let the header ${name} be changed` }];
@@ -103,7 +117,7 @@ function headerChanges(route: Route): readonly (readonly [string, HeaderChange |
   const { action } = route;
   const backends = action.kind === "forward" ? action.backends : [];
   return [route, ...backends].flatMap((of) => [
-    ["request_headers", splitHost(of.requestHeaders).rest] as const,
+    ["request_headers", separateHostChange(of.requestHeaders).rest] as const,
     ["response_headers", of.responseHeaders] as const,
   ]);
 }
@@ -116,7 +130,7 @@ function buildAction(route: Route, ofShare: ShareConfigs): NonNullable<RouteInit
     case "redirect":
       return { case: "redirect", value: buildRedirect(action, match) };
     case "respond":
-      return { case: "directResponse", value: buildAnswer(action) };
+      return { case: "directResponse", value: buildDirectResponse(action) };
   }
 }
 
@@ -142,3 +156,23 @@ const firstFilters = (route: Route) => [...denialFilters(route), ...pinFilters(r
 
 const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
   cors ? { [corsFilter]: corsConfig(cors), ...configs } : configs;
+
+/**
+ * If a backend of the rule is missing, its share of the requests fails. This builds a route, placed before the rule's
+ * own, that keeps requests with a session out of that share, since their backend exists.
+ */
+function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
+  const { action, filters = [] } = route;
+  const session = filters.find((filter) => isFilterOf(sessionPersistence, filter))?.config;
+  if (session === undefined || action.kind !== "forward" || action.failing === undefined) return [];
+  const { failing: _, ...served } = action;
+  // Envoy rejects weights that add up to 0. Rules with sessions have one cluster, so any other weight will do.
+  const backends = served.backends.map((backend) => ({ ...backend, weight: backend.weight || 1 }));
+  return [
+    {
+      ...built,
+      match: ofSession(buildMatch(route.match), session),
+      action: { case: "route", value: buildForward({ ...served, backends }, route, ofShare) },
+    },
+  ];
+}

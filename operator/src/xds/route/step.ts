@@ -4,12 +4,12 @@ import { regexProblem } from "../../core/lib/index.ts";
 import { headerByRegex } from "../../filters/index.ts";
 import { otherSpellings } from "./headers.ts";
 import { buildMatch, matchViolations } from "./match.ts";
-import { answering, type RouteInit } from "./route-init.ts";
+import { type RouteInit, statusRoute } from "./route-init.ts";
 
 /** Envoy's routes for a planned one. `build` gives those of a route that is served. */
 export function buildStep(step: PlannedRoute, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
   const { route, refusal, headerTests, removed = new Map<string, boolean>() } = step;
-  const built = refusal ? [answering(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
+  const built = refusal ? [statusRoute(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);
   if (headerTests.length + removed.size === 0) return built;
   // PHP reads both `_` and `.` in a name as `-`.
   const names = [...removed].flatMap(([name, stays]) => [

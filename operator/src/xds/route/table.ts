@@ -3,12 +3,12 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import type { RouteTable } from "../../core/ir/index.ts";
-import { type FilterConfigs, type Limit, tableLimits } from "../filters/index.ts";
+import { type FilterConfigs, type LimitInstance, tableLimits } from "../filters/index.ts";
 import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
-import { type Encoded, encodedBody } from "../resource.ts";
+import { encodedBody, type EncodedResource } from "../resource.ts";
 import { contentVersion } from "../version.ts";
-import { type Candidate, candidatesAmong, chooseLists, CompactForm, type EncodedHost } from "./compact.ts";
-import { allTableNeeds, headersOfTable, type TableNeed } from "./tries.ts";
+import { candidatesAmong, chooseLists, CompactForm, type EncodedHost, type ListCandidate } from "./compact.ts";
+import { allTableNeeds, headersOfTable, type TableNeed } from "./retries.ts";
 
 /** The protobuf field number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
@@ -31,10 +31,10 @@ export type TableHead = Pick<RouteTable, "name" | "discovery" | "http3Authority"
 export function buildRouteTable(
   { name, discovery, http3Authority, needs = allTableNeeds }: TableHead,
   hosts: readonly EncodedHost[],
-  limits: readonly Limit[],
+  limits: readonly LimitInstance[],
   modules: FilterConfigs,
   removedRequestHeaders: readonly string[] = [],
-): Encoded {
+): EncodedResource {
   const head = create(RouteConfigurationSchema, {
     name,
     // Clients name the port in `Host` where it is not the default one; Gateway API's hostnames have none.
@@ -74,7 +74,7 @@ function withHosts(start: Uint8Array, hosts: readonly Uint8Array[]): Uint8Array 
 }
 
 /** Adds a compact form to a table whose hosts are separate resources. Its version covers both forms. */
-export function withListsOfHosts(table: Encoded, candidates: readonly Candidate[]): Encoded {
+export function withListsOfHosts(table: EncodedResource, candidates: readonly ListCandidate[]): EncodedResource {
   const { ids, encodeLists } = chooseLists(candidates);
   if (ids.length === 0) return table;
   const version = contentVersion(Buffer.from([table.version, ...ids].join()));
@@ -82,7 +82,7 @@ export function withListsOfHosts(table: Encoded, candidates: readonly Candidate[
 }
 
 /** Tells the code that delivers modules which of them a route table runs. */
-export function withModuleFacts(table: Encoded, modules: FilterConfigs): Encoded {
+export function withModuleFacts(table: EncodedResource, modules: FilterConfigs): EncodedResource {
   const names = Object.keys(modules);
   return names.length > 0 ? { ...table, facts: { modules: names } } : table;
 }

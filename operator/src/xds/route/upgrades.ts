@@ -1,6 +1,6 @@
-import { type BackendFilters, type Route, sequenceOf, wayOf } from "../../core/ir/index.ts";
-import { isOf, noteSessionEndpoint, sessionPersistence } from "../../filters/index.ts";
-import type { Layout, NamedFilter } from "../filters/index.ts";
+import { type BackendFilters, filterPathOf, filtersInOrder, type Route } from "../../core/ir/index.ts";
+import { isFilterOf, noteSessionEndpoint, sessionPersistence } from "../../filters/index.ts";
+import type { FilterLayout, NamedFilter } from "../filters/index.ts";
 import { buildForward } from "./forward.ts";
 import { buildMatch } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
@@ -12,7 +12,7 @@ import type { RouteInit } from "./route-init.ts";
 export function upgradeRoutes(
   built: RouteInit,
   route: Route,
-  layout: Layout,
+  layout: FilterLayout,
   first: readonly NamedFilter[],
 ): readonly RouteInit[] {
   const { action } = route;
@@ -23,8 +23,8 @@ export function upgradeRoutes(
   }));
   const firstOf = (backend?: BackendFilters) => [
     ...first,
-    ...sequenceOf(wayOf({}, route, backend)).flatMap((each) =>
-      isOf(sessionPersistence, each) ? noteSessionEndpoint(each.config) : [],
+    ...filtersInOrder(filterPathOf({}, route, backend)).flatMap((each) =>
+      isFilterOf(sessionPersistence, each) ? noteSessionEndpoint(each.config) : [],
     ),
   ];
   const ofShare = (backend?: BackendFilters) => layout.share(route, firstOf(backend), backend).configs;

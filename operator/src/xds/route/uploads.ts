@@ -36,10 +36,10 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
     return (built.requestBodyBufferLimit ?? 0n) < pausedCallBytes
       ? [{ ...copy, requestBodyBufferLimit: pausedCallBytes }]
       : [];
-  return [withPolicy(copy, { retryBackOff: noPause })];
+  return [withPolicy(copy, { retryBackOff: noBackoff })];
 }
 
-const noPause = create(RetryPolicySchema, atOnce).retryBackOff;
+const noBackoff = create(RetryPolicySchema, atOnce).retryBackOff;
 
 function withPolicy(built: RouteInit, change: Partial<RetryPolicy>): RouteInit {
   if (built.action?.case !== "route") return built;
@@ -62,7 +62,7 @@ export function dividedByMethod(built: RouteInit): readonly RouteInit[] {
   const retryOn = built.action?.case === "route" ? built.action.value.retryPolicy?.retryOn : undefined;
   if (!retryOn) return [built];
   const copy = { ...built, match: { ...built.match, headers: [...(built.match?.headers ?? []), ...isUnsafe] } };
-  return [withPolicy(copy, { retryBackOff: noPause }), withPolicy(built, { retryOn: `${retryOn},reset` })];
+  return [withPolicy(copy, { retryBackOff: noBackoff }), withPolicy(built, { retryOn: `${retryOn},reset` })];
 }
 
 /** Whether a route is such a copy. It differs from the next route only in its retries or its buffer. */

@@ -6,17 +6,17 @@ import {
   canShareLists,
   currentLayout,
   type FastPath,
-  type Layout,
+  type FilterLayout,
   routeFlagsOf,
   shareFilters,
   withoutUnusedSlots,
 } from "../filters/index.ts";
-import { admitting } from "../mesh/index.ts";
+import { admittedCallersConfig } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
-import { type Build, encodeResource, type XdsProblem } from "../resource.ts";
+import { encodeResource, type ResourceBuild, type XdsProblem } from "../resource.ts";
 import { type EncodedHost, encodeWithOffers } from "./compact.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
-import { withRoomForPages } from "./error-pages.ts";
+import { withRoomForPages } from "./buffers.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
 import { entriesOf, filterHost } from "./listener-filters.ts";
@@ -28,7 +28,7 @@ import type { RouteInit } from "./route-init.ts";
 import { buildStep, isValidStep } from "./step.ts";
 import { keepCorsWhole } from "./whole-cors.ts";
 
-export type HostBuild = Build & { readonly encoded: EncodedHost | undefined };
+export type HostBuild = ResourceBuild & { readonly encoded: EncodedHost | undefined };
 
 /** Builds one host with all its routes. `tableName` is the name of its route table in Envoy. */
 export function buildVirtualHost(
@@ -53,7 +53,12 @@ export function buildVirtualHost(
 }
 
 /** Envoy's message for a host, in which each route still has its own copy of its filters. */
-export function layOutHost(host: VirtualHost, tableName: string, layout: Layout, routeAttributes: readonly string[]) {
+export function layOutHost(
+  host: VirtualHost,
+  tableName: string,
+  layout: FilterLayout,
+  routeAttributes: readonly string[],
+) {
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
@@ -101,10 +106,10 @@ function withAttributes(built: readonly RouteInit[], { match }: Route, names: re
   return built.map((each) => ({ ...each, tracing: { customTags: names.map((tag) => ({ tag, type })) } }));
 }
 
-function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[], layout: Layout) {
+function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[], layout: FilterLayout) {
   const check = dotSegmentsCheck(host);
   const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ofRules]);
-  const { configs: ofCallers, ...ofReceiver } = host.callers ? admitting(host.callers) : { configs: {} };
+  const { configs: ofCallers, ...ofReceiver } = host.callers ? admittedCallersConfig(host.callers) : { configs: {} };
   const typedPerFilterConfig = {
     ...ofCallers,
     ...check.configs,

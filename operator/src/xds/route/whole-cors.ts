@@ -2,20 +2,20 @@
 // route's, and a route's from its host's. A policy must apply as a whole, so no policy may have another one above it.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { corsFilter, skippableCors, switchedOn } from "../filters/index.ts";
+import { corsFilter, enabledEntryConfig, skippableCors } from "../filters/index.ts";
 
-type Level = { typedPerFilterConfig: Record<string, Any> };
+type CorsLevel = { typedPerFilterConfig: Record<string, Any> };
 
 /** Moves each policy that has another below it down to the levels that have none of their own. Changes `host`. */
 export function keepCorsWhole(host: VirtualHost): void {
   for (const name of [corsFilter, skippableCors]) {
-    const policyOf = ({ typedPerFilterConfig: { [name]: config } }: Level) =>
-      config?.typeUrl === switchedOn.typeUrl ? undefined : config;
-    const moveDown = (level: Level, below: readonly Level[]) => {
+    const policyOf = ({ typedPerFilterConfig: { [name]: config } }: CorsLevel) =>
+      config?.typeUrl === enabledEntryConfig.typeUrl ? undefined : config;
+    const moveDown = (level: CorsLevel, below: readonly CorsLevel[]) => {
       const policy = policyOf(level);
       if (policy === undefined) return;
       // The level still enables the filter, for the requests that get to it from another route.
-      level.typedPerFilterConfig = { ...level.typedPerFilterConfig, [name]: switchedOn };
+      level.typedPerFilterConfig = { ...level.typedPerFilterConfig, [name]: enabledEntryConfig };
       for (const each of below)
         if (!policyOf(each)) each.typedPerFilterConfig = { ...each.typedPerFilterConfig, [name]: policy };
     };
@@ -25,7 +25,7 @@ export function keepCorsWhole(host: VirtualHost): void {
   }
 }
 
-function sharesOf({ action }: VirtualHost["routes"][number]): readonly Level[] {
+function sharesOf({ action }: VirtualHost["routes"][number]): readonly CorsLevel[] {
   const to = action.case === "route" ? action.value.clusterSpecifier : undefined;
   return to?.case === "weightedClusters" ? to.value.clusters : [];
 }

@@ -10,12 +10,12 @@ import {
 import { isInEveryPart, type VirtualHost } from "../../core/ir/index.ts";
 import { encode, packAny } from "../../core/proto/index.ts";
 import { needsPin } from "../route/index.ts";
-import { typed } from "../typed-config.ts";
+import { typedFilter } from "../typed-config.ts";
 
 const name = "gatewright.host-check";
 
 export const hostCheckEntry = () => ({
-  ...typed(name, packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" })),
+  ...typedFilter(name, packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" })),
   disabled: true,
 });
 

@@ -1,6 +1,6 @@
 // The dynamic module that tells Envoy which part of a split route table serves a request.
 import { arm64Listing, x64Listing } from "./key-code.ts";
-import { buildSharedObject, codeBytes, importsOffset, type Processor } from "./shared-object.ts";
+import { buildSharedObject, codeBytes, type ElfMachine, importsOffset } from "./shared-object.ts";
 
 /** The header with the key of the part. The module replaces whatever a client has sent in it. The listings state its length. */
 export const keyHeader = "x-gatewright-part";
@@ -25,7 +25,7 @@ export function parseListing(listing: string) {
   return { instructions: Buffer.from(hex, "hex"), exports };
 }
 
-function buildModule(processor: Processor, listing: string): Buffer {
+function buildModule(processor: ElfMachine, listing: string): Buffer {
   const { instructions, exports } = parseListing(listing);
   const code = Buffer.concat([instructions], codeBytes);
   code.write("v0.2.0", addresses.version);

@@ -14,8 +14,8 @@ import {
   wholeKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import type { FilterConfigs, Limit } from "../filters/index.ts";
-import type { Encoded } from "../resource.ts";
+import type { FilterConfigs, LimitInstance } from "../filters/index.ts";
+import type { EncodedResource } from "../resource.ts";
 import {
   buildRouteTable,
   CompactForm,
@@ -31,7 +31,7 @@ import { limitsInPart } from "./shared-limits.ts";
 
 export type TableParts = {
   /** The parts of all split tables, by `useKey`. */
-  readonly encoded: Table<Encoded>;
+  readonly encoded: Table<EncodedResource>;
   /** The keys of the virtual hosts in a part, by the part's name. */
   readonly hostsOf: (name: string) => readonly string[];
   /** Assembles a part from hosts that `asInPart` has prepared. `source` is the key of the table that they come from. */
@@ -39,8 +39,8 @@ export type TableParts = {
     part: Omit<TableHead, "discovery">,
     source: string,
     hosts: readonly EncodedHost[],
-    limits: readonly Limit[],
-  ) => Encoded;
+    limits: readonly LimitInstance[],
+  ) => EncodedResource;
 };
 
 /** An encoded virtual host as a part has it. */
@@ -65,7 +65,7 @@ export function createTableParts(
   graph: Graph,
   ir: Pick<Ir, "routeTables" | "virtualHosts" | "virtualHostsOf">,
   builds: Table<HostBuild & { readonly table: RouteTable }>,
-  limitsOfHost: (key: string) => readonly Limit[],
+  limitsOfHost: (key: string) => readonly LimitInstance[],
   modulesIn: (table: string) => FilterConfigs,
 ): TableParts {
   const splitHosts = graph.index("xds split hosts", builds, ({ table }, key) => (table.keyModuleFolder ? [key] : []));

@@ -1,9 +1,9 @@
 // A limit that spans the parts of a table counts only in its backstop: docs/adr/0129-split-route-tables.md
 import type { RequestFilter, RouteTable, VirtualHost } from "../../core/ir/index.ts";
-import { remembering } from "../../core/lib/index.ts";
-import { idleLimit, type Limit } from "../filters/index.ts";
+import { memoize } from "../../core/lib/index.ts";
+import { idleLimit, type LimitInstance } from "../filters/index.ts";
 
-const spanning = remembering((filter: RequestFilter): RequestFilter => ({ ...filter, spansParts: true }));
+const spanning = memoize((filter: RequestFilter): RequestFilter => ({ ...filter, spansParts: true }));
 
 /** Marks the limits of a host that span parts. They stay in its lists, for the whole table and for `explain`. */
 export function withSharedLimits(host: VirtualHost, { sharedCounters }: RouteTable): VirtualHost {
@@ -13,5 +13,8 @@ export function withSharedLimits(host: VirtualHost, { sharedCounters }: RouteTab
 }
 
 /** Switches a part's own instances of shared limits off. They would spend tokens on requests that the backstop refuses. */
-export const limitsInPart = (limits: readonly Limit[], { sharedCounters = [] }: RouteTable): readonly Limit[] =>
+export const limitsInPart = (
+  limits: readonly LimitInstance[],
+  { sharedCounters = [] }: RouteTable,
+): readonly LimitInstance[] =>
   limits.map((limit) => (sharedCounters.includes(limit.counter) ? { ...limit, action: idleLimit } : limit));

@@ -1,13 +1,13 @@
 // Writes the smallest shared object that a dynamic linker loads: https://refspecs.linuxfoundation.org/elf/gabi4+/contents.html
 
-export type Processor = {
+export type ElfMachine = {
   /** ELF's `e_machine`. */
   readonly machine: number;
   /** The type of the relocation `GLOB_DAT`, which stores the address of a symbol. */
   readonly globalData: number;
 };
 
-export type Program = {
+export type ElfProgram = {
   /** Position-independent code and constants, of at most `codeBytes`. */
   readonly code: Uint8Array;
   /** The offset in `code` of each function that others can call, by its name. */
@@ -19,16 +19,16 @@ export type Program = {
 export const codeBytes = 0x400;
 
 /**
- * The largest page size of our CPU architectures. The writable segment lies one such page above its place in the file.
+ * The largest page size of our CPU architectures. The writable segment lies one such page above its offset in the file.
  */
 const page = 0x10000;
 
 export const importsOffset = page + codeBytes;
 
-type Field = readonly [bytes: 1 | 2 | 4 | 8, value: number];
+type ElfField = readonly [bytes: 1 | 2 | 4 | 8, value: number];
 
 /** Numbers in little-endian order. */
-const pack = (...fields: readonly Field[]): Buffer =>
+const pack = (...fields: readonly ElfField[]): Buffer =>
   Buffer.concat(
     fields.map(([bytes, value]) => {
       const buffer = Buffer.alloc(8);
@@ -37,8 +37,8 @@ const pack = (...fields: readonly Field[]): Buffer =>
     }),
   );
 
-const words = (bytes: Field[0], values: readonly number[]): Buffer =>
-  pack(...values.map((value): Field => [bytes, value]));
+const words = (bytes: ElfField[0], values: readonly number[]): Buffer =>
+  pack(...values.map((value): ElfField => [bytes, value]));
 
 const segment = { load: 1, dynamic: 2, stack: 0x6474e551 } as const;
 const access = { readAndRun: 5, readAndWrite: 6 } as const;
@@ -58,7 +58,7 @@ const segmentCount = 4;
 const globalFunction = 0x12;
 
 /** The file has its headers, the code, the writable part (imports and dynamic section), and then the linker's tables. */
-export function buildSharedObject({ machine, globalData }: Processor, { code, exports, imports }: Program): Buffer {
+export function buildSharedObject({ machine, globalData }: ElfMachine, { code, exports, imports }: ElfProgram): Buffer {
   const codeAt = 0x200;
   const importsAt = codeAt + codeBytes;
   const dynamicAt = importsAt + 8 * imports.length;

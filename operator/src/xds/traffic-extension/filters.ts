@@ -1,14 +1,20 @@
 import type { Any } from "@bufbuild/protobuf/wkt";
+import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/wasm/v3/wasm_pb";
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import { extensionName, type TrafficExtension } from "../../core/ir/index.ts";
-import { markKeyOf, skipMarkOf } from "../../filters/index.ts";
-import { buildRespond, type NamedFilter, not, type Predicate, stateIsTrue } from "../filters/index.ts";
-import { buildNativeFilter } from "../native/index.ts";
+import {
+  type ExtensionCode,
+  extensionName,
+  isGuardExtension,
+  scriptNameOf,
+  type TrafficExtension,
+} from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { buildLua } from "./lua.ts";
+import { markKeyOf, sandboxed, skipMarkOf } from "../../filters/index.ts";
+import { buildRespond, type NamedFilter, notPredicate, type Predicate, stateIsTrue } from "../filters/index.ts";
+import { buildNativeFilter } from "../native/index.ts";
 import { onlyFor } from "./marked.ts";
 import { nativeName } from "./native.ts";
 import { buildSlot } from "./slot.ts";
@@ -26,7 +32,7 @@ export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
 /** The requests for which an extension runs. Undefined if it runs for all. */
 function requestsOf({ ofService, skipKey }: TrafficExtension): Predicate | undefined {
   if (ofService !== undefined) return stateIsTrue(markKeyOf(ofService.key));
-  return skipKey === undefined ? undefined : not(stateIsTrue(skipMarkOf(skipKey)));
+  return skipKey === undefined ? undefined : notPredicate(stateIsTrue(skipMarkOf(skipKey)));
 }
 
 function buildWithoutSlot(name: string, extension: TrafficExtension): NamedFilter {
@@ -52,3 +58,21 @@ export function buildNetworkExtension(extension: TrafficExtension): Any {
  * it denies everything.
  */
 const rulesOf = ({ code }: TrafficExtension) => (code.kind === "allow" ? {} : { rules: {} });
+
+function buildLua(
+  extension: TrafficExtension,
+  { source, closesAt, config, ...own }: ExtensionCode & { kind: "lua" },
+): Any {
+  const { origin, callouts, ofService } = extension;
+  const name = scriptNameOf(origin);
+  const clusters = Object.fromEntries(callouts.map((cluster) => [cluster, cluster]));
+  const script = sandboxed(source, {
+    name,
+    clusters,
+    own,
+    parameters: config,
+    closesAt: isGuardExtension(extension) ? "error" : closesAt,
+  });
+  // A Service's script may change the path and headers, but the request must stay with that Service.
+  return packAny(LuaSchema, { ...script, ...(ofService && { clearRouteCache: false }) });
+}

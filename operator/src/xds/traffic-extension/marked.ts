@@ -9,13 +9,13 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {
-  action,
+  matcherAction,
   type MatcherInit,
+  matcherWhen,
   type NamedFilter,
-  not,
+  notPredicate,
   type Predicate,
   stateIsTrue,
-  when,
 } from "../filters/index.ts";
 
 /**
@@ -26,7 +26,7 @@ export function onlyFor(name: string, requests: Predicate, filters: readonly Nam
   const execute = packAny(ExecuteFilterActionSchema, { filterChain: { typedConfig: [...filters] } });
   return {
     name,
-    typedConfig: packAny(CompositeSchema, { matcher: when(requests, action("marked", execute)) }),
+    typedConfig: packAny(CompositeSchema, { matcher: matcherWhen(requests, matcherAction("marked", execute)) }),
   };
 }
 
@@ -35,4 +35,4 @@ export const forMarked = (name: string, key: string, filters: readonly NamedFilt
 
 /** A matcher that skips its filter for all other requests. */
 export const skipUnless = (requests: Predicate): MatcherInit =>
-  when(not(requests), action("unmarked", packAny(SkipFilterSchema, {})));
+  matcherWhen(notPredicate(requests), matcherAction("unmarked", packAny(SkipFilterSchema, {})));

@@ -17,7 +17,7 @@ const name = reroutingFilter;
  */
 const fields = ["host", "rule", "early"] as const;
 
-type Field = (typeof fields)[number];
+type ReroutingField = (typeof fields)[number];
 
 /** What a route of a host with extensions needs for the check. `hostName` is the host's name in Envoy. */
 export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route) {
@@ -33,7 +33,7 @@ export function reroutingMetadata(host: VirtualHost, hostName: string, route: Ro
 }
 
 /** A format string that reads a field of the route's metadata. Envoy formats a missing value as `-`. */
-const ofRoute = (field: Field): string => `%METADATA(ROUTE:${name}:${field})%`;
+const ofRoute = (field: ReroutingField): string => `%METADATA(ROUTE:${name}:${field})%`;
 
 const record = (formats: Readonly<Record<string, string>>): NamedFilter => ({ ...formatFilterState(formats), name });
 
@@ -45,7 +45,7 @@ export const recordRule = (field: "rule" | "early"): NamedFilter =>
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
  * passes, because the stages reach Envoy one by one, and the recording one may not have arrived yet.
  */
-function hasStayed(field: Field): string {
+function hasStayed(field: ReroutingField): string {
   const [first, last] = [`'gatewright.first-${field}'`, `'gatewright.last-${field}'`];
   return `filter_state[${last}] == b'-' || ${first} in filter_state == false || filter_state[${first}] == filter_state[${last}]`;
 }

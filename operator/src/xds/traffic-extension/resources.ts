@@ -10,8 +10,8 @@ import {
   useKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { containing, firstGates, stageName } from "../filters/index.ts";
-import { type Encoded, encodeResource } from "../resource.ts";
+import { containerOf, firstGates, stageName } from "../filters/index.ts";
+import { type EncodedResource, encodeResource } from "../resource.ts";
 import { buildHttpExtension, buildNetworkExtension } from "./filters.ts";
 import { nativeName } from "./native.ts";
 import { networkUsesOf } from "./network.ts";
@@ -64,7 +64,7 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
 /**
  * Builds the resource for a group of extensions. Undefined while a module is pending, so that its new listener waits.
  */
-export function buildExtensionGroup(name: string, group: ExtensionGroup): Encoded | undefined {
+export function buildExtensionGroup(name: string, group: ExtensionGroup): EncodedResource | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
   const modules = group.extensions.flatMap(({ origin, code }) =>
     code.kind === "native" ? [nativeName(extensionName(origin), code)] : [],
@@ -90,5 +90,5 @@ function configOf(group: ExtensionGroup): Any {
     ...extensions.filter(({ ofService }) => ofService === undefined).map(buildHttpExtension),
     ...(stage === "last" && mayReroute ? [...checkLocks(), ...checkRerouting()] : []),
   ];
-  return containing(filters);
+  return containerOf(filters);
 }

@@ -12,7 +12,13 @@
 // Fixed entries in the chain would cost every request, and limit the number of extensions. With all extensions in the
 // table, each edit of a route would create them all again.
 import type { Any } from "@bufbuild/protobuf/wkt";
-import { type FilterConfigs, list, type NamedFilter, nested, type Predicate } from "../filters/index.ts";
+import {
+  type FilterConfigs,
+  type NamedFilter,
+  nestedFilter,
+  packFilterList,
+  type Predicate,
+} from "../filters/index.ts";
 import { skipUnless } from "./marked.ts";
 
 /**
@@ -21,7 +27,9 @@ import { skipUnless } from "./marked.ts";
  */
 export function buildSlot(name: string, fallback: Any, requests?: Predicate): NamedFilter {
   // Envoy skips a wrapped filter that has no matcher.
-  return nested(name, [{ name, typedConfig: fallback }], requests ? skipUnless(requests) : {});
+  return nestedFilter(name, [{ name, typedConfig: fallback }], requests ? skipUnless(requests) : {});
 }
 
-export const fillSlot = (name: string, typedConfig: Any): FilterConfigs => ({ [name]: list([{ name, typedConfig }]) });
+export const fillSlot = (name: string, typedConfig: Any): FilterConfigs => ({
+  [name]: packFilterList([{ name, typedConfig }]),
+});

@@ -1,16 +1,24 @@
 // Which requests get a backend's credential. The cluster sees a request as the backend will, after all rewrites.
 import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
 import {
+  ambiguousPathsPattern,
   buildFilter,
   buildInCluster,
-  disguisesOf,
-  markOf,
   type NamedFilter,
   overridingHeadersOf,
   pathInAnyCase,
+  skipMarkOfFilter,
   unambiguousPath,
 } from "../../filters/index.ts";
-import { allOf, anyOf, headerMatches, matchesExceptions, not, type Predicate, stateIsTrue } from "../filters/index.ts";
+import {
+  allPredicates,
+  anyPredicate,
+  headerMatches,
+  matchesExceptions,
+  notPredicate,
+  type Predicate,
+  stateIsTrue,
+} from "../filters/index.ts";
 import { unless } from "./members.ts";
 
 /** A backend answers these methods with the request's headers. TRACK is what IIS calls TRACE. */
@@ -27,9 +35,14 @@ function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
     .filter(isByPath)
     .map((entry) => ({ ...entry, ...(entry.path && { path: pathInAnyCase(entry.path) }) }));
   return [
-    stateIsTrue(markOf(credential)),
+    stateIsTrue(skipMarkOfFilter(credential)),
     ...(except.some(({ path }) => path)
-      ? [allOf([not(headerMatches(":path", unambiguousPath)), headerMatches(":path", disguisesOf(except))])]
+      ? [
+          allPredicates([
+            notPredicate(headerMatches(":path", unambiguousPath)),
+            headerMatches(":path", ambiguousPathsPattern(except)),
+          ]),
+        ]
       : []),
     ...(byPath.length > 0 ? [matchesExceptions({ ...credential, except: byPath })] : []),
     ...overridingHeadersOf(except).map((name) => headerMatches(name, ".+")),
@@ -38,7 +51,7 @@ function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
 
 /** Whether a request goes to the backend without the credential. */
 export const skipsCredential = (credential: RequestFilter): Predicate =>
-  anyOf([headerMatches(":method", echoedMethods), ...mayBeExcepted(credential)]);
+  anyPredicate([headerMatches(":method", echoedMethods), ...mayBeExcepted(credential)]);
 
 export function credentialFilters(credential: RequestFilter): readonly NamedFilter[] {
   const adding = buildInCluster(credential);

@@ -7,7 +7,7 @@ import type { FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import {
   buildScript,
-  headersOf,
+  headerUseOf,
   luaFiles,
   mutatingRequest,
   type Mutation,
@@ -15,7 +15,7 @@ import {
   removeHeader,
   writeHeader,
 } from "../../filters/index.ts";
-import { action, headerIs, not, type Predicate, when } from "../filters/index.ts";
+import { headerIs, matcherAction, matcherWhen, notPredicate, type Predicate } from "../filters/index.ts";
 
 /** The metadata of a member's endpoints. */
 export const labelMetadata = (label: string) => ({ filterMetadata: { gatewright: { backend: label } } });
@@ -36,11 +36,11 @@ export const unless = (predicate: Predicate, filter: NamedFilter): NamedFilter =
   name: filter.name ?? "",
   typedConfig: packAny(ExtensionWithMatcherSchema, {
     extensionConfig: filter,
-    xdsMatcher: when(predicate, action("skip", packAny(SkipFilterSchema, {}))),
+    xdsMatcher: matcherWhen(predicate, matcherAction("skip", packAny(SkipFilterSchema, {}))),
   }),
 });
 
-const onlyFor = (label: string, filter: NamedFilter) => unless(not(headerIs(header, label, "label")), filter);
+const onlyFor = (label: string, filter: NamedFilter) => unless(notPredicate(headerIs(header, label, "label")), filter);
 
 const switchMember = luaFiles("kit/switch-member.lua");
 
@@ -50,7 +50,7 @@ export function memberFilters(
 ): readonly NamedFilter[] {
   const filters = members.flatMap((member) => filtersOf(member).map((filter) => onlyFor(member.label, filter)));
   const writers = members.flatMap(({ label, host, credentials }) => {
-    const names = credentials?.flatMap((each) => headersOf(each)?.writes ?? []);
+    const names = credentials?.flatMap((each) => headerUseOf(each)?.writes ?? []);
     return (host ?? names) ? [[label, { ...(host && { host }), ...(names && { credentials: names }) }] as const] : [];
   });
   if (filters.length + writers.length === 0) return [];

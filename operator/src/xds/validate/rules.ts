@@ -9,16 +9,16 @@ export { isEntered } from "./annotate.ts";
 
 const validator = createValidator();
 
-/** The rules that a message at `place` breaks, without those of packed messages. */
-export function brokenRules(desc: DescMessage, message: Message, place: readonly Segment[]): readonly Violation[] {
+/** The rules that a message at `location` breaks, without those of packed messages. */
+export function brokenRules(desc: DescMessage, message: Message, location: readonly Segment[]): readonly Violation[] {
   annotate(desc);
   const result = validator.validate(desc, message);
   if (result.kind === "error") throw result.error;
-  return (result.violations ?? []).map((violation) => describe(violation, place));
+  return (result.violations ?? []).map((violation) => describe(violation, location));
 }
 
-function describe({ field: path, ruleId, message }: LibraryViolation, place: readonly Segment[]): Violation {
-  const segments = [...place, ...path.flatMap(segmentOf)];
+function describe({ field: path, ruleId, message }: LibraryViolation, location: readonly Segment[]): Violation {
+  const segments = [...location, ...path.flatMap(segmentOf)];
   const last = path.at(-1);
   // Nobody writes the name of a oneof, so the violation points at the message that lacks one of its members.
   if (last?.kind === "oneof")

@@ -13,10 +13,10 @@ import { unpackAny } from "../../core/proto/index.ts";
 import type * as Rules from "./rules.ts";
 import { createViolation, type Segment, type Violation } from "./violation.ts";
 
-export type Validation =
+export type MessageValidation =
   { readonly kind: "valid" } | { readonly kind: "invalid"; readonly violations: readonly Violation[] };
 
-type Place = readonly Segment[];
+type MessagePath = readonly Segment[];
 
 /** Only configurations with HTTPFilters pay for loading protovalidate. */
 const rules = loadOnUse<typeof Rules>("rules", import.meta.url);
@@ -25,24 +25,27 @@ const rules = loadOnUse<typeof Rules>("rules", import.meta.url);
  * Validates a message of Envoy's API, and every message packed into it, and reports all violations. Takes messages of
  * generated schemas and of the registry alike.
  */
-export function validateMessage<Desc extends DescMessage>(schema: Desc, message: MessageShape<Desc>): Validation {
+export function validateMessage<Desc extends DescMessage>(
+  schema: Desc,
+  message: MessageShape<Desc>,
+): MessageValidation {
   const violations = violationsAt([], schema, message);
   return violations.length === 0 ? { kind: "valid" } : { kind: "invalid", violations };
 }
 
-const violationsAt = (place: Place, desc: DescMessage, message: Message): readonly Violation[] => [
-  ...rules().brokenRules(desc, message, place),
-  ...beyondRules(reflect(desc, message), place),
+const violationsAt = (location: MessagePath, desc: DescMessage, message: Message): readonly Violation[] => [
+  ...rules().brokenRules(desc, message, location),
+  ...beyondRules(reflect(desc, message), location),
 ];
 
 /** Checks what protovalidate does not: the content of an Any, and the range of a duration. */
-function* beyondRules(node: ReflectMessage, place: Place): Generator<Violation> {
-  if (isMessage(node.message, AnySchema)) yield* inAny(node.message, place);
+function* beyondRules(node: ReflectMessage, location: MessagePath): Generator<Violation> {
+  if (isMessage(node.message, AnySchema)) yield* inAny(node.message, location);
   if (isMessage(node.message, DurationSchema) && !isInRange(node.message))
-    yield createViolation(place, "duration.range", "is not a valid duration");
+    yield createViolation(location, "duration.range", "is not a valid duration");
   for (const field of node.fields) {
     if (field.message === undefined || !node.isSet(field) || !rules().isEntered(field)) continue;
-    const at: Place = [...place, { kind: "field", name: field.name }];
+    const at: MessagePath = [...location, { kind: "field", name: field.name }];
     if (field.fieldKind === "message") yield* beyondRules(node.get(field), at);
     else
       for (const [key, item] of node.get(field).entries()) {
@@ -57,12 +60,12 @@ function* beyondRules(node: ReflectMessage, place: Place): Generator<Violation> 
  * Validates the content of an Any. An unknown type passes: whether Envoy needs to know it depends on the field, and
  * metadata may hold anything.
  */
-function inAny(any: Any, place: Place): readonly Violation[] {
+function inAny(any: Any, location: MessagePath): readonly Violation[] {
   const unpacked = unpackAny(any);
   if (unpacked.kind === "unknown-type") return [];
   return unpacked.kind === "message"
-    ? violationsAt(place, unpacked.desc, unpacked.message)
-    : [createViolation(place, "any.value", `is no ${unpacked.typeName}: ${unpacked.message}`)];
+    ? violationsAt(location, unpacked.desc, unpacked.message)
+    : [createViolation(location, "any.value", `is no ${unpacked.typeName}: ${unpacked.message}`)];
 }
 
 /** The longest duration that protobuf allows, some 10,000 years. */

@@ -8,7 +8,7 @@ import { createTranslation } from "../../../../operator/src/gatewayapi/index.ts"
 import { parseUseKey } from "../../../../operator/src/core/ir/index.ts";
 import { connectToCluster, createListWatch } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { silentLogger as logger } from "../../../../operator/src/core/lib/index.ts";
-import { createXdsTables, resourceTypes } from "../../../../operator/src/xds/index.ts";
+import { createXdsTables, xdsResourceTypes } from "../../../../operator/src/xds/index.ts";
 import { createWorld, type Manifest, placed } from "../../../support/translation.ts";
 import { makeCertificate } from "../../../support/certificates.ts";
 import {
@@ -32,7 +32,7 @@ const template = "template";
 const world = createWorld((graph, inputs) => {
   const translation = createTranslation(graph, inputs);
   const tables = createXdsTables(graph, translation.ir);
-  return { tables, watches: resourceTypes.map((type) => [type, tables[type].watch()] as const) };
+  return { tables, watches: xdsResourceTypes.map((type) => [type, tables[type].watch()] as const) };
 });
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["secure.example.com"] });
 // Uses VHDS from the first virtual host.

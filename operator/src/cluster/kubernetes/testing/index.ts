@@ -18,6 +18,6 @@ export {
   statusOf,
   type StoredObject,
 } from "./http-server.ts";
-export { createRecorder, type Recorder } from "../../../core/lib/testing/index.ts";
+export { createRecorder, type LogRecorder } from "../../../core/lib/testing/index.ts";
 export { until } from "./until.ts";
 export { connectPlainly } from "./connect.ts";

@@ -18,9 +18,9 @@ export function createFieldLocator(
   const files = new Map<string, readonly DocumentText[]>();
   const lists = new Map<DocumentText, readonly string[]>();
   return (kind, key, field = "") => {
-    const place = positionOf(kind, key);
-    if (place === undefined) return undefined;
-    const { file, line } = place;
+    const position = positionOf(kind, key);
+    if (position === undefined) return undefined;
+    const { file, line } = position;
     const documents = files.get(file) ?? documentsOf(file, streams.get(file));
     files.set(file, documents);
     const document = documents.findLast(({ linesBefore }) => linesBefore < line);

@@ -110,8 +110,8 @@ function readDocument(part: DocumentText, isBrief: boolean): DocumentContent {
       ...parsed.warnings.map((warning) => toLineProblem("warning", text, warning)),
       ...problems.map((each) => {
         const { path, rule: _, message, ...problem } = each;
-        const place = locate(path);
-        return { ...problem, line: place.line, message: message + hintFor(message, place) };
+        const position = locate(path);
+        return { ...problem, line: position.line, message: message + hintFor(message, position) };
       }),
     ],
     isBroken: false,

@@ -9,9 +9,9 @@ import { type Fields, fieldsOf, isFields, listOf, nearestName, textOf } from "..
 import {
   type Change,
   isStoredKind,
-  keyOf,
   selectableKinds,
   type StoredKind,
+  storeKeyOf,
   type UnreadField,
 } from "../../../core/store/index.ts";
 import { schemaOfKind } from "../checks/index.ts";
@@ -76,7 +76,7 @@ export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | 
   // `withTypesOf` has given it the types of its schema.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   const object = { ...typed, unread } as unknown as InvalidGuard["object"];
-  return { kind, key: keyOf({ metadata }), object };
+  return { kind, key: storeKeyOf({ metadata }), object };
 }
 
 /** Reads a label's value as text even if YAML has made a number or a boolean of it, so that the selector still chooses its objects. */

@@ -1,6 +1,6 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { firstContent } from "./split.ts";
-import { readYaml, type Spot } from "../../../core/text/index.ts";
+import { readYaml, type YamlPosition } from "../../../core/text/index.ts";
 
 /** The position of a field in a document, or of its nearest parent that exists. */
 export type LocatedField = {
@@ -20,7 +20,7 @@ const maxLineText = 10_000;
  * Only the last document is cached. Callers ask about one document at a time, and the positions of all its fields take
  * more memory than its text.
  */
-let latest: { readonly text: string; readonly root: Spot | undefined; readonly lines: LineTable } | undefined;
+let latest: { readonly text: string; readonly root: YamlPosition | undefined; readonly lines: LineTable } | undefined;
 
 /** Finds the positions of fields by their paths. Parses the document on first use. */
 export const createLocator =
@@ -36,13 +36,13 @@ export const createLocator =
     return { ...lines(offset), lineText, ...(source !== undefined && { source }) };
   };
 
-function readSpots(text: string): Spot | undefined {
+function readSpots(text: string): YamlPosition | undefined {
   // Only valid documents get here. `isJson` also accepts JSON's escapes, which is harmless for YAML.
   const read = readYaml(text, { isJson: true, isTraced: true });
   return read.kind === "value" ? read.spot : undefined;
 }
 
-function find(root: Spot, path: Path): Pick<Spot, "offset" | "source"> {
+function find(root: YamlPosition, path: Path): Pick<YamlPosition, "offset" | "source"> {
   let spot = root;
   for (const segment of path) {
     const inner = typeof segment === "number" ? spot.items?.[segment] : fieldAt(spot, segment);
@@ -53,7 +53,7 @@ function find(root: Spot, path: Path): Pick<Spot, "offset" | "source"> {
 }
 
 /** The position of a field, also if it is spelled in snake_case, as it may be in Istio's kinds and Envoy's messages. */
-const fieldAt = ({ fields }: Spot, name: string): Spot | undefined =>
+const fieldAt = ({ fields }: YamlPosition, name: string): YamlPosition | undefined =>
   fields?.get(name) ?? fields?.get(name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
 
 /** The first line, from 1, that is neither blank nor a comment. */

@@ -30,7 +30,7 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
   if (read.kind === "value" && typeof read.value === "string" && /^\/[/*]/.test(read.value))
     return { kind: "problem", message: noComment, line: lineOfFirstContent(text), column: 1 };
   if (read.kind === "value")
-    return { kind: "value", value: read.value, warnings: read.remarks.map((remark) => withPosition(text, remark)) };
+    return { kind: "value", value: read.value, warnings: read.remarks.map((warning) => withPosition(text, warning)) };
   const problem = withPosition(text, read);
   return { kind: "problem", ...(isBrief ? problem : explainSyntax(text, problem)) };
 }

@@ -14,10 +14,10 @@ import { type Fields, fieldsOf, isFields } from "../../../core/lib/index.ts";
 import {
   type Change,
   isStoredKind,
-  keyOf,
   type StoredKind,
   storedKindOf,
   storedKinds,
+  storeKeyOf,
 } from "../../../core/store/index.ts";
 import {
   type ApiViolation,
@@ -128,7 +128,7 @@ function readStatedPod(value: Fields, path: Path): ReadResult {
   const ofAddress = { path: ["status", "podIP"], message: "status.podIP: Invalid value: must be an IP address" };
   const violations = [...metadataViolationsOf("Pod", value), ...(isIP(object.status?.podIP ?? "") ? [] : [ofAddress])];
   const problems = withRule("builtin", violations).map(problemIn(displayName("Pod", value), path));
-  return { objects: violations.some(isError) ? [] : [{ kind: "Pod", key: keyOf(object), object }], problems };
+  return { objects: violations.some(isError) ? [] : [{ kind: "Pod", key: storeKeyOf(object), object }], problems };
 }
 
 /** Rejects versions that the CRD does not serve, as a cluster would. */
@@ -185,7 +185,7 @@ function notServed(apiVersion: string, kind: string, value: Fields, path: Path):
 
 function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: schemaFor }: KindSchemas): ReadResult {
   const { whole, violations } = validateWhole(kind, given, schemaFor(kind, given));
-  const objects = whole === undefined ? [] : [{ kind, key: keyOf(whole), object: whole }];
+  const objects = whole === undefined ? [] : [{ kind, key: storeKeyOf(whole), object: whole }];
   return { objects, problems: violations.map(problemIn(displayName(kind, given), path)) };
 }
 

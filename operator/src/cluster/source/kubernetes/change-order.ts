@@ -4,12 +4,13 @@
 // To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind,
 // which takes seconds. So only the changes that can expose a route wait, and only for the kinds that matter to them.
 import { isOlderVersion } from "../../kubernetes/index.ts";
-import { type Clock, createBackoff, pause } from "../../../core/lib/index.ts";
+import { type Clock, createBackoff, sleep } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import {
   coversServices,
   type ExposureRisk,
   exposureRiskOf,
+  hasSameReach,
   isCustomKind,
   isSameInEffect,
   orderedKinds,
@@ -19,7 +20,6 @@ import {
   selectsServices,
   type StoredResource,
 } from "./protection.ts";
-import { hasSameReach } from "./protection.ts";
 
 /** A change that waits, and the version that it replaces. */
 export type HeldChange = { readonly change: Change; readonly before: StoredResource | undefined };
@@ -191,7 +191,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       });
       if (failure !== undefined) {
         round.failure = failure;
-        await pause(backoff.next(), closing.signal, clock);
+        await sleep(backoff.next(), closing.signal, clock);
         continue;
       }
       for (const entry of queue) if (entry.horizon !== undefined) entry.rounds++;

@@ -1,4 +1,11 @@
-import { type Clock, createBackoff, createSharing, type Logger, pause, systemClock } from "../../../core/lib/index.ts";
+import {
+  type Clock,
+  createBackoff,
+  createStructuralSharing,
+  type Logger,
+  sleep,
+  systemClock,
+} from "../../../core/lib/index.ts";
 import {
   backendKinds,
   type Change,
@@ -164,7 +171,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function open(kind: StoredKind, at: ServedKind): KindWatch {
     const skipped = new Set<string>();
     // `share` keeps the last object in memory, which must not be a Secret.
-    const share = kind === "Secret" ? (change: Change) => change : createSharing();
+    const share = kind === "Secret" ? (change: Change) => change : createStructuralSharing();
     const watch: ListWatch = (storedKinds[kind].namespaced ? namespaces.watch : createListWatch)({
       ...options,
       isDispensable: dispensableKinds.has(kind),
@@ -301,7 +308,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
     const attempt = async () => (await confirmStart(order.hasServiceSelectors)) ?? order.drained().then(closed.decide);
     while (!closing.signal.aborted && (await attempt()) !== undefined)
-      await pause(backoff.next(), closing.signal, clock);
+      await sleep(backoff.next(), closing.signal, clock);
     if (closing.signal.aborted) return;
     isSynced = true;
     freshness.start();

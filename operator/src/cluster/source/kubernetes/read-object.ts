@@ -3,7 +3,7 @@ import { applyDefaults } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { fieldOf, fieldsOf, isFields, textOf, sumOf } from "../../../core/lib/index.ts";
 import type { RawObject } from "../../kubernetes/index.ts";
-import { type Change, keyOf, type StoredKind } from "../../../core/store/index.ts";
+import { type Change, type StoredKind, storeKeyOf } from "../../../core/store/index.ts";
 // These checks are imported directly, because the index of their folder would also load the CEL library.
 import { withCurrentFields } from "../checks/former-fields.ts";
 import { overlaySchemaOf } from "../checks/overlay.ts";
@@ -30,7 +30,7 @@ const largeValue = 16 * 1024;
  * the fields that we cannot read: to skip it would leave its previous content in effect.
  */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReadResult {
-  if (kind === "Pod") return { kind: "change", change: { kind, key: keyOf(raw), object: readPod(raw) } };
+  if (kind === "Pod") return { kind: "change", change: { kind, key: storeKeyOf(raw), object: readPod(raw) } };
   const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : dropUnneededData(kind, raw)).object;
   // List items have no kind. Objects are stored in the version that translation reads.
   const { apiVersion } = kinds[kind];
@@ -40,7 +40,7 @@ export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData
   const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...given, apiVersion, kind, metadata }));
   const unread = findUnreadFields(kind, schema, defaulted);
   const object = unread.length === 0 ? defaulted : { ...fieldsOf(withTypesOf(schema, withoutData(defaulted))), unread };
-  const change = { kind, key: keyOf({ metadata }), object: status === undefined ? object : { ...object, status } };
+  const change = { kind, key: storeKeyOf({ metadata }), object: status === undefined ? object : { ...object, status } };
   return isChange(change)
     ? {
         kind: "change",

@@ -1,6 +1,6 @@
 // Header changes. Literal values use the filters of the Gateway API, and values with variables share one HTTPFilter.
 import { verifyClient } from "../nginx/settings.ts";
-import { isFraming } from "../../../core/lib/index.ts";
+import { isFramingHeader } from "../../../core/lib/index.ts";
 import { hstsOf, isConfigEnabled } from "../nginx/controller.ts";
 import { type HttpScheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
 import { oldestWithAnnotation } from "../nginx/servers.ts";
@@ -122,7 +122,7 @@ function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: Defa
     const { name, isAdded = false } = edit;
     if (
       edit.of !== of ||
-      isFraming(name) ||
+      isFramingHeader(name) ||
       lookedUp.includes(name) ||
       (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
     )

@@ -1,6 +1,6 @@
 // An exception can name a route, but no rule. So a single rule can skip a filter only by its hosts and paths.
 import type { Fields } from "../../../core/lib/index.ts";
-import { covers } from "../../../gatewayapi/index.ts";
+import { coversHostname } from "../../../gatewayapi/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { findAdmissionError } from "./conversion.ts";
 import { type SpecField, withoutUndefined } from "./field.ts";
@@ -94,5 +94,5 @@ export function mayOverlapException(other: MatchScope, excepted: MatchScope): bo
     other.rule.source.kind === excepted.rule.source.kind &&
     (excepted.type !== "PathPrefix" || trimmed(other.path).length < trimmed(excepted.path).length);
   // The rules of a more specific hostname come first, whatever their paths.
-  return hosts.some(([host, each]) => (host === each ? !isOutranked : covers(each, host)));
+  return hosts.some(([host, each]) => (host === each ? !isOutranked : coversHostname(each, host)));
 }

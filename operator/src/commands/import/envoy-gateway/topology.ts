@@ -1,6 +1,6 @@
 // The Gateways of Envoy Gateway, their listeners, and the routes that are attached to these.
 import { fieldsOf } from "../../../core/lib/index.ts";
-import { covers, matchesSelector } from "../../../gatewayapi/index.ts";
+import { coversHostname, matchesSelector } from "../../../gatewayapi/index.ts";
 import { labelSelectorOf } from "../../../inspect/overview/index.ts";
 import { sourceAnnotation } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
@@ -95,7 +95,7 @@ export function hostnamesAt(route: SourceObject, listener: SourceListener | unde
   const host = listener === undefined ? "*" : hostOf(listener);
   return stated.length === 0
     ? [host]
-    : stated.flatMap((each) => (covers(host, each) ? each : covers(each, host) ? host : []));
+    : stated.flatMap((each) => (coversHostname(host, each) ? each : coversHostname(each, host) ? host : []));
 }
 
 const isImported = ({ value }: SourceObject): boolean =>

@@ -1,5 +1,5 @@
 // Recognizes common statements of snippets. Snippets are never run or copied.
-import { escapeRegex, isFraming, isToken } from "../../../core/lib/index.ts";
+import { escapeRegex, isFramingHeader, isToken } from "../../../core/lib/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
 import { re2Groups } from "./patterns.ts";
 import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";
@@ -155,7 +155,7 @@ function header(of: NginxHeaderEdit["of"], stated = "", value = "", isAdded = fa
   const name = stated.toLowerCase();
   if (!isToken(name) || /^-|\*/.test(name)) return undefined;
   // Envoy handles upgrades and framing itself.
-  if (isFraming(name) || name === "upgrade") return [];
+  if (isFramingHeader(name) || name === "upgrade") return [];
   if (name === "host") return hostVariables.includes(value.slice(1)) ? [] : [annotation("upstream-vhost", value)];
   return [{ kind: "header", of, name, value, isAdded }];
 }

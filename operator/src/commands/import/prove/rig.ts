@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { askAdmin, createWatchdog } from "../../../serve/envoy/index.ts";
-import type { Settings } from "../../../gatewayapi/index.ts";
+import { callAdmin, createWatchdog } from "../../../serve/envoy/index.ts";
+import type { TranslationSettings } from "../../../gatewayapi/index.ts";
 import { type Fields, silentLogger } from "../../../core/lib/index.ts";
 import { problemsOfFiles } from "../../../inspect/overview/index.ts";
 import { loadText } from "../../../cluster/source/index.ts";
@@ -25,7 +25,7 @@ import {
 export type RigOptions = {
   /** The path of Envoy's binary. */
   readonly envoy: string;
-  readonly settings: Settings;
+  readonly settings: TranslationSettings;
   readonly env: NodeJS.ProcessEnv;
   /** The name and the appProtocol of each port of a Service, by `namespace/name:port`. */
   readonly ports: Readonly<Record<string, Fields>>;
@@ -78,7 +78,7 @@ export async function withRig<T>(
 
   async function getFromAdmin(gateway: string, path: string): Promise<string | undefined> {
     const socketPath = memberOf(gateway)?.adminSocketPath;
-    return socketPath && (await askAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
+    return socketPath && (await callAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
   }
 
   /** Waits until Envoy's admin interface shows a change, since Envoy applies what is published a moment later. */

@@ -4,15 +4,15 @@ import { deepEqual, more } from "../../../core/lib/index.ts";
 import type { MetricDefinition } from "../../../core/telemetry/index.ts";
 import type { EnvoyFault, EnvoyFaults, ProxyState } from "../../../gatewayapi/index.ts";
 import {
-  createRollCall,
+  createLagMonitor,
   type ExpectedEnvoy,
   type LaggingEnvoy,
-  type RollCall,
-  type RollCallOptions,
-} from "./roll-call.ts";
+  type LagMonitor,
+  type LagMonitorOptions,
+} from "./lag-monitor.ts";
 import { createRolloutWatch } from "./stuck-rollouts.ts";
 
-export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "storedSince" | "onRound"> & {
+export type EnvoyHealthOptions = Omit<LagMonitorOptions, "envoys" | "storedSince" | "onRound"> & {
   /** The Envoys of the mesh, each with the name of its node. */
   readonly nodes: () => readonly Omit<ExpectedEnvoy, "proxy">[];
   /** Gets the state of a configuration's Envoys with their faults, whenever either changes. */
@@ -25,7 +25,7 @@ export type EnvoyHealthOptions = Omit<RollCallOptions, "envoys" | "storedSince" 
  * Extends the state of each configuration's Envoys: which of them have an outdated configuration, and why new ones do
  * not start.
  */
-export type EnvoyHealth = Pick<RollCall, "start" | "behind" | "close"> & {
+export type EnvoyHealth = Pick<LagMonitor, "start" | "behind" | "close"> & {
   /** Sets whether a configuration's Envoys serve. Undefined removes the configuration. */
   readonly setState: (proxy: string, state: ProxyState | undefined) => void;
   /** Sets the pods of a configuration that has a state. */
@@ -33,10 +33,10 @@ export type EnvoyHealth = Pick<RollCall, "start" | "behind" | "close"> & {
   readonly metrics: readonly MetricDefinition[];
 };
 
-type Entry = {
+type ConfigurationHealth = {
   state: ProxyState;
   envoys: ObservedEnvoys;
-  told?: ProxyState;
+  lastReported?: ProxyState;
   readonly watchRollout: ReturnType<typeof createRolloutWatch>;
 };
 
@@ -45,9 +45,9 @@ const maxNamed = 5;
 
 export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
   const { report, storedFaults, now } = options;
-  const entries = new Map<string, Entry>();
+  const entries = new Map<string, ConfigurationHealth>();
   let rounds = 0;
-  const rollCall = createRollCall({
+  const lagMonitor = createLagMonitor({
     ...options,
     *envoys() {
       for (const [proxy, { envoys }] of entries)
@@ -57,7 +57,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
     storedSince: ({ proxy, nodeId }) => sinceIn(storedFaults(proxy).behind, nodeId),
     onRound: () => {
       rounds++;
-      for (const [proxy, entry] of entries) tell(proxy, entry);
+      for (const [proxy, entry] of entries) publish(proxy, entry);
     },
   });
 
@@ -65,25 +65,25 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
    * A fault that this replica cannot verify yet keeps its stored value, so that a restart neither clears a fault nor
    * raises one.
    */
-  function faultsOf(proxy: string, { envoys, watchRollout }: Entry): EnvoyFaults {
+  function faultsOf(proxy: string, { envoys, watchRollout }: ConfigurationHealth): EnvoyFaults {
     const obstacles = [...envoys.obstacles, ...envoys.pods.flatMap(({ obstacle }) => obstacle ?? [])];
     const rollout = watchRollout(obstacles, now().getTime());
-    const behind = rollCall.isUndecided(proxy) ? storedFaults(proxy).behind : faultOf(rollCall.behind().get(proxy));
+    const behind = lagMonitor.isUndecided(proxy) ? storedFaults(proxy).behind : faultOf(lagMonitor.behind().get(proxy));
     // The pods may not have been listed before the second round.
     const isKnown = rollout.kind === "well" && rounds > 1;
     const stuck = rollout.kind === "stuck" ? rollout.fault : isKnown ? undefined : storedFaults(proxy).stuck;
     return { ...(behind && { behind }), ...(stuck && { stuck }) };
   }
 
-  function tell(proxy: string, entry: Entry): void {
+  function publish(proxy: string, entry: ConfigurationHealth): void {
     const state = { ...entry.state, ...faultsOf(proxy, entry) };
-    if (!deepEqual(entry.told, state)) report(proxy, (entry.told = state));
+    if (!deepEqual(entry.lastReported, state)) report(proxy, (entry.lastReported = state));
   }
 
   return {
-    start: rollCall.start,
-    behind: rollCall.behind,
-    close: rollCall.close,
+    start: lagMonitor.start,
+    behind: lagMonitor.behind,
+    close: lagMonitor.close,
     setState: (proxy, state) => {
       if (state === undefined) {
         entries.delete(proxy);
@@ -95,7 +95,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
         watchRollout: createRolloutWatch(),
       };
       entries.set(proxy, Object.assign(entry, { state }));
-      tell(proxy, entry);
+      publish(proxy, entry);
     },
     setEnvoys: (proxy, envoys) => {
       const entry = entries.get(proxy);
@@ -108,7 +108,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
         kind: "gauge",
         labels: ["gateway", "envoy", "reason"],
         read: () =>
-          [...rollCall.behind()].flatMap(([gateway, envoys]) =>
+          [...lagMonitor.behind()].flatMap(([gateway, envoys]) =>
             envoys.map(({ nodeId: envoy, reason, since }) => ({
               labels: { gateway, envoy, reason },
               value: Math.round((now().getTime() - since.getTime()) / 1000),
@@ -121,8 +121,10 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
         kind: "gauge",
         labels: ["gateway", "reason"],
         read: () =>
-          [...entries].flatMap(([gateway, { told }]) =>
-            told?.stuck === undefined ? [] : [{ labels: { gateway, reason: told.stuck.reason }, value: 1 }],
+          [...entries].flatMap(([gateway, { lastReported }]) =>
+            lastReported?.stuck === undefined
+              ? []
+              : [{ labels: { gateway, reason: lastReported.stuck.reason }, value: 1 }],
           ),
       },
     ],

@@ -1,16 +1,19 @@
 import { hash } from "node:crypto";
 import { fieldOf, fieldsOf, listOf, parseJson } from "../../../core/lib/index.ts";
-import type { Attendee } from "../../../serve/ads/index.ts";
+import type { ConnectedEnvoy } from "../../../serve/ads/index.ts";
 
-/** What a replica tells the others about its Envoys. Each Envoy appears by its `envoyId`. */
-export type Report = {
+/** What a replica reports to the others about its Envoys. Each Envoy appears by its `envoyId`. */
+export type EnvoyAckReport = {
   /** A heartbeat. It differs in each report, so that other replicas notice when this one stops reporting. */
   readonly beat: string;
   /** Whether the replica's view of the API server is out of date. */
   readonly isStale: boolean;
-  /** The Envoys that have their configuration, and have left nothing unanswered for `patienceMs`. */
+  /**
+   * The Envoys that have their configuration, and have sent an ACK or NACK for each update that is older than
+   * `ackTimeoutMs`.
+   */
   readonly current: ReadonlySet<string>;
-  /** The Envoys that have not answered yet, each with the seconds for which the replica has waited. */
+  /** The Envoys that have not sent an ACK or NACK yet, each with the seconds for which the replica has waited. */
   readonly waiting: ReadonlyMap<string, number>;
   /** The Envoys that the replica refuses, each with its version. */
   readonly tooOld: ReadonlyMap<string, string>;
@@ -22,8 +25,8 @@ export type Report = {
   readonly suspected: ReadonlyMap<string, number>;
 };
 
-/** An Envoy that answers within this time is current, however many changes follow each other. */
-const patienceMs = 10_000;
+/** An Envoy that responds within this time is current, however many changes follow each other. */
+const ackTimeoutMs = 10_000;
 /** Keeps a report on 10,000 Envoys within the 256 KiB that the annotations of an object can have. */
 const maxBehind = 500;
 
@@ -31,21 +34,31 @@ const maxBehind = 500;
  * A short ID for an Envoy. It includes the key of the configuration, which the Envoy's certificate proves, so that no
  * Envoy can pose as an Envoy of another Gateway.
  */
-export const envoyId = ({ proxy, nodeId }: Pick<Attendee, "proxy" | "nodeId">): string =>
+export const envoyId = ({ proxy, nodeId }: Pick<ConnectedEnvoy, "proxy" | "nodeId">): string =>
   hash("sha256", `${proxy} ${nodeId}`, "base64url").slice(0, 12);
 
-export function sortAttendees(attendees: readonly Attendee[]): Pick<Report, "current" | "waiting" | "tooOld"> {
+export function groupByAckState(
+  attendees: readonly ConnectedEnvoy[],
+): Pick<EnvoyAckReport, "current" | "waiting" | "tooOld"> {
   const sorted = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
   for (const attendee of attendees) {
     const { tooOld, isSynced, waitingMs } = attendee;
     if (tooOld !== undefined) sorted.tooOld.set(envoyId(attendee), tooOld);
-    else if (isSynced && waitingMs < patienceMs) sorted.current.add(envoyId(attendee));
+    else if (isSynced && waitingMs < ackTimeoutMs) sorted.current.add(envoyId(attendee));
     else sorted.waiting.set(envoyId(attendee), Math.round(waitingMs / 1000));
   }
   return sorted;
 }
 
-export const formatReport = ({ beat, isStale, current, waiting, tooOld, behind, suspected }: Report): string =>
+export const formatAckReport = ({
+  beat,
+  isStale,
+  current,
+  waiting,
+  tooOld,
+  behind,
+  suspected,
+}: EnvoyAckReport): string =>
   JSON.stringify({
     beat,
     isStale,
@@ -57,7 +70,7 @@ export const formatReport = ({ beat, isStale, current, waiting, tooOld, behind, 
   });
 
 /** Returns undefined if the text is not a report. Skips entries that it does not understand. */
-export function parseReport(text: string): Report | undefined {
+export function parseAckReport(text: string): EnvoyAckReport | undefined {
   const value = parseJson(text);
   const beat = fieldOf(value, "beat");
   if (typeof beat !== "string") return undefined;

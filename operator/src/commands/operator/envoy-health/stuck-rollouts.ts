@@ -2,14 +2,14 @@ import type { RolloutObstacle } from "../../../cluster/writer/kubernetes/index.t
 import { compareText, more } from "../../../core/lib/index.ts";
 import type { EnvoyFault } from "../../../gatewayapi/index.ts";
 
-export type RolloutState =
+export type RolloutHealth =
   | { readonly kind: "well" }
   /** There is an obstacle whose age is unknown. It may have been there before this replica started. */
   | { readonly kind: "undecided" }
   | { readonly kind: "stuck"; readonly fault: EnvoyFault };
 
 /** Returns a function that tells whether the obstacles to one Gateway's rollout have lasted longer than usual. */
-export function createRolloutWatch(): (obstacles: readonly RolloutObstacle[], nowMs: number) => RolloutState {
+export function createRolloutWatch(): (obstacles: readonly RolloutObstacle[], nowMs: number) => RolloutHealth {
   /** When we first saw each obstacle for which Kubernetes records no time, by its message. */
   let seenMs: ReadonlyMap<string, number> = new Map();
   return (obstacles, nowMs) => {

@@ -3,7 +3,7 @@ import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
 import { gatewayClass, joinDocuments } from "../../../../../test/e2e/support/manifests.ts";
 import { makeCertificate } from "../../../../../test/support/certificates.ts";
 import type { Change } from "../../../core/store/index.ts";
-import { openCluster } from "./testing/cluster.ts";
+import { createFakeCluster } from "./testing/cluster.ts";
 
 const gateway = `
 apiVersion: gateway.networking.k8s.io/v1
@@ -32,14 +32,14 @@ function secret(certificate: string, privateKey: string, uid = "1"): Change {
 
 const withoutGuards = { guards: () => assert.fail(), events: { tell: () => assert.fail() } };
 
-let cluster: ReturnType<typeof openCluster>;
+let cluster: ReturnType<typeof createFakeCluster>;
 const served = () => cluster.replicas().map(({ ir }) => ir.secrets.get("infra/tls")?.certificateChain);
 const status = () => JSON.stringify(cluster.replicas().at(-1)?.statuses.get("Gateway infra/gw")?.status);
 const copies = () => cluster.copies("certificates").length;
 
 describe("the copy of a certificate", () => {
   beforeEach(async () => {
-    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
+    cluster = createFakeCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
     await cluster.write(secret(first.certificate, first.privateKey));
     await cluster.start();
     assert.equal(copies(), 0);
@@ -69,7 +69,7 @@ describe("the copy of a certificate", () => {
 describe("replicas that remember different certificates", () => {
   const broken = secret("", first.privateKey);
   beforeEach(async () => {
-    cluster = openCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
+    cluster = createFakeCluster(changesOf(joinDocuments(gatewayClass, gateway), 1), withoutGuards);
     await cluster.write(secret(first.certificate, first.privateKey));
     await cluster.start();
   });

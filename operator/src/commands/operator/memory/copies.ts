@@ -1,5 +1,5 @@
-// The format of the saved copies of the memory, which holds the last known good inputs. Each release must read the
-// copies that other releases write.
+// The format of the saved copies of the last known good inputs. Each release must read the copies that other releases
+// write.
 import { hash } from "node:crypto";
 import { isDefaultsName } from "@gatewright/crd-types/internal";
 import { isRawObject } from "../../../cluster/kubernetes/index.ts";
@@ -7,14 +7,14 @@ import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, objectKey } from "../../../core/store/index.ts";
 import {
-  type Kept,
   keptConfig,
-  type KeptName,
-  memoryKey,
+  type LastKnownGood,
+  lastKnownGoodKey,
+  type LastKnownGoodName,
   parseRevision,
   parseTlsSecret,
 } from "../../../gatewayapi/index.ts";
-import { type Data, joinText, splitText } from "../saved-data.ts";
+import { type ConfigMapData, joinText, splitText } from "../saved-data.ts";
 
 const topics = {
   GatewayClass: "settings",
@@ -23,14 +23,14 @@ const topics = {
   Secret: "certificates",
   Guard: "guards",
   Spec: "specs",
-} as const satisfies Record<Kept["kind"], string>;
+} as const satisfies Record<LastKnownGood["kind"], string>;
 
-export type Topic = (typeof topics)[Kept["kind"]];
+export type CopyTopic = (typeof topics)[LastKnownGood["kind"]];
 
 /** The two parts of a copy's name. */
-export function placeOf(name: KeptName): { readonly topic: Topic; readonly id: string } {
+export function splitCopyName(name: LastKnownGoodName): { readonly topic: CopyTopic; readonly id: string } {
   const topic = topics[name.kind];
-  return { topic, id: `-${hash("sha256", topic === "settings" ? memoryKey(name) : name.key).slice(0, 16)}` };
+  return { topic, id: `-${hash("sha256", topic === "settings" ? lastKnownGoodKey(name) : name.key).slice(0, 16)}` };
 }
 
 /**
@@ -40,7 +40,7 @@ export function placeOf(name: KeptName): { readonly topic: Topic; readonly id: s
 const originEntry = "secret.key";
 
 /** Undefined if the entry needs no copy. A private key is copied only while its own Secret is unusable. */
-export function formatCopy(kept: Kept): Data | undefined {
+export function formatCopy(kept: LastKnownGood): ConfigMapData | undefined {
   if (kept.kind === "Secret") {
     const { certificate, uid, revision = "", fault } = kept.certificate;
     if (fault === undefined) return undefined;
@@ -61,7 +61,7 @@ export function formatCopy(kept: Kept): Data | undefined {
 }
 
 /** Undefined if the copy is damaged. */
-export function parseCopy(topic: Topic, data: Data): Kept | undefined {
+export function parseCopy(topic: CopyTopic, data: ConfigMapData): LastKnownGood | undefined {
   if (topic === "certificates") return parseCertificate(data);
   const saved = fieldsOf(parseJson(joinText(data)));
   if (topic === "settings") return parseSettings(saved);
@@ -72,11 +72,11 @@ export function parseCopy(topic: Topic, data: Data): Kept | undefined {
 
 function parseObject(object: unknown): Change | undefined {
   const kind = textOf(fieldOf(object, "kind"));
-  const reading = isStoredKind(kind) && isRawObject(object) ? readClusterObject(kind, object) : undefined;
-  return reading?.kind === "change" ? reading.change : undefined;
+  const parsed = isStoredKind(kind) && isRawObject(object) ? readClusterObject(kind, object) : undefined;
+  return parsed?.kind === "change" ? parsed.change : undefined;
 }
 
-function parseCertificate(data: Data): Kept | undefined {
+function parseCertificate(data: ConfigMapData): LastKnownGood | undefined {
   const origin = Buffer.from(data[originEntry] ?? "", "base64").toString();
   const [key = "", uid = "", resourceVersion = ""] = origin.split(" ");
   const [namespace = "", name = ""] = key.split("/");
@@ -85,7 +85,13 @@ function parseCertificate(data: Data): Kept | undefined {
   return certificate.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
 }
 
-function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<typeof fieldsOf>): Kept | undefined {
+function parseSettings({
+  owner,
+  name,
+  namespace,
+  spec,
+  ...version
+}: ReturnType<typeof fieldsOf>): LastKnownGood | undefined {
   const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
   const configOf = (fields: unknown) => {
     const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(fields) })?.object;
@@ -107,7 +113,7 @@ function parseSettings({ owner, name, namespace, spec, ...version }: ReturnType<
  * Releases up to 0.5.0 saved nothing about Gateways. But a Gateway's Service shows that it was served, and by which
  * class.
  */
-export function gatewayOfService({ object }: Change): Kept | undefined {
+export function gatewayOfService({ object }: Change): LastKnownGood | undefined {
   if (object?.kind !== "Service" || object.metadata.labels?.[ownLabels.managedBy] !== "gatewright") return undefined;
   const { namespace = "", labels, ownerReferences } = object.metadata;
   const owner = ownerReferences?.find(({ kind }) => kind === "Gateway");

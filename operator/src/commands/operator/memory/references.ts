@@ -4,9 +4,9 @@ import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue, type EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
-import { recallReference } from "../../../gatewayapi/index.ts";
+import { lastGoodReference } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import { regarding } from "../regarding.ts";
+import { eventSubjectOf } from "../regarding.ts";
 
 export type KeptReferencesOptions = {
   readonly api: ApiServer;
@@ -44,7 +44,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   function lostBy(name: string) {
     const [object, view] = [classes.get(name), reconciler.translation.classes.get(name)];
     if (object === undefined || view === undefined) return undefined;
-    const parametersRef = object.spec.parametersRef ? undefined : recallReference(reconciler, name);
+    const parametersRef = object.spec.parametersRef ? undefined : lastGoodReference(reconciler, name);
     const hasName = view.isNew ?? object.metadata.annotations?.[defaultsAnnotation] !== undefined;
     const defaults = hasName ? undefined : view.defaults;
     return (parametersRef ?? defaults) && { object, parametersRef, defaults };
@@ -85,7 +85,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
       .filter((sentence) => sentence !== undefined)
       .join("; ");
     logger.warn({ gatewayClass: name }, note);
-    events.tell(regarding(name, object), {
+    events.tell(eventSubjectOf(name, object), {
       type: "Warning",
       action: "RestoreParameters",
       reason: "ParametersRestored",

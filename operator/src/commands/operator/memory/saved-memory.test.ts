@@ -4,7 +4,7 @@ import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
 import { controllerName, rootNamespace } from "../../../../../test/support/translation.ts";
 import type { Change } from "../../../core/store/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import { marked, openCluster } from "./testing/cluster.ts";
+import { createFakeCluster, marked } from "./testing/cluster.ts";
 
 const gone = (change: Change): Change => ({ ...change, object: undefined });
 function objectOf(apiVersion: string, kind: string, metadata: object, spec: object): Change {
@@ -54,10 +54,10 @@ const servedBy = ({ ir, translation }: Reconciler) => ({
 });
 
 describe("createSavedMemory()", () => {
-  let cluster: ReturnType<typeof openCluster>;
+  let cluster: ReturnType<typeof createFakeCluster>;
   let old: Reconciler;
   beforeEach(async () => {
-    cluster = openCluster([gatewayClass(), gateway(), common, own]);
+    cluster = createFakeCluster([gatewayClass(), gateway(), common, own]);
     old = await cluster.start();
   });
   afterEach(() => cluster.close());

@@ -3,12 +3,12 @@ import type { KubernetesSource } from "../../../cluster/source/kubernetes/index.
 import type { EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
 import { type Change, isStoredKind, keptCauseOf, prunedFieldsOf } from "../../../core/store/index.ts";
 import type { MetricDefinition } from "../../../core/telemetry/index.ts";
-import { describePruned, type KeptName, memoryKey, prunedAdvice } from "../../../gatewayapi/index.ts";
+import { describePruned, lastKnownGoodKey, type LastKnownGoodName, prunedAdvice } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import { regarding } from "../regarding.ts";
+import { eventSubjectOf } from "../regarding.ts";
 import { createSavedData, type SavedDataOptions } from "../saved-data.ts";
-import { formatCopy, gatewayOfService, parseCopy, placeOf, type Topic } from "./copies.ts";
-import { createDisputes } from "./disputes.ts";
+import { type CopyTopic, formatCopy, gatewayOfService, parseCopy, splitCopyName } from "./copies.ts";
+import { createCopyConflicts } from "./conflicts.ts";
 
 export type SavedMemoryOptions = SavedDataOptions & {
   readonly reconciler: Pick<Reconciler, "memory" | "onRound">;
@@ -33,7 +33,11 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
   const { reconciler, guards, events, isLeader, logger } = options;
   const { memory } = reconciler;
   const takeChanged = memory?.watch();
-  const open = (topic: Topic) => ({ ...createSavedData(topic, options), topic, names: new Map<string, KeptName>() });
+  const open = (topic: CopyTopic) => ({
+    ...createSavedData(topic, options),
+    topic,
+    names: new Map<string, LastKnownGoodName>(),
+  });
   const shelves = {
     settings: open("settings"),
     certificates: open("certificates"),
@@ -41,38 +45,38 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
     specs: open("specs"),
   };
   const all = Object.values(shelves);
-  const disputes = createDisputes({ ...options, memory, shelves });
+  const conflicts = createCopyConflicts({ ...options, memory, shelves });
   /** The entries whose guards stay in force although they no longer exist in the cluster. */
   const keptGuards = new Set<string>();
   let hasStarted = false;
 
   function flush(): void {
-    for (const shelf of all) shelf.flush();
+    for (const savedData of all) savedData.flush();
   }
 
-  function save({ kind, key }: KeptName): void {
+  function save({ kind, key }: LastKnownGoodName): void {
     const name = { kind, key };
-    const { topic, id } = placeOf(name);
+    const { topic, id } = splitCopyName(name);
     const { stored, due, names, keyOf } = shelves[topic];
-    const kept = memory?.get(memoryKey(name));
+    const kept = memory?.get(lastKnownGoodKey(name));
     const data = kept && formatCopy(kept);
     // Only the leader works off pending writes, so other replicas must not accumulate needless deletions.
     if (data !== undefined || stored.has(id) || isLeader()) due.set(id, data);
     else due.delete(id);
-    disputes.note(name, data, stored.get(id));
+    conflicts.note(name, data, stored.get(id));
     if (kept === undefined) names.delete(id);
     else names.set(id, name);
-    tell(memoryKey(name), kept && "change" in kept ? kept.change : undefined, keyOf(id));
+    report(lastKnownGoodKey(name), kept && "change" in kept ? kept.change : undefined, keyOf(id));
   }
 
-  function tell(name: string, change: Change | undefined, copy: string): void {
+  function report(name: string, change: Change | undefined, copy: string): void {
     const note = change && describeKept(change, copy);
     if (note === undefined || change?.object === undefined) return void keptGuards.delete(name);
     if (keptGuards.has(name)) return;
     keptGuards.add(name);
     logger.warn({}, note);
     const event = { type: "Warning", action: "KeepGuard", reason: "GuardKept", note } as const;
-    if (isLeader()) events.tell(regarding(change.key, change.object), event);
+    if (isLeader()) events.tell(eventSubjectOf(change.key, change.object), event);
   }
 
   function read({ topic, stored, due, names }: ReturnType<typeof open>, id: string): void {
@@ -101,9 +105,9 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
 
   return {
     observe: (changes) => {
-      for (const shelf of all) for (const id of shelf.observe(changes)) read(shelf, id);
+      for (const savedData of all) for (const id of savedData.observe(changes)) read(savedData, id);
       for (const gateway of hasStarted ? [] : changes.flatMap((change) => gatewayOfService(change) ?? []))
-        if (!shelves.settings.names.has(placeOf(gateway).id)) memory?.restore(gateway);
+        if (!shelves.settings.names.has(splitCopyName(gateway).id)) memory?.restore(gateway);
       flush();
     },
     update: flush,
@@ -114,7 +118,7 @@ export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
       read: () => [{ value: keptGuards.size }],
     },
     close: () => {
-      for (const each of [disputes, ...all]) each.close();
+      for (const each of [conflicts, ...all]) each.close();
     },
   };
 }

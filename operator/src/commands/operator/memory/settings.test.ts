@@ -8,7 +8,7 @@ import { fieldAt, fieldsOf, silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { createReconciler } from "../../../serve/reconcile/index.ts";
-import { tellDroppedProtections } from "../dropped-protections.ts";
+import { reportDroppedProtections } from "../dropped-protections.ts";
 import { createKeptReferences } from "./references.ts";
 import { createSavedMemory } from "./saved-memory.ts";
 
@@ -91,7 +91,7 @@ describe("the settings of a class", () => {
       ...common,
       events: { tell: (_, { reason }) => told.push(reason) },
     });
-    reconciler.onRound(tellDroppedProtections(reconciler, { tell: (_, { note }) => void dropped.push(note) }));
+    reconciler.onRound(reportDroppedProtections(reconciler, { tell: (_, { note }) => void dropped.push(note) }));
     replicas.defer(() => references.close().then(settings.close).then(reconciler.close));
     /** The failure mode of the mesh in each round, or "off". */
     const modes = new Set<string>();

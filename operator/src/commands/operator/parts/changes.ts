@@ -1,10 +1,10 @@
 import type { Change } from "../../../core/store/index.ts";
-import type { Assembly } from "./assembly.ts";
-import type { Input } from "./input.ts";
+import type { OperatorParts } from "./assembly.ts";
+import type { InputParts } from "./input.ts";
 
 /** Returns the function that hands each batch of changed objects to the parts that follow them. */
 export function distributeChanges(
-  parts: Omit<Assembly, keyof Input | "endpointEvents">,
+  parts: Omit<OperatorParts, keyof InputParts | "endpointEvents">,
 ): (changes: readonly Change[]) => void {
   const { refusals, records, savedKeys, finalizers, reconciler, authority, secrets, nodes, applier } = parts;
   return (changes) => {

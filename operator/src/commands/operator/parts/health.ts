@@ -2,19 +2,19 @@ import { createReportExchange } from "../../../cluster/lease/index.ts";
 import { gatewayOf, nodesConfiguration } from "../../../core/ir/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
 import { envoyFaultsIn } from "../../../gatewayapi/index.ts";
-import { instanceOf } from "../election.ts";
+import { replicaNameOf } from "../election.ts";
 import { createEnvoyHealth, type EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import { followServingReplicas } from "../envoy-health/serving-replicas.ts";
 import type { OperatorOptions } from "../options.ts";
-import type { Later } from "./pipeline.ts";
+import type { LateParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/** The part that tells the loop the state of all Envoys, also of those that are connected to other replicas. */
-export function createHealth(options: OperatorOptions, replica: Replica, later: Later): EnvoyHealth {
+/** The part that gives the loop the state of all Envoys, also of those that are connected to other replicas. */
+export function createHealthPart(options: OperatorOptions, replica: Replica, later: LateParts): EnvoyHealth {
   const { api, namespace, ads, reconciler } = replica;
   const { controllerName, env, logger, leaderElection } = options;
   const { Gateway, XMesh } = reconciler.store.objects;
-  const name = instanceOf(options);
+  const name = replicaNameOf(options);
   const meshConditions = () =>
     [...XMesh.keys()].flatMap((key) => {
       const mesh = XMesh.get(key);

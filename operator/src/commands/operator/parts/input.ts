@@ -6,7 +6,7 @@ import {
 import { systemClock } from "../../../core/lib/index.ts";
 import { backendKinds, type Change } from "../../../core/store/index.ts";
 import { authorityDataOf, dataRefsOf, definitionOf } from "../../../gatewayapi/index.ts";
-import type { Admission } from "../admission.ts";
+import type { Webhook } from "../webhook.ts";
 import { type Availability, createAvailability } from "../availability.ts";
 import { createHandOver, type HandOver } from "../hand-over.ts";
 import type { OperatorOptions } from "../options.ts";
@@ -19,7 +19,7 @@ import type { Writers } from "./writers.ts";
  * The parts that read the cluster: they watch its objects, discover its optional kinds, and react when our view becomes
  * stale.
  */
-export type Input = {
+export type InputParts = {
   readonly availability: Availability;
   readonly source: KubernetesSource;
   readonly handOver: HandOver;
@@ -27,13 +27,13 @@ export type Input = {
 };
 
 /** The operator's Service gives each connection to a replica at random, so we ask several times. */
-const questions = 6;
+const peerAttempts = 6;
 
-export function createInput(
+export function createInputParts(
   options: OperatorOptions,
-  replica: Replica & Pick<Writers, "events"> & { readonly admission: Admission },
+  replica: Replica & Pick<Writers, "events"> & { readonly admission: Webhook },
   onChanges: (changes: readonly Change[]) => void,
-): Input {
+): InputParts {
   const { api, discovery, namespaces, reconciler, election } = replica;
   const savedMemory = createSavedMemory({
     ...options,
@@ -88,7 +88,7 @@ function handOverOf({ adsPort, logger }: OperatorOptions, replica: Replica, fres
   const ask = () => askPeer({ address: `${adsName}:${adsPort}`, servername: adsName }, identity).catch(() => false);
   return createHandOver({
     freshness,
-    isPeerCurrent: async () => (await Promise.all(Array.from({ length: questions }, ask))).includes(true),
+    isPeerCurrent: async () => (await Promise.all(Array.from({ length: peerAttempts }, ask))).includes(true),
     onChange: (reason) => {
       ads.turnAway(reason && `this replica of the operator may miss changes: ${reason}`);
       election.standAside(reason !== undefined);

@@ -1,13 +1,14 @@
+import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
 import { objectKey } from "../../../core/store/index.ts";
+import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { type AuthorityKeeper, createAuthorityKeeper } from "../authority.ts";
 import type { OwnAuthorities } from "../expiry-metrics.ts";
-import { createSecretKeeper, type SecretKeeper } from "../kept-secret.ts";
-import { type MeshAuthority, meshSecretName } from "../mesh-authority.ts";
+import { createSecretKeeper, type SecretKeeper } from "../generated-secret.ts";
+import { keepMeshAuthority, type MeshAuthority, meshSecretName } from "../mesh-authority.ts";
 import type { OperatorOptions } from "../options.ts";
 import { sessionKeySecret } from "../session-key.ts";
 import { storePassword } from "../store-password.ts";
-import { createMeshIdentity } from "./mesh-identity.ts";
 import type { Replica } from "./replica.ts";
 import type { Workloads } from "./workloads.ts";
 import type { Writers } from "./writers.ts";
@@ -15,19 +16,19 @@ import type { Writers } from "./writers.ts";
 /**
  * The parts that keep the operator's own Secrets: the CAs, the session key and the password of the rate limit's Valkey.
  */
-export type Keepers = {
+export type SecretKeepers = {
   readonly authority: AuthorityKeeper;
   readonly meshAuthority: MeshAuthority | undefined;
   readonly ownAuthorities: OwnAuthorities;
   readonly secrets: readonly SecretKeeper[];
 };
 
-export function createKeepers(
+export function createSecretKeepers(
   options: OperatorOptions,
   replica: Replica,
   writers: Writers,
   { proxies, nodes }: Workloads,
-): Keepers {
+): SecretKeepers {
   const { api, namespace, identity, sessionKey, election, reconciler } = replica;
   const { events } = writers;
   const secret = objectKey(namespace, options.identitySecret);
@@ -53,4 +54,28 @@ export function createKeepers(
     return ofMesh ? all.set(objectKey(namespace, meshSecretName), ofMesh.bundle) : all;
   }
   return { authority, meshAuthority, ownAuthorities, secrets };
+}
+
+/** Keeps the mesh's CA, and gives it to the loop and to the issuer of keys. Undefined if the mesh is not installed. */
+function createMeshIdentity(
+  { meshNamespace, controllerName, logger }: OperatorOptions,
+  { api, namespace, discovery, election, reconciler, meshKeys }: Replica,
+  { events }: Writers,
+): MeshAuthority | undefined {
+  if (meshNamespace === undefined) return undefined;
+  const clock = systemClock;
+  const authority = keepMeshAuthority({ api, namespace, controllerName, discovery, election, events, logger, clock });
+  authority.onChange(() => {
+    const trust = authority.current();
+    reconciler.trustMesh(trust?.bundle);
+    meshKeys.signWith(trust?.authority);
+  });
+  reconciler.onRound(() => {
+    const { mesh, enrolments } = reconciler.translation;
+    // If the MeshConfig has `mesh.identity`, the roots are published even while no port is enrolled, so that another
+    // cluster can trust them beforehand.
+    const isConfigured = meshSettingsOf(mesh)?.config.spec?.mesh?.identity !== undefined;
+    authority.publishRoots(isConfigured || enrolments.trust.get(nodesConfiguration) !== undefined);
+  });
+  return authority;
 }

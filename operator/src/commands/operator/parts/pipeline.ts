@@ -10,9 +10,9 @@ import type { MeshNodeManager } from "../../../mesh/nodes/index.ts";
 import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
 import {
   type AdsServer,
-  type Attendance,
   createAdsServer,
   createLogService,
+  type EnvoyListing,
   keyMethods,
   type LogService,
 } from "../../../serve/ads/index.ts";
@@ -22,11 +22,11 @@ import { adaptationsForRelease, checkExtension, scopeCollections } from "../../.
 import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
 import type { Prerequisites } from "../prerequisites.ts";
 import { createOperatorDelivery } from "../module-delivery.ts";
-import { watchesSomeNamespaces } from "../namespaces.ts";
+import { isNamespaceScoped } from "../namespaces.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { RuntimeOf } from "../proxy-crashes.ts";
 import { createSavedKeys, type SavedKeys } from "../saved-keys.ts";
-import { viewMethods } from "../view-service.ts";
+import { viewMethods } from "../peer-view.ts";
 
 /** The loop, the xDS server that it publishes to, and the parts that fetch modules and keys for it. */
 export type Pipeline = {
@@ -37,13 +37,13 @@ export type Pipeline = {
   readonly clusterDomain: string | undefined;
   readonly nodeAuthorizer: NodeAuthorizer;
   readonly meshKeys: IssuedKeys;
-  readonly ads: AdsServer & Attendance;
+  readonly ads: AdsServer & EnvoyListing;
   readonly logs: LogService;
   readonly reconciler: Reconciler;
 };
 
 /** What a part needs from parts that are created after it. It must not call these functions before all parts exist. */
-export type Later = {
+export type LateParts = {
   readonly isServing: () => boolean;
   readonly isLeader: () => boolean;
   readonly runtimeOf: RuntimeOf;
@@ -57,7 +57,7 @@ export type Later = {
 export async function createPipeline(
   options: OperatorOptions,
   prerequisites: Prerequisites,
-  later: Later,
+  later: LateParts,
 ): Promise<Pipeline> {
   const { logger, controllerName, dashboardPort, meshNamespace } = options;
   const { api, namespace, identity, sessionKey } = prerequisites;
@@ -109,7 +109,7 @@ export async function createPipeline(
       adsPort: options.adsPort,
       outbound: findOutbound(),
       ...(options.routeMetrics && { observation: {} }),
-      ...(watchesSomeNamespaces(options) && { watchesSomeNamespaces: true }),
+      ...(isNamespaceScoped(options) && { watchesSomeNamespaces: true }),
       ...(clusterDomain !== undefined && { clusterDomain }),
       ...(dashboardPort !== undefined && { observation: { logsToOperator: true } }),
     },

@@ -1,9 +1,9 @@
 import { systemClock } from "../../../core/lib/index.ts";
 import { abortable } from "../abortable.ts";
-import { letEnvoysGoFirst } from "../envoys-first.ts";
+import { waitForEnvoysToSync } from "../envoys-first.ts";
 import { listenForProxies } from "../listening.ts";
 import type { OperatorOptions } from "../options.ts";
-import type { Assembly } from "./assembly.ts";
+import type { OperatorParts } from "./assembly.ts";
 
 export type Serving = {
   /** Resolves once the replica serves Envoys and has joined the leader election, or was stopped before that. */
@@ -15,7 +15,7 @@ export type Serving = {
 /** Opens the ports once the configuration is complete, and then joins the election. */
 export function startServing(
   options: OperatorOptions,
-  parts: Assembly,
+  parts: OperatorParts,
   { translated, onServing }: { readonly translated: Promise<void>; readonly onServing: () => void },
   signal: AbortSignal,
 ): Serving {
@@ -42,7 +42,7 @@ export function startServing(
     await (listening = listen());
     onServing();
     const routes = reconciler.translation.rules.size();
-    await abortable(letEnvoysGoFirst({ routes, attendees: ads.attendees, clock: systemClock }), signal);
+    await abortable(waitForEnvoysToSync({ routes, attendees: ads.attendees, clock: systemClock }), signal);
     if (signal.aborted) return;
     // Statuses are computed only now. Join the election afterwards, because a leader must not write before it knows them.
     await reconciler.started();

@@ -1,29 +1,26 @@
 import { systemClock } from "../../../core/lib/index.ts";
-import { instanceOf } from "../election.ts";
+import { replicaNameOf } from "../election.ts";
 import { withEnvoyReports } from "../module-delivery.ts";
 import { createModuleRecords, type ModuleRecords } from "../module-records.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createRejectionSharing, type RejectionSharing } from "../rejection-sharing.ts";
 import { createSavedData, type SavedData } from "../saved-data.ts";
-import type { Later } from "./pipeline.ts";
+import type { LateParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/**
- * What replicas tell each other through ConfigMaps: their Envoys' rejections, the results of module trials, and lost
- * guards.
- */
+/** What replicas share through ConfigMaps: their Envoys' rejections, the results of module trials, and lost guards. */
 export type SharedState = {
   readonly refusals: RejectionSharing;
   readonly records: ModuleRecords;
   readonly losses: SavedData;
 };
 
-export function createSharedState(options: OperatorOptions, replica: Replica, { isServing }: Later): SharedState {
+export function createSharedState(options: OperatorOptions, replica: Replica, { isServing }: LateParts): SharedState {
   const { api, namespace, election, modules, reconciler } = replica;
   const refusals = createRejectionSharing({
     api,
     namespace,
-    instance: instanceOf(options),
+    instance: replicaNameOf(options),
     podUid: options.env["POD_UID"],
     controllerName: options.controllerName,
     version: options.version,

@@ -1,10 +1,10 @@
-import type { Assembly } from "./assembly.ts";
+import type { OperatorParts } from "./assembly.ts";
 
 /** How long proxies get to move to other replicas during shutdown. */
 const adsGraceMs = 1_000;
 
 /** Stops all parts, in an order that lets other replicas take over without a gap. */
-export async function shutDown(parts: Assembly): Promise<void> {
+export async function shutDown(parts: OperatorParts): Promise<void> {
   const { api, discovery, namespaces, election, others, reconciler, ads, modules, providers, savedKeys } = parts;
   const { statuses, events, applier, finalizers, nodes, refusals, records, authority, secrets } = parts;
   const { dashboard, admission, availability, source, endpointEvents } = parts;

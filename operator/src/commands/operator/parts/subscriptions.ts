@@ -1,22 +1,22 @@
 import type { Metrics } from "../../../core/telemetry/index.ts";
 import { logDiscardedExtensions } from "../discarded-extensions.ts";
-import { tellDroppedProtections } from "../dropped-protections.ts";
+import { reportDroppedProtections } from "../dropped-protections.ts";
 import { expiryMetrics } from "../expiry-metrics.ts";
-import { tellLeavingPorts } from "../leaving-events.ts";
+import { reportLeavingPorts } from "../leaving-events.ts";
 import { createLostGuards } from "../lost-guards.ts";
 import { defineMetrics } from "../metrics.ts";
 import type { OperatorOptions } from "../options.ts";
-import type { Assembly } from "./assembly.ts";
+import type { OperatorParts } from "./assembly.ts";
 
 /** Subscribes the parts to each other's events, and defines their metrics. Resolves after the loop's first round. */
-export function subscribe(options: OperatorOptions, parts: Assembly, metrics: Metrics): Promise<void> {
+export function connectParts(options: OperatorOptions, parts: OperatorParts, metrics: Metrics): Promise<void> {
   const { reconciler, ads, modules, providers, savedKeys, identity, discovery, namespaces, election, others } = parts;
   const { statuses, events, applier, finalizers, proxies, runtimes, refusals, records, authority } = parts;
   const { admission, availability, source, endpointEvents } = parts;
   reconciler.onRound(endpointEvents.update);
   election.onChange(endpointEvents.update);
-  reconciler.onRound(tellLeavingPorts(reconciler, events));
-  reconciler.onRound(tellDroppedProtections(reconciler, events));
+  reconciler.onRound(reportLeavingPorts(reconciler, events));
+  reconciler.onRound(reportDroppedProtections(reconciler, events));
   const lostGuards = createLostGuards(reconciler, events, parts.losses);
   reconciler.onRound(lostGuards.update);
   metrics.define(lostGuards.metric);

@@ -1,5 +1,5 @@
 import type { Metrics } from "../../../core/telemetry/index.ts";
-import { type Admission, createAdmission } from "../admission.ts";
+import { createWebhookServer, type Webhook } from "../webhook.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
@@ -9,9 +9,9 @@ export function createWebhook(
   replica: Replica,
   { events }: Writers,
   metrics: Metrics,
-): Admission {
+): Webhook {
   const { api, namespace, namespaces, identity, election, others, reconciler } = replica;
-  return createAdmission({
+  return createWebhookServer({
     ...options,
     api,
     namespace,

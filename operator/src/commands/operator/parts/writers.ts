@@ -10,13 +10,13 @@ import {
   type StatusWriter,
 } from "../../../cluster/writer/kubernetes/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
-import { tellChangedAddresses } from "../address-events.ts";
-import { instanceOf } from "../election.ts";
+import { reportChangedAddresses } from "../address-events.ts";
+import { replicaNameOf } from "../election.ts";
 import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import type { OperatorOptions } from "../options.ts";
 import { crashesIn } from "../proxy-crashes.ts";
-import { createReporter } from "../reporter.ts";
-import type { Later } from "./pipeline.ts";
+import { createStatusOwnership } from "../status-ownership.ts";
+import type { LateParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
 /** The parts through which the leader writes statuses, events, the objects of Gateways and finalizers. */
@@ -31,15 +31,15 @@ export function createWriters(
   options: OperatorOptions,
   replica: Replica,
   health: EnvoyHealth,
-  { runtimeOf, replaceKey }: Later,
+  { runtimeOf, replaceKey }: LateParts,
 ): Writers {
   const { api, namespace, discovery, reconciler, modules, pods, namespaces, others } = replica;
   const { isLeader } = replica.election;
   const { logger, controllerName } = options;
   const common = { api, logger, isLeader, clock: systemClock };
   const now = () => new Date();
-  const events = createEventRecorder({ ...common, controllerName, instance: instanceOf(options), now });
-  const tellAddresses = tellChangedAddresses(reconciler.store, events);
+  const events = createEventRecorder({ ...common, controllerName, instance: replicaNameOf(options), now });
+  const reportAddresses = reportChangedAddresses(reconciler.store, events);
   const applier = createApplier({
     ...common,
     controllerName,
@@ -52,7 +52,7 @@ export function createWriters(
       reconciler.statuses.get(`Gateway ${gateway}`) !== undefined || reconciler.unclaimed.get(gateway) !== undefined,
     onPlacement: (gateway, placement) => {
       reconciler.place(gateway, placement);
-      tellAddresses(gateway, placement);
+      reportAddresses(gateway, placement);
     },
     onState: health.setState,
     onEnvoys: health.setEnvoys,
@@ -70,7 +70,7 @@ export function createWriters(
     store: reconciler.store,
     versionOf: (kind) => discovery.served().get(kind)?.version,
     controllerName,
-    ...(others && { isReporter: createReporter(namespace, others) }),
+    ...(others && { isReporter: createStatusOwnership(namespace, others) }),
     onWritten: events.record,
   });
   return { statuses, events, applier, finalizers: createClassFinalizers({ ...common, controllerName }) };

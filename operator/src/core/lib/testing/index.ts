@@ -1,1 +1,1 @@
-export { createRecorder, type Recorder } from "./recorder.ts";
+export { createRecorder, type LogRecorder } from "./recorder.ts";

@@ -1,17 +1,17 @@
 import type { Logger } from "../index.ts";
 
-type Level = "debug" | "info" | "warn" | "error";
+type RecordedLevel = "debug" | "info" | "warn" | "error";
 
-export type Recorder = {
+export type LogRecorder = {
   readonly logger: Logger;
-  readonly lines: (level: Level) => string[];
+  readonly lines: (level: RecordedLevel) => string[];
   readonly clear: () => void;
 };
 
 /** A logger that records its messages. */
-export function createRecorder(): Recorder {
-  let lines: { readonly level: Level; readonly message: string }[] = [];
-  const record = (level: Level) => (_fields: object, message: string) => {
+export function createRecorder(): LogRecorder {
+  let lines: { readonly level: RecordedLevel; readonly message: string }[] = [];
+  const record = (level: RecordedLevel) => (_fields: object, message: string) => {
     lines.push({ level, message });
   };
   const logger: Logger = {

@@ -13,8 +13,8 @@ import type { Authorities, AuthorityRef } from "../../trust/index.ts";
 import type { DesiredCondition } from "../../views.ts";
 import type { BackendSources, BackendView } from "../backend.ts";
 import type { BackendId, BackendTransport } from "../backend-id.ts";
-import type { Bypasses } from "../bypass.ts";
-import type { Purpose } from "../purposes.ts";
+import type { BackendBypasses } from "../bypass.ts";
+import type { BackendPurpose } from "../purposes.ts";
 
 /**
  * What a folder of `kinds` exports. Every member is required, so that the compiler reports what a new kind lacks. The
@@ -51,7 +51,7 @@ export type BackendDefinition<Stored> = {
   /** The features that a GatewayClass reports for it, while the cluster has the kind. */
   readonly features: readonly string[];
   /** Builds the `spec` of a valid placeholder for a missing object. `ports` are those that references to it need. */
-  standIn(ports: StandInPorts): Fields;
+  standIn(ports: PlaceholderPorts): Fields;
   translate(context: KindContext): KindTables;
 };
 
@@ -60,7 +60,7 @@ type Methods<Stored> = {
 };
 
 export type BackendUse = {
-  readonly purpose: Purpose;
+  readonly purpose: BackendPurpose;
   readonly from: GrantFrom;
   /** The namespace of the backend. */
   readonly namespace: string;
@@ -73,7 +73,7 @@ export type TlsRefs = {
 
 export const noTlsRefs: TlsRefs = { authorities: [], certificates: [] };
 
-export type StandInPorts = {
+export type PlaceholderPorts = {
   /** All ports that references need, in the form of a Service's ports. */
   readonly all: readonly Fields[];
   /** The first port number that a reference states. */
@@ -92,14 +92,14 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
     ref: SecretObjectReference,
   ) => string | (Problem & { readonly kept?: string });
   readonly certificateWarningsOf?: (namespace: string, ref: SecretObjectReference) => readonly Problem[];
-  readonly bypasses: Bypasses;
+  readonly bypasses: BackendBypasses;
   /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;
   /** Resolves a reference that may not leave the namespace of `from`. */
   readonly resolveOwn: (
     from: GrantFrom,
     ref: BackendObjectReference,
-    purpose: Purpose,
+    purpose: BackendPurpose,
     transport: BackendTransport,
   ) => { readonly kind: "cluster"; readonly cluster: Cluster } | (Problem & { readonly kind: "unresolved" });
   /** Translates a port of `service`, with the policies that target the backend. */

@@ -5,12 +5,12 @@ import { parseBackendName, type ReportedBackendKind } from "../../backend-object
 import type { PolicyTargets } from "../../policies/index.ts";
 import type { BackendDefinition } from "./definition.ts";
 import { inferencePool } from "./inference-pool/index.ts";
-import { service } from "./service/index.ts";
+import { serviceBackend } from "./service/index.ts";
 import { serviceImport } from "./service-import/index.ts";
 import { xbackend } from "./xbackend/index.ts";
 
 const definitions = {
-  Service: service,
+  Service: serviceBackend,
   ServiceImport: serviceImport,
   XBackend: xbackend,
   InferencePool: inferencePool,

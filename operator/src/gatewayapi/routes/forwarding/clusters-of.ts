@@ -1,18 +1,18 @@
 import {
-  backendsOf,
   type Cluster,
   filtersOfBackend,
   filtersOfRule,
   membersOf,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
-import { isOf, sessionPersistence } from "../../../filters/index.ts";
+import { isFilterOf, sessionPersistence } from "../../../filters/index.ts";
 import { sessionOf } from "../rule-filters/backend-filters.ts";
 
 /** The names by which a rule refers to a backend's cluster, and to the clusters of its standbys. */
-export function namesOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "members"> {
+export function clusterRefsOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "members"> {
   const members = membersOf(cluster);
   return { cluster: cluster.name, ...(members.length > 0 && { members }) };
 }
@@ -31,13 +31,13 @@ export const withClusters = <T extends Pick<WeightedBackend, "cluster" | "upgrad
 /** Names of the clusters that a route sends requests to, and that its filters call. */
 export const clusterNamesOf = ({ action, ...rule }: Route): readonly string[] => [
   ...(action.kind === "forward" ? [...action.backends, ...action.mirrors].flatMap(clustersOfBackend) : []),
-  ...serversAskedBy(filtersOfRule(rule)),
+  ...serversCalledBy(filtersOfRule(rule)),
 ];
 
 /** Names of the clusters in which a route keeps sessions, whether the rule or the backend asks for them. */
 export function clustersWithSessions(route: Route): readonly string[] {
-  const hasOwn = filtersOfRule(route).some((filter) => isOf(sessionPersistence, filter));
-  return backendsOf(route)
+  const hasOwn = filtersOfRule(route).some((filter) => isFilterOf(sessionPersistence, filter));
+  return routeBackendsOf(route)
     .filter((backend) => hasOwn || sessionOf(backend) !== undefined)
     .flatMap(({ cluster, upgradeClusters = [] }) => [cluster, ...upgradeClusters]);
 }
@@ -51,11 +51,11 @@ const clustersOfBackend = ({
   cluster,
   ...upgradeClusters,
   ...members,
-  ...serversAskedBy(filtersOfBackend(filters)),
+  ...serversCalledBy(filtersOfBackend(filters)),
 ];
 
 /** Names of the clusters that filters call. */
-export const serversAskedBy = (filters: readonly RequestFilter[]): readonly string[] =>
+export const serversCalledBy = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ servers = [] }) => servers.map(({ cluster }) => cluster));
 
 /**

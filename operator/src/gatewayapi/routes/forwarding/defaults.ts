@@ -57,19 +57,19 @@ export const createRouteDefaults = (
     },
   });
 
-/** Gives a route the defaults for the settings that it lacks. Apply it before `presentingRoute`. */
-export function withDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
+/** Gives a route the defaults for the settings that it lacks. Apply it before `routeWithCertificate`. */
+export function withRouteDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
   const ofKind = defaults?.[route.origin.kind];
   if (ofKind === undefined) return route;
   const own = withBufferFor(inheriting(route, ofKind), ofKind);
-  return ofKind.countsBuffers ? countedApart(own) : own;
+  return ofKind.countsBuffers ? withBufferClusters(own) : own;
 }
 
 /**
  * Envoy counts requests only by cluster. So requests that can fill a filter's large buffer use a variant of the
  * cluster.
  */
-function countedApart(route: Route): Route {
+function withBufferClusters(route: Route): Route {
   const { action, origin } = route;
   if (action.kind !== "forward") return route;
   const backends = action.backends.map((backend) => {
@@ -85,7 +85,7 @@ function countedApart(route: Route): Route {
 }
 
 /** Whether a budget for buffers gives a route other clusters. */
-export const isCountedApart = (route: Route): boolean => countedApart(route) !== route;
+export const needsBufferClusters = (route: Route): boolean => withBufferClusters(route) !== route;
 
 /**
  * Envoy retries a request only while its body fits into the route's buffer, and it reads a few times before it learns

@@ -4,7 +4,7 @@
 // lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
 // while the primary is healthy. Credentials are added after the choice, so they may differ.
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
-import type { Carried, Cluster } from "../../../core/ir/index.ts";
+import type { Cluster, MtlsPayload } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import { traitsOf } from "../../../filters/index.ts";
@@ -19,11 +19,11 @@ import {
   onlyPort,
   resolverFor,
 } from "../../backends/index.ts";
-import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
+import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import type { ServicePolicies } from "../../policies/index.ts";
 import type { Problem } from "../../problem.ts";
 import type { Grants } from "../../refs/index.ts";
-import { additionsOf } from "../additions.ts";
+import { addedHeadersOf } from "../added-headers.ts";
 
 export type Standby = { readonly cluster: Cluster; readonly filters: readonly ServiceFilter[]; readonly host?: string };
 
@@ -34,7 +34,7 @@ export type Failover = {
   readonly problemsOf: (policy: string) => readonly Problem[];
 };
 
-type Sources = {
+type FailoverSources = {
   readonly grants: Grants;
   readonly readBackend: BackendReader;
   readonly servicePolicies?: ServicePolicies | undefined;
@@ -53,7 +53,7 @@ export const indexStandbys = (graph: Graph, policies: Table<ServicePolicy>): Tab
 
 export function createFailover(
   store: Store,
-  { grants, readBackend, servicePolicies, serviceFilters }: Sources,
+  { grants, readBackend, servicePolicies, serviceFilters }: FailoverSources,
 ): Failover {
   const portsOf = (name: string) => asService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
 
@@ -68,7 +68,7 @@ export function createFailover(
   }
 
   /** Whether mTLS to a backend carries requests or connections; undefined if the backend has no mTLS. */
-  function carriedTo(backend: BackendId, transport: BackendTransport): Carried | undefined {
+  function carriedTo(backend: BackendId, transport: BackendTransport): MtlsPayload | undefined {
     const view = readBackend(formatBackendKey(backend, transport));
     return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
   }
@@ -76,7 +76,7 @@ export function createFailover(
   /** The filters of a backend that run in the caller's Envoy, and not at the receiver of mTLS. */
   function filtersAtCaller(backend: BackendId, transport: BackendTransport): readonly ServiceFilter[] {
     const isReceived = backend.kind === "Service" && carriedTo(backend, transport) === "requests";
-    return isReceived ? [] : filtersAt(serviceFilters, backend);
+    return isReceived ? [] : filtersAtPort(serviceFilters, backend);
   }
 
   /**
@@ -88,8 +88,8 @@ export function createFailover(
     if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
       return undefined;
     const ofPrimary = describeBackend(formatBackendName(primary));
-    const own = filtersAt(serviceFilters, standby);
-    const skipped = filtersAt(serviceFilters, primary).find(
+    const own = filtersAtPort(serviceFilters, standby);
+    const skipped = filtersAtPort(serviceFilters, primary).find(
       ({ key, isGuard, isCredential }) => isGuard && !isCredential && !own.some((other) => other.key === key),
     );
     return (
@@ -209,6 +209,6 @@ function mismatch(
 function addsToRequests({ extension }: ServiceFilter): boolean {
   if (extension === undefined) return false;
   const { isGuard, changesMessages } = traitsOf(extension);
-  const { named, unnamed } = additionsOf([extension]);
+  const { named, unnamed } = addedHeadersOf([extension]);
   return (!isGuard || changesMessages === true) && (named.size > 0 || unnamed !== undefined);
 }

@@ -4,26 +4,27 @@ import {
   type Cluster,
   filtersOfBackend,
   type ForwardAction,
+  type HashSource,
   maySpeakHttp2,
   membersOf,
   type PathChange,
   type RequestFilter,
   type RouteAction,
+  type TrafficPolicy,
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import { deepEqual, sumOf } from "../../../core/lib/index.ts";
 import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
 import { upgradeClustersOf, withRuleRetries } from "../../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../../views.ts";
-import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "../rule-filters/backend-filters.ts";
-import { type Candidate, hashOfBackends } from "./backend-hash.ts";
-import { namesOf } from "./clusters-of.ts";
-import { type FilterContext, type Filters, translateFilters } from "../rule-filters/filters.ts";
+import { closedAction, closedShare, type HttpRouteKind } from "../close.ts";
 import type { FoundBackend } from "../references.ts";
 import { lostAffinity, type RuleReport, weightOf } from "../report.ts";
+import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "../rule-filters/backend-filters.ts";
+import { type FilterContext, type TranslatedFilters, translateFilters } from "../rule-filters/filters.ts";
+import { clusterRefsOf } from "./clusters-of.ts";
 import { type SessionOwner, shareSessions } from "./session-backends.ts";
 import { delaysFailover, missedStandby } from "./slow-failover.ts";
-import { closedAction, closedShare, type HttpRouteKind } from "../close.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
 
 export type RuleContext = Omit<FilterContext, "level"> & {
@@ -48,7 +49,7 @@ export type Forwarding = {
   readonly hidesGuard: boolean;
 };
 
-type Share = {
+type WeightedShare = {
   readonly weight: number;
   /** The backend of this share. Undefined if it is invalid, and then the share's requests get 500. */
   readonly backend?: WeightedBackend;
@@ -56,7 +57,7 @@ type Share = {
   readonly causes?: readonly Cause[];
   /** Whether the backend is invalid, and may have a guard. */
   readonly hidesGuard?: boolean;
-  readonly candidate?: Candidate;
+  readonly candidate?: HashCandidate;
   readonly path?: PathChange;
   readonly needs?: readonly RuleNeed[];
 };
@@ -65,7 +66,7 @@ type Share = {
  * Builds the action that forwards to a rule's backends by weight. If no valid backend has a weight above zero, requests
  * get 500, except those of existing sessions.
  */
-export function translateForward(rule: HTTPRouteRule, filters: Filters, context: RuleContext): Forwarding {
+export function translateForward(rule: HTTPRouteRule, filters: TranslatedFilters, context: RuleContext): Forwarding {
   const { report, kind, sessionOwner } = context;
   const refs = rule.backendRefs ?? [];
   const isAlone = isOneBackend(refs);
@@ -79,8 +80,8 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
   const taken = sessionOwner === undefined ? used : shares;
   const valid = taken.flatMap(({ backend }) => backend ?? []);
   const path = mergePaths(filters, used, context);
-  tellSharedSessions(valid, context);
-  tellDelayedFailover(valid, filters, context);
+  warnOfSharedSessions(valid, context);
+  warnOfDelayedFailover(valid, filters, context);
   const hidesGuard = taken.some((share) => share.hidesGuard);
   const causes = used.length === 0 ? [noBackend(refs, report)] : used.flatMap((share) => share.causes ?? []);
   const closed = closedAction(kind, causes);
@@ -115,7 +116,7 @@ export function translateForward(rule: HTTPRouteRule, filters: Filters, context:
 
 const noBackend = (refs: readonly HTTPBackendRef[], report: RuleReport): Cause => ({
   reason: "NoBackend",
-  field: report.place(""),
+  field: report.fieldPath(""),
   message: refs.length === 0 ? "the rule has no backend" : "all backends of the rule have the weight 0",
 });
 
@@ -123,20 +124,20 @@ const noBackend = (refs: readonly HTTPBackendRef[], report: RuleReport): Cause =
  * Warns if several backends of a rule have sessions. A cookie or header holds one endpoint, so each backend would
  * replace the session of the other.
  */
-function tellSharedSessions(backends: readonly WeightedBackend[], { report }: RuleContext): void {
+function warnOfSharedSessions(backends: readonly WeightedBackend[], { report }: RuleContext): void {
   const names = [...new Map(backends.map((each) => [each.cluster, sessionOf(each)?.name])).values()];
   const shared = names.find((name, index) => name !== undefined && names.indexOf(name) < index);
   if (shared !== undefined)
-    report.remark(
+    report.warn(
       "backendRefs",
       `several backends use the session name ${shared}, so they overwrite each other's sessions`,
     );
 }
 
 /** Warns if the rule's ExternalAuth can make an upload miss a standby. An HTTPFilter gets that warning in its own status. */
-function tellDelayedFailover(
+function warnOfDelayedFailover(
   backends: readonly WeightedBackend[],
-  { requests }: Filters,
+  { requests }: TranslatedFilters,
   { report }: RuleContext,
 ): void {
   const isDelayed = (backend: WeightedBackend) => {
@@ -146,11 +147,14 @@ function tellDelayedFailover(
     );
   };
   if (backends.some((backend) => backend.members && isDelayed(backend)))
-    report.remark("filters", `while ExternalAuth waits for its server, ${missedStandby}`);
+    report.warn("filters", `while ExternalAuth waits for its server, ${missedStandby}`);
 }
 
 /** With session persistence, the session chooses the backend, so no hash is needed. */
-function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext): Pick<ForwardAction, "hashBy"> {
+function hashOf(
+  shares: readonly WeightedShare[],
+  { sessionOwner, report }: RuleContext,
+): Pick<ForwardAction, "hashBy"> {
   const candidates = sessionOwner === undefined ? shares.flatMap(({ candidate }) => candidate ?? []) : [];
   const hashBy = hashOfBackends(candidates, candidates.length < shares.length, report);
   return hashBy ? { hashBy } : {};
@@ -158,7 +162,7 @@ function hashOf(shares: readonly Share[], { sessionOwner, report }: RuleContext)
 
 const isOneBackend = (refs: readonly HTTPBackendRef[]): boolean => refs.length === 1 && refs[0]?.weight !== 0;
 
-const idleTimeoutOf = ({ idleTimeoutMs }: Filters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
+const idleTimeoutOf = ({ idleTimeoutMs }: TranslatedFilters) => (idleTimeoutMs === undefined ? {} : { idleTimeoutMs });
 
 function withUpgrades(backend: WeightedBackend, own: Cluster | undefined, context: RuleContext): WeightedBackend {
   const cluster = own ?? context.references.cluster(backend.cluster);
@@ -191,14 +195,14 @@ const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[]
 function clusterOf(target: FoundBackend, field: string, { sessionOwner, report, isAlone }: ShareContext): Cluster {
   const { cluster, failover, forSessions, session } = target;
   const hasSessions = (sessionOwner ?? session) !== undefined;
-  if (cluster.traffic?.usesClusterIp && hasSessions) report.remark(field, sessionWithoutPod, "futile-setting");
-  if (target.losesAffinity && !hasSessions) report.remark(field, lostAffinity, "session-affinity");
+  if (cluster.traffic?.usesClusterIp && hasSessions) report.warn(field, sessionWithoutPod, "futile-setting");
+  if (target.losesAffinity && !hasSessions) report.warn(field, lostAffinity, "session-affinity");
   if (failover === undefined || !hasSessions) return failover ?? cluster;
   if (sessionOwner !== undefined && !isAlone) {
-    report.remark(field, "failover is disabled, because the rule has session persistence and more than one backendRef");
+    report.warn(field, "failover is disabled, because the rule has session persistence and more than one backendRef");
     return cluster;
   }
-  if ((forSessions?.priorities?.length ?? 0) < membersOf(failover).length) report.remark(field, unlikeStandby);
+  if ((forSessions?.priorities?.length ?? 0) < membersOf(failover).length) report.warn(field, unlikeStandby);
   return forSessions ?? cluster;
 }
 
@@ -219,7 +223,12 @@ export const retriedByRule = (backend: WeightedBackend): WeightedBackend => ({
   cluster: withRuleRetries(backend.cluster),
 });
 
-function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters, context: ShareContext): Share {
+function translateBackendRef(
+  ref: HTTPBackendRef,
+  field: string,
+  ofRule: TranslatedFilters,
+  context: ShareContext,
+): WeightedShare {
   const { report, references } = context;
   const weight = weightOf(ref, field, report);
   const filters = translateFilters(ref.filters ?? [], `${field}.filters`, { ...context, level: "backend" });
@@ -233,14 +242,14 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   if (causes.length > 0) return { weight, causes, hidesGuard: true };
   const cluster = clusterOf(target, field, context);
   const extensions = [...filters.requests, ...credentialsOfStandbys(cluster)];
-  const own = filtersAt(target, { ...filters, extensions }, field, context);
+  const own = filtersOfTarget(target, { ...filters, extensions }, field, context);
   const bypass = bypassOfGuard([...ofRule.requests, ...filters.requests], own.filters);
   if (bypass !== undefined) report.refuse(field, bypass, "IncompatibleFilters");
   const { requestHeaders, responseHeaders, host, path } = filters;
   return {
     weight,
     backend: {
-      ...namesOf(cluster),
+      ...clusterRefsOf(cluster),
       ...standbysIn(cluster),
       weight,
       ...(requestHeaders !== undefined && { requestHeaders }),
@@ -256,7 +265,7 @@ function translateBackendRef(ref: HTTPBackendRef, field: string, ofRule: Filters
   };
 }
 
-function filtersAt(
+function filtersOfTarget(
   target: FoundBackend,
   stated: Parameters<typeof translateBackendFilters>[0],
   field: string,
@@ -270,7 +279,7 @@ function filtersAt(
     );
   // The sessions of a rule replace those of its backends.
   const kept = sessionOwner === undefined ? session : undefined;
-  return translateBackendFilters(stated, filters, report.place(field), kept, picker?.filter);
+  return translateBackendFilters(stated, filters, report.fieldPath(field), kept, picker?.filter);
 }
 
 /**
@@ -278,8 +287,8 @@ function filtersAt(
  * same rewrite, it moves to the route.
  */
 function mergePaths(
-  { path }: Filters,
-  shares: readonly Share[],
+  { path }: TranslatedFilters,
+  shares: readonly WeightedShare[],
   { report }: Omit<FilterContext, "level">,
 ): PathChange | undefined {
   const valid = shares.filter(({ backend }) => backend !== undefined);
@@ -290,4 +299,34 @@ function mergePaths(
   if (!valid.every((share) => deepEqual(share.path, first)))
     report.refuse("backendRefs", "a path rewrite must be the same for all backends of a rule");
   return first;
+}
+
+// Whether a hash chooses among the weighted backends of a rule. The ServicePolicies of the backends say so.
+
+/** A backend with a weight above 0. `field` is its field path in the rule. */
+type HashCandidate = { readonly field: string; readonly cluster: string; readonly traffic: TrafficPolicy };
+
+const unhashed =
+  "the hash in this backend's ServicePolicy chooses only the pod, so a client moves between the rule's backends: set loadBalancing.hashAcrossBackends to true, or to false if that is intended";
+
+/**
+ * What the rule hashes to choose a backend: the `hashBy` of the first backend whose policy asks for that. Beside an
+ * invalid backend, even a single one needs the hash, or its users would get the other's failures at random.
+ */
+function hashOfBackends(
+  candidates: readonly HashCandidate[],
+  hasInvalid: boolean,
+  report: RuleReport,
+): readonly HashSource[] | undefined {
+  const [first, ...others] = candidates.filter(({ traffic }) => traffic.hashesBackends);
+  if (new Set(candidates.map(({ cluster }) => cluster)).size < 2) return hasInvalid ? first?.traffic.hashBy : undefined;
+  if (first === undefined) {
+    const silent = candidates.find(({ traffic }) => traffic.hashBy && traffic.hashesBackends === undefined);
+    if (silent) report.warn(silent.field, unhashed, "unhashed-backends");
+    return undefined;
+  }
+  const overruled = `the hashBy in this backend's ServicePolicy chooses only the pod, because the hashBy of ${first.field} chooses the backend: give both the same hashBy`;
+  for (const { field, traffic } of others)
+    if (!deepEqual(traffic.hashBy, first.traffic.hashBy)) report.warn(field, overruled, "unhashed-backends");
+  return first.traffic.hashBy;
 }

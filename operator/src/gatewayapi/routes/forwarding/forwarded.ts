@@ -12,13 +12,13 @@ import {
   sessionCluster,
   withCredentials,
 } from "../../backends/index.ts";
-import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
+import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import { type Failover, isOfRequests, type Standby } from "./failover.ts";
 
 const credentialsIn = (filters: readonly ServiceFilter[]) => filters.filter(({ isCredential }) => isCredential);
 
 /** Gives a cluster the credentials among these filters. */
-export function carrying(cluster: Cluster, filters: readonly ServiceFilter[]): Cluster {
+export function withBackendCredentials(cluster: Cluster, filters: readonly ServiceFilter[]): Cluster {
   const credentials = credentialsIn(filters).flatMap(({ extension }) => extension ?? []);
   return credentials.length === 0 ? cluster : { ...cluster, credentials };
 }
@@ -44,8 +44,8 @@ function forConnections(
 }
 
 /** A backend's cluster with its credentials: under its own name, and as the variant that adds them. */
-function authenticating(view: BackendView & { readonly kind: "service" }, filters: readonly ServiceFilter[]) {
-  const own = view.enrolled?.receiver === "own" ? view.cluster : carrying(view.cluster, filters);
+function credentialClusters(view: BackendView & { readonly kind: "service" }, filters: readonly ServiceFilter[]) {
+  const own = view.enrolled?.receiver === "own" ? view.cluster : withBackendCredentials(view.cluster, filters);
   return {
     own,
     cluster: own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own,
@@ -58,7 +58,7 @@ export const withOwnCredentials =
   (key) => {
     const view = read(key);
     if (view.kind === "invalid") return view;
-    return { ...view, cluster: authenticating(view, filtersAt(serviceFilters, parseBackendKey(key))).cluster };
+    return { ...view, cluster: credentialClusters(view, filtersAtPort(serviceFilters, parseBackendKey(key))).cluster };
   };
 
 /** Gives each backend its `forwarded`, if it has credentials or standbys. */
@@ -71,9 +71,12 @@ export const withForwarded =
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
     if (!isOfRequests(transport))
       return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
-    const { own, cluster } = authenticating(view, filtersAt(serviceFilters, backend));
+    const { own, cluster } = credentialClusters(view, filtersAtPort(serviceFilters, backend));
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
-    const others = standbys.map(({ cluster: of, filters, ...host }) => ({ ...carrying(of, filters), ...host }));
+    const others = standbys.map(({ cluster: of, filters, ...host }) => ({
+      ...withBackendCredentials(of, filters),
+      ...host,
+    }));
     const forSessions = sessionCluster(cluster.name, own, others);
     const failover = {
       cluster: failoverCluster([own, ...others]),

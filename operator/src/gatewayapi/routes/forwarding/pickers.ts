@@ -10,10 +10,10 @@ import {
   type WeightedBackend,
   withLists,
 } from "../../../core/ir/index.ts";
-import { endpointPicker, isOf } from "../../../filters/index.ts";
+import { endpointPicker, isFilterOf } from "../../../filters/index.ts";
 
 export const hasPicker = ({ filters }: WeightedBackend): boolean =>
-  filtersOfBackend(filters).some((filter) => isOf(endpointPicker, filter));
+  filtersOfBackend(filters).some((filter) => isFilterOf(endpointPicker, filter));
 
 export function withRewritesAtPickers(route: Route): Route {
   const { action, match } = route;
@@ -24,7 +24,7 @@ export function withRewritesAtPickers(route: Route): Route {
     if (filters === undefined || (path ?? host) === undefined) return backend;
     const rewritten = { ...(path && { path }), ...(host !== undefined && { host }) };
     const serviceChanges = listsOfBackend(filters).serviceChanges.map((filter) =>
-      isOf(endpointPicker, filter) ? { ...filter, config: { ...filter.config, rewritten } } : filter,
+      isFilterOf(endpointPicker, filter) ? { ...filter, config: { ...filter.config, rewritten } } : filter,
     );
     return withLists(backend, { serviceChanges });
   });

@@ -7,7 +7,7 @@ import {
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import { deepEqual } from "../../../core/lib/index.ts";
-import { isUnverified, tlsUseOf, unverified, weightedClusterName } from "../../backends/index.ts";
+import { isUnverified, tlsUseOf, unverifiedCluster, weightedClusterName } from "../../backends/index.ts";
 import type { WeightedCluster } from "../../views.ts";
 import type { References } from "../references.ts";
 import type { RuleReport } from "../report.ts";
@@ -15,7 +15,7 @@ import type { RuleReport } from "../report.ts";
 /** The rule whose sessions are kept. `rule` is its full name, such as `shop/cart/0`. */
 export type SessionOwner = { readonly origin: Origin; readonly rule: string };
 
-export type KeptTogether = {
+export type MergedBackends = {
   /** The settings that all of the backends share. */
   readonly backend: Omit<WeightedBackend, "weight">;
   readonly weighted: WeightedCluster;
@@ -30,32 +30,32 @@ export function shareSessions(
   { origin, rule }: SessionOwner,
   backends: readonly WeightedBackend[],
   { references, report }: { readonly references: References; readonly report: RuleReport },
-): KeptTogether | undefined {
+): MergedBackends | undefined {
   const clusters = backends.flatMap(({ cluster }) => references.cluster(cluster) ?? []);
   const difference = differenceOf(backends, clusters);
   if (difference !== undefined)
     report.refuse("sessionPersistence", `session persistence is not possible across these backends: ${difference}`);
-  const model = clusters.find(isConnected) ?? clusters[0];
-  if (difference !== undefined || model === undefined) return undefined;
+  const template = clusters.find(isConnected) ?? clusters[0];
+  if (difference !== undefined || template === undefined) return undefined;
   const { namespace, name } = origin;
   // The cluster's name includes a hash of the backends. So an edit of the backends creates a new cluster, instead of
   // changing one that the old routes still use.
   const share = createHash("sha256")
     .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
     .digest("hex");
-  const ownName = weightedClusterName(namespace, name, share.slice(0, 16), tlsUseOf(model.name));
+  const ownName = weightedClusterName(namespace, name, share.slice(0, 16), tlsUseOf(template.name));
   // The shared cluster gets a traffic policy only if all backends agree on it, because the health check of one Service
   // could fail all endpoints of another.
-  const { traffic, keepaliveMs, ...plain } = model;
+  const { traffic, keepaliveMs, ...plain } = template;
   const agree = clusters.every((other) => deepEqual(other.traffic, traffic) && other.keepaliveMs === keepaliveMs);
   if (!agree)
-    report.remark(
+    report.warn(
       "sessionPersistence",
       "the ServicePolicies of the backends differ, so their load balancing, health checks and limits do not apply",
     );
   const cluster: Cluster = {
-    ...(agree ? model : plain),
-    name: isUnverified(model.name) ? unverified(ownName) : ownName,
+    ...(agree ? template : plain),
+    name: isUnverified(template.name) ? unverifiedCluster(ownName) : ownName,
     origin,
     keepsSessions: true,
     ...(clusters.some(({ isPerClient }) => isPerClient) && { isPerClient: true }),

@@ -1,12 +1,12 @@
 // Backends trust the header in which a Gateway names a client's certificate. So it is protected like a header that an
 // authentication filter sets, wherever a request can reach another namespace: docs/adr/0075.
 import {
-  backendsOf,
-  checksOf,
   type ClientSettings,
-  type Filters,
+  type FilterList,
   mapBackends,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
   type VirtualHost,
   withLists,
 } from "../../../core/ir/index.ts";
@@ -15,7 +15,7 @@ import { distrustingCertificates, headerModifier, isEnvoyFilter } from "../../..
 import { backendOfCluster } from "../../backends/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
 import type { ListenerGroup } from "../../views.ts";
-import { changedByAuthor } from "../additions.ts";
+import { changedByAuthor } from "../added-headers.ts";
 import { clusterNamesOf } from "../forwarding/clusters-of.ts";
 
 export const certificateHeader = "x-forwarded-client-cert";
@@ -65,7 +65,7 @@ export function withoutTenantCertificate(route: Route, tenant: string | undefine
   const trusts = ({ cluster }: { readonly cluster: string }) =>
     [tenant, origin.namespace].includes(namespaceOf(backendOfCluster(cluster)?.key ?? ""));
   const backends = action.backends.map((backend) =>
-    trusts(backend) ? backend : withLists(backend, { serviceChecks: [removal, ...checksOf(backend)] }),
+    trusts(backend) ? backend : withLists(backend, { serviceChecks: [removal, ...serviceChecksOf(backend)] }),
   );
   const mirrors = action.mirrors.map((mirror) =>
     trusts(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), certificateHeader] },
@@ -75,10 +75,10 @@ export function withoutTenantCertificate(route: Route, tenant: string | undefine
 
 /** For the same reason, the policies of the Gateway and of other teams' Services do not trust such a certificate. */
 export function distrustingTenant(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
-  const hasChecks = (route: Route) => backendsOf(route).some((backend) => checksOf(backend).length > 0);
+  const hasChecks = (route: Route) => routeBackendsOf(route).some((backend) => serviceChecksOf(backend).length > 0);
   const tenant = host.filters || host.routes.some(hasChecks) ? tenantOf() : undefined;
   if (tenant === undefined) return host;
-  const distrusting = (filters: Filters, ofRoute?: string): Filters =>
+  const distrusting = (filters: FilterList, ofRoute?: string): FilterList =>
     filters.map((filter) => {
       const isForeign = ![tenant, ofRoute].includes(filter.origin?.namespace);
       const changed = isForeign && isEnvoyFilter(filter) && distrustingCertificates(filter);
@@ -86,7 +86,7 @@ export function distrustingTenant(host: VirtualHost, tenantOf: () => string | un
     });
   const routes = host.routes.map((route) =>
     mapBackends(route, (backend) =>
-      withLists(backend, { serviceChecks: distrusting(checksOf(backend), route.origin.namespace) }),
+      withLists(backend, { serviceChecks: distrusting(serviceChecksOf(backend), route.origin.namespace) }),
     ),
   );
   return { ...host, routes, ...(host.filters && { filters: distrusting(host.filters) }) };

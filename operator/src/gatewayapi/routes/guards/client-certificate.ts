@@ -7,29 +7,29 @@ import {
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { traitsOf } from "../../../filters/index.ts";
-import { backendOfCluster, type NamedClusters, presenting } from "../../backends/index.ts";
+import { backendOfCluster, type NamedClusters, withClientCertificate } from "../../backends/index.ts";
 import type { GatewaySide, RulesView } from "../../views.ts";
 import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
-import { isCountedApart, withDefaults } from "../forwarding/defaults.ts";
+import { needsBufferClusters, withRouteDefaults } from "../forwarding/defaults.ts";
 
 // A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
 // regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
 // Gateway.
 
 /** A backend or mirror, with the clusters that present this certificate. */
-export const presentingTarget = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
+export const targetWithCertificate = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
   target: T,
   certificate: string | undefined,
-): T => withClusters(target, (name) => presenting(name, certificate));
+): T => withClusters(target, (name) => withClientCertificate(name, certificate));
 
 /** A route for a proxy that presents this certificate to backends. */
-export function presentingRoute(route: Route, certificate: string | undefined): Route {
+export function routeWithCertificate(route: Route, certificate: string | undefined): Route {
   if (certificate === undefined) return route;
-  const own = mapRouteFilters(route, (list) => presentingFilters(list, certificate));
+  const own = mapRouteFilters(route, (list) => filtersWithCertificate(list, certificate));
   const { action } = own;
   if (action.kind !== "forward") return own;
-  const backends = action.backends.map((each) => presentingTarget(each, certificate));
-  const mirrors = action.mirrors.map((each) => presentingTarget(each, certificate));
+  const backends = action.backends.map((each) => targetWithCertificate(each, certificate));
+  const mirrors = action.mirrors.map((each) => targetWithCertificate(each, certificate));
   return { ...own, action: { ...action, backends, mirrors } };
 }
 
@@ -37,7 +37,7 @@ export function presentingRoute(route: Route, certificate: string | undefined): 
  * Makes the filters of a route or a listener present the Gateway's client certificate to their servers. A filter that
  * runs in a backend's cluster is left alone, because all Gateways share that filter.
  */
-export const presentingFilters = <F extends RequestFilter>(
+export const filtersWithCertificate = <F extends RequestFilter>(
   filters: readonly F[],
   certificate: string | undefined,
 ): readonly F[] =>
@@ -45,18 +45,21 @@ export const presentingFilters = <F extends RequestFilter>(
     filter.servers && !traitsOf(filter).runsInCluster
       ? {
           ...filter,
-          servers: filter.servers.map((server) => ({ ...server, cluster: presenting(server.cluster, certificate) })),
+          servers: filter.servers.map((server) => ({
+            ...server,
+            cluster: withClientCertificate(server.cluster, certificate),
+          })),
         }
       : filter,
   );
 
 /**
- * Whether a Gateway's hosts use only the clusters that `withDefaults` names. With a budget for buffers, the cluster of
- * a route with a large buffer also depends on the filters that the class leaves out.
+ * Whether a Gateway's hosts use only the clusters that `withRouteDefaults` names. With a budget for buffers, the
+ * cluster of a route with a large buffer also depends on the filters that the class leaves out.
  */
 const settlesClusters = (defaults: RouteDefaults | undefined, routes: readonly Route[]): boolean =>
   defaults !== undefined &&
-  !routes.some((route) => defaults[route.origin.kind]?.countsBuffers && isCountedApart(route));
+  !routes.some((route) => defaults[route.origin.kind]?.countsBuffers && needsBufferClusters(route));
 
 /** The clusters that each route uses at its Gateways, by `routeKey`. */
 export const createRouteClusters = (
@@ -72,13 +75,13 @@ export const createRouteClusters = (
       const parents = attachments.get(key)?.parents ?? [];
       const certificates = new Set([undefined, ...parents.map(({ gateway }) => clientCertificates.get(gateway))]);
       const variantsOf = (names: readonly string[]) => [
-        ...new Set(names.flatMap((name) => [...certificates].map((each) => presenting(name, each)))),
+        ...new Set(names.flatMap((name) => [...certificates].map((each) => withClientCertificate(name, each)))),
       ];
       const stated = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
       // A default retry, or a budget for buffers, makes a rule use another variant of its clusters.
       const inheriting = parents.flatMap(({ gateway }) => {
         const ofGateway = defaults?.get(gateway);
-        return ofGateway ? stated.map((route) => withDefaults(route, ofGateway)) : [];
+        return ofGateway ? stated.map((route) => withRouteDefaults(route, ofGateway)) : [];
       });
       const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
       const isReplaced =

@@ -8,7 +8,7 @@ import {
   type Rewrite,
   type Route,
 } from "../../../core/ir/index.ts";
-import { withFittedExceptions } from "./exceptions.ts";
+import { withHostExceptions } from "./exceptions.ts";
 
 const prefix = (value: string) => ({ kind: "prefix", value }) as const;
 const exact = (value: string) => ({ kind: "exact", value }) as const;
@@ -56,7 +56,7 @@ function holds(stated: Case): boolean {
     ...(sets && { requestHeaders: { set: [{ name: sets, value: "/admin" }], add: [], remove: [] } }),
     extensions: script === "rule" ? [lua] : [],
   });
-  const { filters, routes } = withFittedExceptions({
+  const { filters, routes } = withHostExceptions({
     proxy: proxy ?? configurationOf("a/gw"),
     routeTable: "table",
     host: "*",

@@ -1,36 +1,36 @@
 // Adapts the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
 import {
   createExceptionLimits,
-  overlap,
+  matchesAllRequests,
+  pathsOverlap,
   routesReachedBy,
-  takesAll,
   withNarrowedExceptions,
 } from "../../../access/index.ts";
 import {
+  appliesToRule,
   configurationTraits,
   coversHost,
   exceptedRouteKey,
   type FilterException,
   filtersOfRoute,
-  holdsFor,
   mapRouteFilters,
   pathChangeOf,
   type RequestFilter,
   type Route,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import { hostWideGateOf, markOf, pathsOf, traitsOf } from "../../../filters/index.ts";
+import { filterPathsHandledBy, hostWideGateOf, skipMarkOfFilter, traitsOf } from "../../../filters/index.ts";
 import { intersectHostnames } from "../../attach/index.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
 
 const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefined;
 
 /** Adapts the exceptions of all filters, or only of those that were added since the last pass (`isNew`). */
-export function withFittedExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
+export function withHostExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
   const { filters, routes } = host;
   const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
   if (!filters?.some(hasExceptions) && !routes.some(isConcerned)) return host;
-  const fit = createFitting(host);
+  const fit = createExceptionNarrower(host);
   const fitted = <F extends RequestFilter>(filter: F, route?: Route): F =>
     isNew?.(filter) === false ? filter : fit(filter, route);
   const copiesOf = (route: Route) => (isNew ? [route] : withCorsCopies(route));
@@ -48,11 +48,11 @@ export function withFittedExceptions(host: VirtualHost, isNew?: (filter: Request
  */
 export function withGates(host: VirtualHost): VirtualHost {
   if (!host.routes.some(({ skips }) => skips)) return host;
-  const fitted = createFitting(host);
+  const fitted = createExceptionNarrower(host);
   const routes = host.routes.filter((route) => route.skips?.every((gate) => fitted(gate, route).except) ?? true);
   const stated = routes.flatMap(({ skips = [] }) => skips);
   const hostWide = routes.some(pathChangeOf) ? stated.flatMap((gate) => hostWideGateOf(gate) ?? []) : [];
-  const gates = new Map([...hostWide, ...stated].map((gate) => [markOf(gate), fitted(gate)]));
+  const gates = new Map([...hostWide, ...stated].map((gate) => [skipMarkOfFilter(gate), fitted(gate)]));
   const { filters = [] } = host;
   // The listener's CORS filter applies the policy of the request's route, so the gates of such policies must come before it.
   const hasCors = filters.some((filter) => traitsOf(filter).isCors);
@@ -66,17 +66,17 @@ export function withGates(host: VirtualHost): VirtualHost {
  * Returns a function that reduces a filter's exceptions to those that can apply on this host and, unless it is the
  * listener's filter, on one route.
  */
-function createFitting(host: VirtualHost) {
+function createExceptionNarrower(host: VirtualHost) {
   const opensMore = createExceptionLimits(host);
   return <F extends RequestFilter>(filter: F, route?: Route): F => {
     if (filter.except === undefined) return filter;
     const except = filter.except.flatMap((entry): readonly FilterException[] => {
       const named = route ? atRoute(entry, route) : amongRoutes(entry, host);
       const onHost = named && atHost(named, host);
-      if (onHost === undefined || (route && !overlap(entry.path, route.match.path))) return [];
+      if (onHost === undefined || (route && !pathsOverlap(entry.path, route.match.path))) return [];
       const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
       const unless = rules
-        .filter((each) => holdsFor(entry, each.origin) && opensMore(entry, filter, each))
+        .filter((each) => appliesToRule(entry, each.origin) && opensMore(entry, filter, each))
         .map(({ origin, match }) => ({ rule: origin, path: match.path }));
       const own = unless.length === 0 ? onHost : { ...onHost, unless };
       return [route === undefined && (own.routes ?? own.unless) ? { ...own, isByRoute: true } : own];
@@ -98,13 +98,13 @@ const atRoute = ({ routes, ...rest }: FilterException, { origin }: Route): Filte
 function amongRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
   const { routes: stated, ...rest } = entry;
   if (stated === undefined) return entry;
-  const named = host.routes.filter(({ origin }) => holdsFor(entry, origin));
+  const named = host.routes.filter(({ origin }) => appliesToRule(entry, origin));
   // A route's OIDC filter handles its callback in a separate route.
-  const logins = named.flatMap(filtersOfRoute).filter((filter) => pathsOf(filter).length > 0);
+  const logins = named.flatMap(filtersOfRoute).filter((filter) => filterPathsHandledBy(filter).length > 0);
   const routes = [...new Set([...named, ...logins].flatMap(({ origin }) => (origin ? exceptedRouteKey(origin) : [])))];
   if (routes.length === 0) return undefined;
-  const end = host.routes.findIndex(({ match }) => takesAll(match));
-  const takeAll = end >= 0 && host.routes.slice(0, end + 1).every(({ origin }) => holdsFor({ routes }, origin));
+  const end = host.routes.findIndex(({ match }) => matchesAllRequests(match));
+  const takeAll = end >= 0 && host.routes.slice(0, end + 1).every(({ origin }) => appliesToRule({ routes }, origin));
   return takeAll ? rest : { ...rest, routes };
 }
 

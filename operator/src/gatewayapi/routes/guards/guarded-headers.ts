@@ -1,7 +1,6 @@
 // Keeps filters from changing the headers that the guards of the same request have verified.
 import {
-  backendsOf,
-  checksOf,
+  filterPathOf,
   filtersOfRoute,
   gatewayOf,
   listsOfBackend,
@@ -9,23 +8,54 @@ import {
   mapRuleFilters,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
   type VirtualHost,
-  wayOf,
   withLists,
 } from "../../../core/ir/index.ts";
-import { headersOf, restrictsAccess, traitsOf } from "../../../filters/index.ts";
-import { foreignTo, loginsIn } from "../additions.ts";
+import {
+  claimsNamespace,
+  decidesByClaims,
+  headerUseOf,
+  isEnvoyFilter,
+  restrictsAccess,
+  traitsOf,
+} from "../../../filters/index.ts";
+import { describeFilter, filtersForeignTo, loginsIn } from "../added-headers.ts";
+import { causeAt, closedAction } from "../close.ts";
 import { certificateHeader, reachesOthers } from "./certificate-header.ts";
-import { foreignClaimsOf } from "./claims.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
-import { blinded, lateReadsOf } from "./service-privacy.ts";
-import { causeAt, closedAction } from "../close.ts";
+import { lateReadsOf, withoutPrivateReads } from "./service-privacy.ts";
+
+// A guard must not rely on claims that another team has chosen: gatewayapi/order/claims.ts
+
+const needsClaims = (filter: RequestFilter): boolean => decidesByClaims(traitsOf(filter));
+
+function mayWriteClaims(filter: RequestFilter): boolean {
+  const { provides, runsCode, writesMetadata } = traitsOf(filter);
+  if (provides === "claims" || runsCode) return true;
+  return writesMetadata === true && isEnvoyFilter(filter) && Buffer.from(filter.config.value).includes(claimsNamespace);
+}
+
+/**
+ * Describes the guards that would rely on claims which another team has chosen. The filters `ofSet` belong to a
+ * ListenerSet in another namespace than its Gateway, and run before the guards of Services. A Service's guards may rely
+ * on their claims only if the Service's owner has written the route.
+ */
+function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): readonly string[] {
+  const guards = routeBackendsOf(route).flatMap(serviceChecksOf).filter(needsClaims);
+  return filtersForeignTo(route.origin.namespace, guards).flatMap((guard) =>
+    filtersForeignTo(guard.origin?.namespace, ofSet)
+      .filter(mayWriteClaims)
+      .map((filter) => `${describeFilter(filter)} could overwrite the claims that ${describeFilter(guard)} checks`),
+  );
+}
 
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
 const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
-  loginsIn(filters).flatMap((filter) => headersOf(filter)?.writes ?? []);
+  loginsIn(filters).flatMap((filter) => headerUseOf(filter)?.writes ?? []);
 
 function guarding(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();
@@ -66,16 +96,18 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
     );
     return causes.length > 0
       ? { ...route, action: closedAction(route.origin.kind, causes, route.action) }
-      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(wayOf(host, route).listener));
+      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(filterPathOf(host, route).listener));
   });
   const blind = (filter: RequestFilter) =>
-    ofSet.includes(filter) ? blinded(filter, routes.flatMap(backendsOf), filter.origin?.namespace ?? "") : filter;
+    ofSet.includes(filter)
+      ? withoutPrivateReads(filter, routes.flatMap(routeBackendsOf), filter.origin?.namespace ?? "")
+      : filter;
   return { ...host, routes, ...(filters && { filters: guarding(identityHeadersOf(filters))(filters.map(blind)) }) };
 }
 
 function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
   const all = filtersOfRoute(route);
-  const checks = backendsOf(route).flatMap(checksOf);
+  const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (!all.some((filter) => changesAnyHeader(filter) && !checks.includes(filter))) return route;
   // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
   // are added to the rule after that check, so `:path` is protected here.
@@ -86,7 +118,7 @@ function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route
     // If the Service is in another namespace than the route, the route's authentication filter must not keep the
     // Service's filters from setting a header. So only the headers of the listener's and the Service's own
     // authentication filters are protected from them.
-    const isForeign = foreignTo(route.origin.namespace, serviceChanges).length > 0;
+    const isForeign = filtersForeignTo(route.origin.namespace, serviceChanges).length > 0;
     const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path]) : guard;
     return withLists(backend, {
       serviceChecks: guard(serviceChecks),

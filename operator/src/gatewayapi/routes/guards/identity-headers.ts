@@ -1,17 +1,17 @@
 // The headers in which a rule's authentication tells the backend who the client is, and how other rules keep clients
 // from sending them.
 import {
-  backendsOf,
+  filterPathOf,
+  filtersInOrder,
   filtersOfRoute,
   type HeaderChange,
   mapBackends,
   type Route,
-  sequenceOf,
+  routeBackendsOf,
   type VirtualHost,
-  wayOf,
 } from "../../../core/ir/index.ts";
-import { headerModifier, identityHeadersOf, isOf, normalName, traitsOf } from "../../../filters/index.ts";
-import { writesOf } from "../additions.ts";
+import { headerModifier, identityHeadersOf, isFilterOf, normalName, traitsOf } from "../../../filters/index.ts";
+import { writesOf } from "../added-headers.ts";
 
 /** Clients send their own credentials in these, so no backend takes them on trust. */
 const ofClients = new Set(["authorization", "cookie"]);
@@ -31,11 +31,11 @@ const replacedBy = (change: HeaderChange | undefined): readonly string[] =>
 
 /** Whether no backend of a route gets the client's value of a header. */
 export const replacesHeader = (host: VirtualHost, route: Route, name: string): boolean =>
-  backendsOf(route).every(({ requestHeaders, filters }) =>
+  routeBackendsOf(route).every(({ requestHeaders, filters }) =>
     [
       ...[route.requestHeaders, requestHeaders].flatMap(replacedBy),
-      ...sequenceOf(wayOf(host, route, filters)).flatMap((filter) =>
-        isOf(headerModifier, filter) ? replacedBy(filter.config) : writesOf(filter),
+      ...filtersInOrder(filterPathOf(host, route, filters)).flatMap((filter) =>
+        isFilterOf(headerModifier, filter) ? replacedBy(filter.config) : writesOf(filter),
       ),
     ].includes(normalName(name)),
   );
@@ -54,7 +54,8 @@ function spellingsOf(name: string): readonly string[] {
 
 /** If a rule removes a header that another rule's authentication sets, it removes each spelling, as that filter does. */
 export function withoutSpelledIdentities(host: VirtualHost): VirtualHost {
-  const removes = (route: Route) => [route, ...backendsOf(route)].some((each) => each.requestHeaders?.remove.length);
+  const removes = (route: Route) =>
+    [route, ...routeBackendsOf(route)].some((each) => each.requestHeaders?.remove.length);
   const identities = new Set(host.routes.some(removes) ? host.routes.flatMap(identitiesOf) : []);
   if (identities.size === 0) return host;
   function widened<T extends Pick<Route, "requestHeaders">>(owner: T, own: readonly string[]): T {

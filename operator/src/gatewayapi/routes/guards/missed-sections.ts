@@ -1,12 +1,12 @@
 // Finds the guards whose `sectionName` matches no listener or port of their target, as after a rename. The guard may
 // have been meant for any of the target's sections.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { backendsOf } from "../../../core/ir/index.ts";
+import { routeBackendsOf } from "../../../core/ir/index.ts";
 import type { Graph } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import { formatBackendName } from "../../backend-objects.ts";
 import { asService, backendOfCluster } from "../../backends/index.ts";
-import { isMeantToRestrict, missingTarget, parentTargetsOf, targetsOf } from "../../filters/index.ts";
+import { backendTargetsOf, isMeantToRestrict, missingTarget, parentTargetsOf } from "../../filters/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
 import type { RuleView } from "../../views.ts";
 
@@ -20,7 +20,7 @@ export function createMissedSections(graph: Graph, store: Store): MissedSection 
       const listeners = listener === undefined ? undefined : store.objects[kind].get(key)?.spec.listeners;
       return listeners?.every(({ name }) => name !== listener) ? parent : [];
     }),
-    ...targetsOf(filter).flatMap((target) =>
+    ...backendTargetsOf(filter).flatMap((target) =>
       target.port !== undefined && missingTarget(target, asService(store, target.service)) ? target.service : [],
     ),
   ];
@@ -38,7 +38,7 @@ export function createMissedSections(graph: Graph, store: Store): MissedSection 
 
   return (parent, rule) => {
     const backends = (rule?.routes ?? [])
-      .flatMap(({ route }) => backendsOf(route))
+      .flatMap(({ route }) => routeBackendsOf(route))
       .flatMap(({ cluster }) => backendOfCluster(cluster) ?? []);
     return [parent, ...backends.map(formatBackendName)]
       .flatMap((target) => [...(byTarget.get(target) ?? [])])

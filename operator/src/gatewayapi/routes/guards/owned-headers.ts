@@ -2,27 +2,34 @@
 // whatever a route does. This works on a virtual host, because only there are the filters of listener, rule and
 // Services known together. docs/adr/0075.
 import {
-  backendsOf,
   filtersOfRule,
   type HeaderChange,
   listsOfBackend,
   mapBackends,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
   type WeightedBackend,
   withLists,
 } from "../../../core/ir/index.ts";
 import {
   headerModifier,
-  headersOf,
+  headerUseOf,
   isLoginServer,
   isReadable,
-  keeping,
   needs,
   restrictsAccess,
+  saveAndRestore,
   traitsOf,
 } from "../../../filters/index.ts";
-import { additionsOf, filtersOfAuthor, filtersOfService, foreignTo, loginsIn, namesIn } from "../additions.ts";
+import {
+  addedHeadersOf,
+  filtersForeignTo,
+  filtersOfAuthor,
+  filtersOfService,
+  loginsIn,
+  modifiedHeaderNames,
+} from "../added-headers.ts";
 import { certificateHeader } from "./certificate-header.ts";
 import { hasPicker } from "../forwarding/pickers.ts";
 import { withRuleFilters } from "../running-order.ts";
@@ -38,13 +45,13 @@ export function withOwnedHeaders(
   ofListener: readonly string[],
   logins: readonly RequestFilter[] = [],
 ): Route {
-  if (ofListener.length === 0 && backendsOf(stated).every(({ filters }) => filters === undefined)) return stated;
-  const asking = withUsersOfListener(withTrueAuthorization(stated, ofListener, logins), ofListener);
+  if (ofListener.length === 0 && routeBackendsOf(stated).every(({ filters }) => filters === undefined)) return stated;
+  const asking = withUsersOfListener(restoreBeforeAuthorization(stated, ofListener, logins), ofListener);
   const route = withEarlyModifiers(asking, ofListener);
   const { action } = route;
   if (action.kind !== "forward") return route;
-  const withoutHeaders = [...additionsOf(action.backends.flatMap(filtersOfService)).named.keys()].toSorted();
-  const backends = action.backends.map((backend) => enclosing(route, backend, ofListener, logins));
+  const withoutHeaders = [...addedHeadersOf(action.backends.flatMap(filtersOfService)).named.keys()].toSorted();
+  const backends = action.backends.map((backend) => withSaveAndRestore(route, backend, ofListener, logins));
   const mirrors = action.mirrors.map((each) => (withoutHeaders.length > 0 ? { ...each, withoutHeaders } : each));
   return { ...route, action: { ...action, backends, mirrors } };
 }
@@ -57,7 +64,7 @@ const keepsHeaders = (filter: RequestFilter): boolean =>
  * Encloses the filters of the route's author in two others: one saves the protected headers, and one restores them
  * before the Service's last filters run. Filters that write no header need them only if a header must be hidden.
  */
-function enclosing(
+function withSaveAndRestore(
   route: Route,
   backend: WeightedBackend,
   ofListener: readonly string[],
@@ -65,15 +72,15 @@ function enclosing(
 ): WeightedBackend {
   const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
   const { namespace } = route.origin;
-  const hasLateGuard = foreignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
+  const hasLateGuard = filtersForeignTo(namespace, serviceChanges).some((filter) => restrictsAccess(traitsOf(filter)));
   // A Service's script or processor may rely on Envoy's own headers, and it runs after the route's filters.
-  const ofGuards = [...additionsOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
+  const ofGuards = [...addedHeadersOf(serviceChecks).named.keys(), ...(hasLateGuard ? clientHeaders : [])];
   const ofAuthor = filtersOfAuthor(route, backend);
   const kept = keptAmong([...new Set([...ofListener, ...ofGuards])], [...logins, ...serviceChecks], ofAuthor, route);
   if (kept.names.length === 0 || ofAuthor.length === 0) return backend;
-  const hidden = [...additionsOf(foreignTo(namespace, serviceChecks)).named.keys()].toSorted();
+  const hidden = [...addedHeadersOf(filtersForeignTo(namespace, serviceChecks)).named.keys()].toSorted();
   if (hidden.length === 0 && ofAuthor.every(keepsHeaders)) return backend;
-  const [note, restore] = keeping({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
+  const [note, restore] = saveAndRestore({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
   return withLists(backend, { serviceChecks: [...serviceChecks, note], backendRef: [...backendRef, restore] });
 }
 
@@ -82,14 +89,14 @@ function enclosing(
  * filters. With a ReferenceGrant, a route may call another team's authorization server, which may rely on those
  * headers.
  */
-function withTrueAuthorization(route: Route, names: readonly string[], logins: readonly RequestFilter[]): Route {
+function restoreBeforeAuthorization(route: Route, names: readonly string[], logins: readonly RequestFilter[]): Route {
   if (names.length === 0) return route;
   const ofRule = filtersOfRule(route);
   const ofRef = ({ filters }: WeightedBackend) => listsOfBackend(filters).backendRef;
-  if (![...ofRule.slice(1), ...backendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
-  const kept = keptAmong(names, logins, [...ofRule, ...backendsOf(route).flatMap(ofRef)], route, true);
+  if (![...ofRule.slice(1), ...routeBackendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
+  const kept = keptAmong(names, logins, [...ofRule, ...routeBackendsOf(route).flatMap(ofRef)], route, true);
   if (kept.names.length === 0) return route;
-  const [note, restore] = keeping({ place: "authorization", ...kept });
+  const [note, restore] = saveAndRestore({ place: "authorization", ...kept });
   return mapBackends(withRuleFilters(route, [note, ...beforeServers(restore, ofRule, 1)]), (backend) =>
     withLists(backend, { backendRef: beforeServers(restore, ofRef(backend), 0) }),
   );
@@ -106,18 +113,18 @@ const beforeServers = (restore: RequestFilter, filters: readonly RequestFilter[]
 function withEarlyModifiers(route: Route, ofListener: readonly string[]): Route {
   const { requestHeaders: ofRule, ...rest } = route;
   const interferes = (backend: WeightedBackend): boolean => {
-    const names = namesIn(ofRule, backend.requestHeaders);
+    const names = modifiedHeaderNames(ofRule, backend.requestHeaders);
     if (names.length === 0) return false;
     const ofService = filtersOfService(backend);
-    const { named } = additionsOf(ofService);
+    const { named } = addedHeadersOf(ofService);
     return (
       hasPicker(backend) ||
       names.some((name) => named.has(name) || ofListener.includes(name)) ||
-      ofService.some((filter) => headersOf(filter)?.removesUnnamed) ||
-      additionsOf(foreignTo(route.origin.namespace, ofService)).unnamed !== undefined
+      ofService.some((filter) => headerUseOf(filter)?.removesUnnamed) ||
+      addedHeadersOf(filtersForeignTo(route.origin.namespace, ofService)).unnamed !== undefined
     );
   };
-  if (!backendsOf(route).some(interferes)) return route;
+  if (!routeBackendsOf(route).some(interferes)) return route;
   return mapBackends(rest, ({ requestHeaders, ...backend }) =>
     withLists(backend, {
       backendRef: [...listsOfBackend(backend.filters).backendRef, ...asFilter(ofRule), ...asFilter(requestHeaders)],
@@ -129,7 +136,7 @@ const asFilter = (config: HeaderChange | undefined): readonly RequestFilter[] =>
   config ? [{ filter: headerModifier.name, config }] : [];
 
 export const loginHeadersOf = (filters: readonly RequestFilter[] = []): readonly string[] =>
-  filters.length === 0 ? [] : [...additionsOf(loginsIn(filters)).named.keys()];
+  filters.length === 0 ? [] : [...addedHeadersOf(loginsIn(filters)).named.keys()];
 
 /**
  * Keeps the filters of a ListenerSet in another namespace, which run after the Gateway's filters, from changing the
@@ -147,6 +154,6 @@ export function keepingGatewayHeaders(
   if (start === -1 || filters.slice(start).every(keepsHeaders)) return filters;
   const names = [...loginHeadersOf(filters.slice(0, start)), ...(forwardsCertificates ? [certificateHeader] : [])];
   if (names.length === 0) return filters;
-  const [note, restore] = keeping({ place: "listener", names: names.toSorted() });
+  const [note, restore] = saveAndRestore({ place: "listener", names: names.toSorted() });
   return [...beforeServers(restore, filters, start + 1).toSpliced(start, 0, note), restore];
 }

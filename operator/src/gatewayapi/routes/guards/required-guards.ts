@@ -4,8 +4,8 @@ import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { BackendVerdict } from "../../../access/index.ts";
 import { withProblems } from "../../conditions.ts";
-import { listed } from "../../messages.ts";
-import { describeProblems, type Problem, type RouteRemark } from "../../problem.ts";
+import { formatList } from "../../messages.ts";
+import { describeProblems, type Problem, type RouteWarning } from "../../problem.ts";
 import { parseRouteKey, publicLabel } from "../../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../../views.ts";
 import { createMissedSections } from "./missed-sections.ts";
@@ -20,7 +20,7 @@ import {
 import { closedStatus, closeRoute } from "../close.ts";
 
 /** A rule that fails closed at the listeners with these route tables. */
-export type Closure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
+export type GuardClosure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
 
 export type RequiredGuards = {
   /** Keyed by Gateway key. */
@@ -32,9 +32,9 @@ export type RequiredGuards = {
   /** Evaluates a route's access, whether or not its Gateway requires guards. */
   readonly accessAt: AccessReader;
   /** The rules of a route that fail closed at a parent. */
-  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly Closure[];
+  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly GuardClosure[];
   /** The warnings about a route at a parent. */
-  readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteRemark[];
+  readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteWarning[];
   /** The indexes of the rules of a route that fail closed at a host. */
   readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
   /** Why one of these rules fails closed in a route table. */
@@ -43,7 +43,7 @@ export type RequiredGuards = {
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
 };
 
-type GuardSources = Omit<AccessSources, "listenerGuards" | "missedSection" | "requirements"> &
+type RequiredGuardSources = Omit<AccessSources, "listenerGuards" | "missedSection" | "requirements"> &
   Pick<GatewaySide, "attachments" | "listenerGroups"> & { readonly guardRequirements: Table<GuardRequirement> };
 
 const reason = "GuardRequired";
@@ -51,7 +51,7 @@ const reason = "GuardRequired";
 export function createRequiredGuards(
   graph: Graph,
   store: Store,
-  { guardRequirements: requirements, attachments, listenerGroups, ...sources }: GuardSources,
+  { guardRequirements: requirements, attachments, listenerGroups, ...sources }: RequiredGuardSources,
 ): RequiredGuards {
   const listenerGuards = createListenerGuards(graph, listenerGroups);
   const missedSection = createMissedSections(graph, store);
@@ -59,11 +59,15 @@ export function createRequiredGuards(
   // Without the setting, this reads nothing else, so that hosts and statuses depend on no more than they need.
   const enforcedAt: AccessReader = (route, parent) => (requirements.get(parent.gateway) ? accessAt(route, parent) : []);
 
-  function closuresOf(route: string, { parent, gateway }: ParentView, all: readonly RuleAccess[]): readonly Closure[] {
+  function closuresOf(
+    route: string,
+    { parent, gateway }: ParentView,
+    all: readonly RuleAccess[],
+  ): readonly GuardClosure[] {
     const unguarded = all.filter((each) => each.kind === "unguarded");
     return [...Map.groupBy(unguarded, ({ rule }) => rule)].map(([rule, own]) => {
-      const where = `listener${own.length > 1 ? "s" : ""} ${listed(own.map(({ listener }) => listener))}`;
-      const remarks = listed([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
+      const where = `listener${own.length > 1 ? "s" : ""} ${formatList(own.map(({ listener }) => listener))}`;
+      const warnings = formatList([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
       const { className } = requirements.get(gateway) ?? {};
       const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
       const view = sources.rules.get(route);
@@ -74,7 +78,7 @@ export function createRequiredGuards(
           ? `correct the sectionName in HTTPFilter ${astray}, which names no listener or port`
           : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
-        `no guard refuses unauthenticated clients at ${where}${remarks && ` (${remarks})`}, and ${owner} has requireGuards, ` +
+        `no guard refuses unauthenticated clients at ${where}${warnings && ` (${warnings})`}, and ${owner} has requireGuards, ` +
         `so ${effectOn(route)}; ${remedy}`;
       return { reason, field: `spec.rules[${rule}]`, message, rule, routeTables: own.map((each) => each.routeTable) };
     });
@@ -91,7 +95,7 @@ export function createRequiredGuards(
    * A rule that lists its guard returns 500 if the guard is deleted. A rule that a guard only targets would become
    * public.
    */
-  function remarksOf(route: string, all: readonly RuleAccess[]): readonly RouteRemark[] {
+  function warningsOf(route: string, all: readonly RuleAccess[]): readonly RouteWarning[] {
     if (!all.some(({ kind }) => kind === "declared")) return [];
     if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
     const open = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
@@ -110,7 +114,7 @@ export function createRequiredGuards(
     requirements,
     listeners: listenerGuards,
     extensions: sources.declaredGuards,
-    remarksAt: (route, parent) => remarksOf(route, enforcedAt(route, parent)),
+    remarksAt: (route, parent) => warningsOf(route, enforcedAt(route, parent)),
     accessAt,
     closuresAt: (route, parent) => closuresOf(route, parent, enforcedAt(route, parent)),
     closedAt: (route, table, host) =>
@@ -127,8 +131,8 @@ export function createRequiredGuards(
         .flatMap(({ rule, routeTables, ...cause }) => (rule === index && routeTables.includes(table) ? cause : [])),
     withClosures: (route, parent, stated) => {
       const all = enforcedAt(route, parent);
-      const remarks = remarksOf(route, all);
-      const view = remarks.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] };
+      const warnings = warningsOf(route, all);
+      const view = warnings.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...warnings] };
       const closures = closuresOf(route, parent, all);
       if (closures.length === 0) return view;
       const closed = withProblems(view, closures);

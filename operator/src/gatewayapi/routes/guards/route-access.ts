@@ -1,8 +1,6 @@
 // Whether unauthenticated clients reach the backends of a route's rules at its listeners, and whether its author has
 // declared that as intended.
 import {
-  backendsOf,
-  checksOf,
   type ClientSettings,
   filtersOfRoute,
   keyOfOrigin,
@@ -10,28 +8,30 @@ import {
   parseRouteTableKey,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
   type WeightedBackend,
   withLists,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import {
-  circumstancesOf,
+  accessVerdictOf,
+  type BackendVerdict,
+  backendVerdictsOf,
+  type ClientNetwork,
+  clientNetworkOf,
   declaredGuard,
+  guardContextOf,
   guardLabel,
   judgeAddressList,
   judgeClientValidation,
   type Judgement,
-  type Network,
-  networkOf,
-  type BackendVerdict,
-  type Passed,
-  type RuleContext,
-  verdictOn,
-  whoPasses,
+  type PassedCheck,
+  type VerdictContext,
 } from "../../../access/index.ts";
 import { refuseAll, shortNameOf, traitsOf } from "../../../filters/index.ts";
-import { publicLabel, type RouteObjects, standInUid } from "../../route-objects.ts";
+import { placeholderUid, publicLabel, type RouteObjects } from "../../route-objects.ts";
 import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../../views.ts";
 import type { MissedSection } from "./missed-sections.ts";
 
@@ -43,14 +43,14 @@ export type RuleAccess = {
   readonly rule: number;
   readonly listener: string;
   readonly routeTable: string;
-  /** For each way to a backend of the rule, who gets through it. */
+  /** Who gets through to each backend of the rule. */
   readonly passages?: readonly BackendVerdict[];
 } & (
   | /** `declared`: no guard, but the rule is public, solves an ACME challenge, or returns a fixed page to unauthenticated clients. `no-backend`: the rule forwards nothing. */
   { readonly kind: "guarded" | "declared" | "no-backend" }
   /** The rule has guards, but each of them exempts its whole route. */
   | { readonly kind: "excepted" }
-  /** `remarks` say why the filters on its way do not count. */
+  /** `remarks` say why the filters that its requests pass do not count. */
   | { readonly kind: "unguarded"; readonly remarks: readonly string[] }
 );
 
@@ -58,7 +58,7 @@ export type RuleAccess = {
  * Evaluates access to the rules of a route at each listener of a parent that serves it. Only assumptions depend on
  * `network`.
  */
-export type AccessReader = (routeKey: string, parent: ParentView, network?: Network) => readonly RuleAccess[];
+export type AccessReader = (routeKey: string, parent: ParentView, network?: ClientNetwork) => readonly RuleAccess[];
 
 /** What a listener contributes to the guards of its routes. */
 export type ListenerGuards = {
@@ -117,11 +117,11 @@ export type AccessSources = {
 };
 
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
-  const placeOf = (
+  const contextOf = (
     listener: ListenerGuards | undefined,
     code: readonly ExtensionGuard[],
-    network: Network,
-  ): RuleContext => ({
+    network: ClientNetwork,
+  ): VerdictContext => ({
     filters: [...code.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))), ...(listener?.filters ?? [])],
     besides: (backend) => [
       ...(listener?.certificates ?? []),
@@ -132,13 +132,13 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
     ],
     circumstancesOf: ({ origin }) => {
       const extension = code.find(({ gate }) => gate && gate.origin === origin);
-      if (extension) return { ...circumstancesOf(undefined, network), isDeclared: extension.isDeclared };
+      if (extension) return { ...guardContextOf(undefined, network), isDeclared: extension.isDeclared };
       const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
-      return object?.metadata.uid === standInUid ? undefined : circumstancesOf(object, network);
+      return object?.metadata.uid === placeholderUid ? undefined : guardContextOf(object, network);
     },
   });
 
-  return (routeKey, { parent, gateway, listeners }, network = networkOf(sources.clientSettings.get(gateway))) => {
+  return (routeKey, { parent, gateway, listeners }, network = clientNetworkOf(sources.clientSettings.get(gateway))) => {
     const view = sources.rules.get(routeKey);
     if (view === undefined) return [];
     const { labels = {}, annotations = {} } = sources.routeObjects.get(routeKey)?.object.metadata ?? {};
@@ -156,7 +156,7 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       const code = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
       if (view.tcp ?? view.udp)
         return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
-      const place = placeOf(own, code, network);
+      const context = contextOf(own, code, network);
       return view.rules.map((stated, index) => {
         const rule = withServiceGates(stated, code);
         const isRequired = sources.requirements.get(gateway) !== undefined;
@@ -164,11 +164,13 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         const isOpen = (isPublic && isIntact) || isDeclared(rule);
         // The requests of an invalid match fall through to other rules, where only the listener's guards are certain to
         // apply.
-        const handedOn = isRequired ? rule.reserves?.flatMap(({ route }) => whoPasses(route, place)) : undefined;
+        const handedOn = isRequired
+          ? rule.reserves?.flatMap(({ route }) => backendVerdictsOf(route, context))
+          : undefined;
         const mayBeExcepted = isWhole && isIntact;
         const access = handedOn
           ? accessOf(handedOn, isOpen, mayBeExcepted)
-          : ofRule(rule, place, isOpen, mayBeExcepted);
+          : ofRule(rule, context, isOpen, mayBeExcepted);
         return { rule: index, listener, routeTable, ...access };
       });
     });
@@ -180,7 +182,9 @@ function withServiceGates(rule: RuleView, code: readonly ExtensionGuard[]): Rule
   if (!code.some(({ ofService, gate }) => ofService && gate)) return rule;
   const withGates = (backend: WeightedBackend) => {
     const own = code.filter(({ ofService = "" }) => backend.serviceExtensions?.includes(ofService));
-    return withLists(backend, { serviceChecks: [...checksOf(backend), ...own.flatMap(({ gate }) => gate ?? [])] });
+    return withLists(backend, {
+      serviceChecks: [...serviceChecksOf(backend), ...own.flatMap(({ gate }) => gate ?? [])],
+    });
   };
   return { ...rule, routes: rule.routes.map((each) => ({ ...each, route: mapBackends(each.route, withGates) })) };
 }
@@ -189,17 +193,17 @@ const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>
   isDeclared ? declaredGuard : { effect: "unknown" };
 
 const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
-  routes.map(({ route }) => route).filter((route) => backendsOf(route).length > 0);
+  routes.map(({ route }) => route).filter((route) => routeBackendsOf(route).length > 0);
 
 /**
  * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
  */
-function ofRule(rule: RuleView, place: RuleContext, isDeclared: boolean, mayBeExcepted: boolean) {
+function ofRule(rule: RuleView, context: VerdictContext, isDeclared: boolean, mayBeExcepted: boolean) {
   const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
     forwardingOf(rule).flatMap((route) => {
       const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
-      const filters = [...(place.filters ?? []), ...gates.map((gate) => ({ ...gate, ...refuseAll }))];
-      return whoPasses(route, { ...place, filters });
+      const filters = [...(context.filters ?? []), ...gates.map((gate) => ({ ...gate, ...refuseAll }))];
+      return backendVerdictsOf(route, { ...context, filters });
     });
   const statuses = rule.routes.flatMap(({ route: { action } }) => (action.kind === "respond" ? action.status : []));
   const refuses = statuses.every((status) => status >= 400 && status < 500);
@@ -219,11 +223,11 @@ function ofConnections(
   { tcp, reencrypted, udp }: RulesView,
   listener: ListenerGuards | undefined,
   code: readonly ExtensionGuard[],
-  network: Network,
+  network: ClientNetwork,
 ): readonly BackendVerdict[] {
   if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
   const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
-  const passed: readonly Passed[] = [
+  const passed: readonly PassedCheck[] = [
     ...(listener?.certificates ?? []),
     ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(judgeExtension),
     ...lists.map((list) => ({
@@ -231,7 +235,7 @@ function ofConnections(
       filter: { filter: "rbac", config: list, origin: list.origin },
     })),
   ];
-  return [{ ...verdictOn(passed), passed, isExcepted: false }];
+  return [{ ...accessVerdictOf(passed), passed, isExcepted: false }];
 }
 
 function accessOf(passages: readonly BackendVerdict[], isDeclared: boolean, mayBeExcepted = true) {
@@ -241,12 +245,12 @@ function accessOf(passages: readonly BackendVerdict[], isDeclared: boolean, mayB
   if (isDeclared) return { kind: "declared", passages } as const;
   const open = unguarded.filter(({ isExcepted }) => !isExcepted || !mayBeExcepted);
   if (open.length === 0) return { kind: "excepted", passages } as const;
-  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(remarkOn)))];
+  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(whyNoGuard)))];
   return { kind: "unguarded", passages, remarks } as const;
 }
 
 /** Tells a rule's author why a filter does not count as a guard. */
-function remarkOn({ filter, effect, premises }: Passed): readonly string[] {
+function whyNoGuard({ filter, effect, premises }: PassedCheck): readonly string[] {
   if (filter === undefined && effect === "unknown")
     return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
   if (filter === undefined || effect === "changes") return [];

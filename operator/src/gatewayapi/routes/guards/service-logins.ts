@@ -2,30 +2,30 @@
 // own namespace. The authorization servers, standbys and extensions of other namespaces must see the Gateway's user:
 // docs/adr/0075.
 import {
-  backendsOf,
-  checksOf,
-  type Filters,
+  type FilterList,
   filtersOfRule,
   listsOfBackend,
   mapBackends,
   type RequestFilter,
   type Route,
+  routeBackendsOf,
+  serviceChecksOf,
   withLists,
 } from "../../../core/ir/index.ts";
-import { isLoginServer, isOf, keeping, keptHeaders } from "../../../filters/index.ts";
+import { isFilterOf, isLoginServer, keptHeaders, saveAndRestore } from "../../../filters/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
-import { additionsOf, foreignTo, loginsIn, writesOf } from "../additions.ts";
+import { addedHeadersOf, filtersForeignTo, loginsIn, writesOf } from "../added-headers.ts";
 import { withRuleFilters } from "../running-order.ts";
 import { keptAmong } from "./skipped-logins.ts";
 
 /**
  * Those of the headers `names` that `checks` set, although they belong to a different namespace from one of `clusters`.
  */
-const replacedFor = (clusters: readonly string[], checks: Filters, names: readonly string[]): readonly string[] =>
+const replacedFor = (clusters: readonly string[], checks: FilterList, names: readonly string[]): readonly string[] =>
   names.filter((name) =>
     clusters
       .flatMap((cluster) => namespaceOfCluster(cluster) ?? [])
-      .some((namespace) => additionsOf(foreignTo(namespace, checks)).named.has(name)),
+      .some((namespace) => addedHeadersOf(filtersForeignTo(namespace, checks)).named.has(name)),
   );
 
 /**
@@ -33,27 +33,27 @@ const replacedFor = (clusters: readonly string[], checks: Filters, names: readon
  * Service's checks.
  */
 export function withUsersOfListener(route: Route, names: readonly string[]): Route {
-  const all = backendsOf(route).flatMap(checksOf);
+  const all = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (!all.some((check) => writesOf(check).some((name) => names.includes(name)))) return route;
-  const restoring = (own: readonly string[]) => keeping({ place: "service", names: own })[1];
+  const restoring = (own: readonly string[]) => saveAndRestore({ place: "service", names: own })[1];
   let pairs = 0;
-  const aroundServers = (list: Filters, checksBefore: (at: number) => Filters): Filters =>
+  const aroundServers = (list: FilterList, checksBefore: (at: number) => FilterList): FilterList =>
     list.flatMap((filter, at) => {
       const servers = isLoginServer(filter) ? (filter.servers ?? []).map(({ cluster }) => cluster) : [];
       const replaced = replacedFor(servers, checksBefore(at), names);
       if (replaced.length === 0) return filter;
       const ofService = replaced.filter((name) => !writesOf(filter).includes(name));
-      const [note, restore] = keeping({ place: `server${pairs++}`, names: ofService });
+      const [note, restore] = saveAndRestore({ place: `server${pairs++}`, names: ofService });
       return [note, restoring(replaced), filter, restore];
     });
   const ofRule = aroundServers(filtersOfRule(route), () => all);
   // The rule's list serves all backends, so each of them must save the headers that this list restores.
   const isForAll = pairs > 0;
   return mapBackends(isForAll ? withRuleFilters(route, ofRule) : route, (backend) => {
-    const [checks, before] = [checksOf(backend), pairs];
+    const [checks, before] = [serviceChecksOf(backend), pairs];
     const forStandbys = replacedFor(backend.members ?? [], checks, names);
     const serviceChecks = [
-      keeping({ place: "service", names: names.toSorted() })[0],
+      saveAndRestore({ place: "service", names: names.toSorted() })[0],
       ...aroundServers(checks, (at) => checks.slice(0, at)),
       // Envoy chooses between a backend and its standbys after all filters, so they get the same headers.
       ...(forStandbys.length > 0 ? [restoring(forStandbys)] : []),
@@ -69,18 +69,18 @@ export function withUsersOfListener(route: Route, names: readonly string[]): Rou
  * namespace has an early authentication filter that sets the same header. The Service's user is restored after these
  * extensions.
  */
-export function withUsersForExtensions(marked: Filters, ofListener: Filters, route: Route): Filters {
+export function withUsersForExtensions(marked: FilterList, ofListener: FilterList, route: Route): FilterList {
   const origin = marked.findLast(({ isEarly }) => isEarly)?.origin;
   if (origin === undefined) return marked;
   const asEarly = (filter: RequestFilter): RequestFilter => ({ ...filter, origin, isEarly: true });
   // The filters with which `withUsersOfListener` saves headers must stay ahead of the Service's authentication filters.
-  const checks = marked.map((filter, at) => (at === 0 && isOf(keptHeaders, filter) ? asEarly(filter) : filter));
+  const checks = marked.map((filter, at) => (at === 0 && isFilterOf(keptHeaders, filter) ? asEarly(filter) : filter));
   const { early = [], late = [] } = Object.groupBy(checks, ({ isEarly }) => (isEarly ? "early" : "late"));
-  const logins = foreignTo(origin.namespace, loginsIn(ofListener));
-  const replaced = [...additionsOf(logins).named.keys()].filter((name) => additionsOf(early).named.has(name));
+  const logins = filtersForeignTo(origin.namespace, loginsIn(ofListener));
+  const replaced = [...addedHeadersOf(logins).named.keys()].filter((name) => addedHeadersOf(early).named.has(name));
   const kept = keptAmong(replaced, logins, early, route);
   if (kept.names.length === 0) return checks;
-  const [note, restore] = keeping({ place: "early", ...kept });
-  const [noteOwn, restoreOwn] = keeping({ place: "extensions", ...kept });
+  const [note, restore] = saveAndRestore({ place: "early", ...kept });
+  const [noteOwn, restoreOwn] = saveAndRestore({ place: "extensions", ...kept });
   return [asEarly(note), ...early, asEarly(noteOwn), asEarly(restore), restoreOwn, ...late];
 }

@@ -1,15 +1,21 @@
 // An authentication filter owns the headers that it sets. If a request skips it, a later authentication filter may put
 // its own user into them: docs/reference/filter-laws.md
-import { ownsGuarded } from "../../../access/index.ts";
-import { backendsOf, type Filters, isAlwaysSkipped, type RequestFilter, type Route } from "../../../core/ir/index.ts";
+import { ownsFilterOrBackends } from "../../../access/index.ts";
+import {
+  type FilterList,
+  isAlwaysSkipped,
+  type RequestFilter,
+  type Route,
+  routeBackendsOf,
+} from "../../../core/ir/index.ts";
 import { deepEqual } from "../../../core/lib/index.ts";
-import { isLoginServer, markOf, traitsOf, vouchesForHeaders } from "../../../filters/index.ts";
+import { isLoginServer, skipMarkOfFilter, traitsOf, vouchesForHeaders } from "../../../filters/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
-import { filtersOfAuthor, writesOf } from "../additions.ts";
+import { filtersOfAuthor, writesOf } from "../added-headers.ts";
 import { certificateHeader } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 
-type Rule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
+type NamespacedRule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
 
 /**
  * The headers in which Envoy says who the client is. No authentication filter owns them, so skipping one never releases
@@ -23,8 +29,8 @@ const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(f
  * The authentication filters of a rule that call a server in another namespace. That server may rely on the headers of
  * earlier authentication filters.
  */
-const askingOthers = (rule: Rule): Filters =>
-  backendsOf(rule)
+const askingOthers = (rule: NamespacedRule): FilterList =>
+  routeBackendsOf(rule)
     .flatMap((backend) => filtersOfAuthor(rule, backend))
     .filter(isLoginServer)
     .filter(({ servers = [] }) =>
@@ -36,11 +42,16 @@ const askingOthers = (rule: Rule): Filters =>
  * namespace's server may name the user itself, but must not get one from the rule. With `isForServers`, the question is
  * about the headers that servers get.
  */
-export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule, isForServers = false): boolean =>
+export const takesOver = (
+  owner: RequestFilter,
+  later: RequestFilter,
+  rule: NamespacedRule,
+  isForServers = false,
+): boolean =>
   owner.except !== undefined &&
   isLogin(owner) &&
   isLogin(later) &&
-  ownsGuarded(rule.namespace, owner, rule) &&
+  ownsFilterOrBackends(rule.namespace, owner, rule) &&
   (rule.namespace === owner.origin?.namespace ||
     askingOthers(rule).every((each) => !isForServers && deepEqual(each, later)));
 
@@ -50,19 +61,19 @@ export const takesOver = (owner: RequestFilter, later: RequestFilter, rule: Rule
  */
 export function keptAmong(
   names: readonly string[],
-  owners: Filters,
-  later: Filters,
+  owners: FilterList,
+  later: FilterList,
   route: Route,
   isForServers = false,
 ) {
   const rule = { ...route, namespace: route.origin.namespace };
   const yielded = names.flatMap((name) => {
     if (clientHeaders.includes(name)) return [];
-    const writers = (filters: Filters) => filters.filter((filter) => writesOf(filter).includes(name));
+    const writers = (filters: FilterList) => filters.filter((filter) => writesOf(filter).includes(name));
     const own = owners.some(({ except }) => except) ? writers(owners) : [];
     const isTaken =
       own.length > 0 && writers(later).some((login) => own.every((each) => takesOver(each, login, rule, isForServers)));
-    return isTaken ? [[name, own.filter((each) => !isAlwaysSkipped(each)).map(markOf)] as const] : [];
+    return isTaken ? [[name, own.filter((each) => !isAlwaysSkipped(each)).map(skipMarkOfFilter)] as const] : [];
   });
   const { always = [], marked = [] } = Object.groupBy(yielded, ([, marks]) => (marks.length > 0 ? "marked" : "always"));
   return {

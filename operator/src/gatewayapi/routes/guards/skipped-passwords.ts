@@ -1,55 +1,59 @@
 // Browsers send a password to all paths of a host, even to those that skip `basicAuth`. `forwardPassword: false`
 // applies there too. The removal runs last, so that other authentication filters can read the header, and is omitted if
 // a later filter owns the header.
-import { overlap, takesAll } from "../../../access/index.ts";
+import { matchesAllRequests, pathsOverlap } from "../../../access/index.ts";
 import {
-  type Filters,
+  type FilterList,
+  filterPathOf,
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
-  filtersOnWay,
+  filtersToBackend,
   isSkippedOnRule,
   keyOfOrigin,
   mapBackends,
   type RequestFilter,
   type Route,
   type VirtualHost,
-  sequenceOf,
-  wayOf,
-  waysOf,
   withLists,
 } from "../../../core/ir/index.ts";
-import { remembering } from "../../../core/lib/index.ts";
+import { memoize } from "../../../core/lib/index.ts";
 import {
   digestsOfUsers,
-  headersOf,
+  headerUseOf,
   isEnvoyFilter,
   isLoginServer,
   passwordRemoval,
   shortNameOf,
 } from "../../../filters/index.ts";
-import { writesOf } from "../additions.ts";
+import { writesOf } from "../added-headers.ts";
 
 const mayLeavePassword = (filter: RequestFilter): boolean =>
   filter.except !== undefined && isEnvoyFilter(filter) && filter.config.consumes !== undefined;
 
 const ownsHeader = (filter: RequestFilter): boolean =>
   shortNameOf(filter.filter) === "basicAuth" ||
-  (isLoginServer(filter) && headersOf(filter)?.writesUnnamed === true) ||
+  (isLoginServer(filter) && headerUseOf(filter)?.writesUnnamed === true) ||
   writesOf(filter).includes("authorization");
 
 /**
  * The filters that run for some request to a host, and to the rules of each namespace. A browser can have a password
  * only for these.
  */
-const askingOn = remembering((host: VirtualHost) => {
-  const keysOf = (filters: Filters, ...places: readonly string[]) =>
-    filters.flatMap((each) => (isSkippedOnRule(each) ? [] : places.map((place) => keyOf(each, place))));
+const loginsOnHost = memoize((host: VirtualHost) => {
+  const keysOf = (filters: FilterList, ...namespaces: readonly string[]) =>
+    filters.flatMap((each) =>
+      isSkippedOnRule(each) ? [] : namespaces.map((namespace) => filterKeyIn(each, namespace)),
+    );
   return new Set([
-    ...host.routes.flatMap((route) => keysOf(waysOf(host, route).flatMap(sequenceOf), "", route.origin.namespace)),
-    ...(host.routes.some(({ match }) => takesAll(match)) ? [] : keysOf(host.filters ?? [], "")),
+    ...host.routes.flatMap((route) =>
+      keysOf(filterPathsOf(host, route).flatMap(filtersInOrder), "", route.origin.namespace),
+    ),
+    ...(host.routes.some(({ match }) => matchesAllRequests(match)) ? [] : keysOf(host.filters ?? [], "")),
   ]);
 });
 
-const keyOf = ({ origin }: RequestFilter, namespace = ""): string => `${keyOfOrigin(origin)} ${namespace}`;
+const filterKeyIn = ({ origin }: RequestFilter, namespace = ""): string => `${keyOfOrigin(origin)} ${namespace}`;
 
 export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route {
   if (!host.filters?.some(mayLeavePassword) && !filtersOfRoute(route).some(mayLeavePassword)) return route;
@@ -57,20 +61,22 @@ export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route 
     mayLeavePassword(filter) &&
     filter.except?.some(({ path, hostnames, ...rest }) => {
       const isWholeHost = hostnames && path === undefined && Object.keys(rest).length === 0;
-      return !isWholeHost && (host.ignoresCase ?? overlap(path, route.match.path));
+      return !isWholeHost && (host.ignoresCase ?? pathsOverlap(path, route.match.path));
     }) &&
-    askingOn(host).has(keyOf(filter));
+    loginsOnHost(host).has(filterKeyIn(filter));
   return mapBackends(route, (backend) => {
-    const all = filtersOnWay(host, route, backend);
+    const all = filtersToBackend(host, route, backend);
     const at = all.findLastIndex(isSkipped);
     if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsHeader(each))) return backend;
     // If only other teams' routes ask for the password, that must not remove the passwords of the backend's own users.
     const logins = all.filter(isSkipped).filter(isEnvoyFilter);
-    const isShared = logins.some((each) => askingOn(host).has(keyOf(each, route.origin.namespace)));
+    const isShared = logins.some((each) => loginsOnHost(host).has(filterKeyIn(each, route.origin.namespace)));
     const removal = {
       filter: passwordRemoval.name,
       config: isShared ? {} : { users: logins.flatMap(({ config }) => digestsOfUsers(config)) },
     };
-    return withLists(backend, { serviceChanges: [...wayOf(host, route, backend.filters).serviceChanges, removal] });
+    return withLists(backend, {
+      serviceChanges: [...filterPathOf(host, route, backend.filters).serviceChanges, removal],
+    });
   });
 }

@@ -2,26 +2,30 @@
 // requests that skip such a setting: docs/adr/0120-exceptions.md
 import {
   defaultIdleMs,
-  type Filters,
+  type FilterList,
   filtersOfRoute,
   mapRouteFilters,
   type RequestFilter,
   type Route,
 } from "../../../core/ir/index.ts";
-import { gateOf, markOf, maxExceptedSettings, traitsOf } from "../../../filters/index.ts";
+import { gateOf, maxExceptedSettings, skipMarkOfFilter, traitsOf } from "../../../filters/index.ts";
 
 /** Each combination of settings that a request may skip, with the larger ones first. */
-export const combinationsOf = (gates: Filters): readonly Filters[] =>
+export const combinationsOf = (gates: FilterList): readonly FilterList[] =>
   gates
-    .reduce<readonly Filters[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
+    .reduce<readonly FilterList[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
     .slice(1)
     .toSorted((left, right) => right.length - left.length);
 
-/** Narrows a route to the requests that have skipped these gates. It must come before the original. */
-export const skipping = (skips: Filters, route: Route): Route => ({
+/**
+ * Makes the copy of a route for the requests that skip these settings. For example, if `/health` is excepted from a
+ * rule's `directResponse`, the gate marks such requests, and this copy matches the mark and forwards them. The copy
+ * must come before the original.
+ */
+export const copyForSkipped = (skips: FilterList, route: Route): Route => ({
   ...route,
   name: `${route.name} without ${skips.map(({ origin }) => origin?.name).join(" and ")}`,
-  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(markOf)] },
+  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(skipMarkOfFilter)] },
   skips: [...(route.skips ?? []), ...skips],
 });
 
@@ -29,7 +33,7 @@ export const skipping = (skips: Filters, route: Route): Route => ({
  * Gives the listener's idle timeout to a route copy that skips the rule's timeout. This is needed because its requests
  * first match the original route, which has the rule's timeout.
  */
-export function settleIdleTimeout(route: Route, ofListener: () => number | undefined): Route {
+export function withListenerIdleTimeout(route: Route, ofListener: () => number | undefined): Route {
   const { action, skips } = route;
   if (action.kind !== "forward" || !skips?.some(({ config }) => config === "idleTimeout")) return route;
   return { ...route, action: { ...action, listenerIdleTimeoutMs: ofListener() ?? defaultIdleMs } };
@@ -46,23 +50,26 @@ const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
  */
 export function withCorsCopies(route: Route): readonly Route[] {
   const all = filtersOfRoute(route).flatMap((filter) => gateOfCors(filter) ?? []);
-  const gates = [...new Map(all.map((gate) => [markOf(gate), gate])).values()];
+  const gates = [...new Map(all.map((gate) => [skipMarkOfFilter(gate), gate])).values()];
   if (gates.length === 0 || gates.length > maxExceptedSettings) return [route];
-  return [...combinationsOf(gates).map((skips) => skipping(skips, withoutCors(skips, route))), withoutCors([], route)];
+  return [
+    ...combinationsOf(gates).map((skips) => copyForSkipped(skips, withoutCors(skips, route))),
+    withoutCors([], route),
+  ];
 }
 
 /**
  * Removes the CORS filters that have these gates. The others lose their exceptions, since other copies match those
  * requests.
  */
-function withoutCors(skips: Filters, route: Route): Route {
+function withoutCors(skips: FilterList, route: Route): Route {
   const kept = <F extends RequestFilter>(list: readonly F[]): readonly F[] =>
     list.flatMap((filter) => {
       const gate = gateOfCors(filter);
       if (gate === undefined) return [filter];
       const copy: F & { except?: unknown } = { ...filter };
       delete copy.except;
-      return skips.some((each) => markOf(each) === markOf(gate)) ? [] : [copy];
+      return skips.some((each) => skipMarkOfFilter(each) === skipMarkOfFilter(gate)) ? [] : [copy];
     });
   return mapRouteFilters(route, kept);
 }

@@ -1,10 +1,10 @@
 import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
 import { withProblems } from "../../conditions.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
-import { type ClassFilters, disallowance } from "../../filters/index.ts";
-import { listed } from "../../messages.ts";
+import { type ClassFilters, whyNotAllowed } from "../../filters/index.ts";
+import { formatList } from "../../messages.ts";
 import type { RuleNeed, RuleView, RulesView } from "../../views.ts";
-import { inPlaceOf, withoutFilters } from "../rule-filters/backend-filters.ts";
+import { allowedFormOf, withoutFilters } from "../rule-filters/backend-filters.ts";
 import { closedAction, closeRoute, type HttpRouteKind } from "../close.ts";
 import { misordersIn, misordersOf, swapsOf, withMisorders, withModifierAt } from "../written-order.ts";
 
@@ -19,7 +19,7 @@ const unmet = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): r
   needs.flatMap((need) => {
     // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
     if (need.costs === "filter") return [];
-    const problem = disallowance(need, filters);
+    const problem = whyNotAllowed(need, filters);
     return problem === undefined ? [] : [{ ...problem, field: need.at }];
   });
 
@@ -27,7 +27,7 @@ const unmet = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): r
  * Returns the rules as they apply at a Gateway of one class: with added problems where that class does not allow their
  * filters or their order, and with warnings where it changes that order.
  */
-export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView): RulesView {
+export function rulesForClass(filters: ClassFilters | undefined, stated: RulesView): RulesView {
   const swaps = swapsOf(stated, filters).map((swap) => ({ ...swap, rule: "filter-order" as const }));
   const warned = swaps.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...swaps] };
   const rules = withMisorders(warned, misordersOf(stated, filters));
@@ -39,7 +39,7 @@ export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView)
   const messages = [...(message === "" ? [] : [message]), ...problems.map(describeProblem)];
   return {
     ...withProblems(rules, problems),
-    resolvedRefs: { kind: "problem", reason, message: listed(messages, "; ") },
+    resolvedRefs: { kind: "problem", reason, message: formatList(messages, "; ") },
   };
 }
 
@@ -47,7 +47,7 @@ export function rulesWhere(filters: ClassFilters | undefined, stated: RulesView)
 export const dependsOnClass = ({ needs, order }: RuleView): boolean => (needs ?? order) !== undefined;
 
 /** A route of the rule as a Gateway of this class serves it: without the parts that the class does not allow. */
-export function routeWhere(
+export function routeForClass(
   filters: ClassFilters | undefined,
   rule: RuleView,
   stated: Route,
@@ -58,13 +58,15 @@ export function routeWhere(
   if (misorders.length > 0) return closeRoute(stated, misorders);
   const modifierAt = filters?.isAsWritten && order?.modifierAt;
   const route = modifierAt === undefined ? stated : withModifierAt(modifierAt, stated);
-  const missing = needs.filter((need) => disallowance(need, filters) !== undefined);
+  const missing = needs.filter((need) => whyNotAllowed(need, filters) !== undefined);
   if (missing.length === 0) return route;
   const causes = unmet(missing, filters);
   if (missing.some(({ costs }) => costs === undefined)) return closeRoute(route, causes);
   const { action } = route;
   return {
-    ...mapRuleFilters(route, (list) => list.flatMap((each) => (each.isTargeting ? inPlaceOf(each, missing) : [each]))),
+    ...mapRuleFilters(route, (list) =>
+      list.flatMap((each) => (each.isTargeting ? allowedFormOf(each, missing) : [each])),
+    ),
     action: action.kind === "forward" ? withoutFilters(action, missing, closedAction(kind, causes, action)) : action,
   };
 }

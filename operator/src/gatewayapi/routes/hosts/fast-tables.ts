@@ -17,13 +17,13 @@ import { parentKey } from "../../listener-parents.ts";
 import type { GatewaySide } from "../../views.ts";
 import { type ChainSources, secondChainOf } from "./split-tables.ts";
 
-type Sources = ChainSources &
+type FastTableSources = ChainSources &
   Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable>; readonly shares: HostShares };
 
 /** Both results are by the key of a route table. */
 export function createFastTables(
   graph: Graph,
-  sources: Sources,
+  sources: FastTableSources,
 ): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
   const { proxies, listenerGroups, shares } = sources;
   const asking = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });

@@ -2,9 +2,9 @@ import { type RequestFilter, virtualHostKey } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../../attach/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
-import { withSecondVerdicts } from "../../order/index.ts";
+import { withRepeatedChecks } from "../../order/index.ts";
 import type { GatewaySide, ListenerView } from "../../views.ts";
-import { presentingFilters } from "../guards/client-certificate.ts";
+import { filtersWithCertificate } from "../guards/client-certificate.ts";
 import { keepingGatewayHeaders } from "../guards/owned-headers.ts";
 
 /** Returns the listener filters that run before route selection for a host of a route table; undefined if there are none. */
@@ -40,7 +40,7 @@ export function createHostFilters(
         const own = isOfTenant
           ? keepingGatewayHeaders(filters, namespace, forwarders.get(group.gateway) === true)
           : filters;
-        return withSecondVerdicts(presentingFilters(own, clientCertificates.get(group.gateway)), []);
+        return withRepeatedChecks(filtersWithCertificate(own, clientCertificates.get(group.gateway)), []);
       }
       return nothing;
     },

@@ -6,17 +6,17 @@ import type { Table } from "../../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../../order/index.ts";
 import type { ClassFilters } from "../../views.ts";
 import { distrustingTenant, withoutTenantCertificate } from "../guards/certificate-header.ts";
-import { presentingRoute } from "../guards/client-certificate.ts";
-import { withDefaults } from "../forwarding/defaults.ts";
-import { withFittedExceptions, withGates } from "../guards/exceptions.ts";
+import { routeWithCertificate } from "../guards/client-certificate.ts";
+import { withRouteDefaults } from "../forwarding/defaults.ts";
+import { withGates, withHostExceptions } from "../guards/exceptions.ts";
 import { withFilterSettings } from "../rule-filters/filter-settings.ts";
 import { withGuardedHeaders } from "../guards/guarded-headers.ts";
 import { withoutSpelledIdentities } from "../guards/identity-headers.ts";
-import { type ListenerFacts, settleRedirect } from "../rule-filters/redirect.ts";
+import { type ListenerFacts, resolveRedirectPort } from "../rule-filters/redirect.ts";
 import { inRunningOrder } from "../running-order.ts";
-import { settleCookie } from "../forwarding/session-cookie.ts";
+import { withCookieAttributes } from "../forwarding/session-cookie.ts";
 import { withoutSkippedPasswords } from "../guards/skipped-passwords.ts";
-import { settleIdleTimeout } from "../guards/skipped-settings.ts";
+import { withListenerIdleTimeout } from "../guards/skipped-settings.ts";
 import { withoutOvertaking } from "../written-order.ts";
 
 /** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
@@ -24,7 +24,7 @@ export type HostContext = {
   readonly listener: ListenerFacts;
   /** The client certificate that the Gateway presents to backends. */
   readonly certificate: string | undefined;
-  readonly cookies: Parameters<typeof settleCookie>[2];
+  readonly cookies: Parameters<typeof withCookieAttributes>[2];
   readonly defaults: RouteDefaults | undefined;
   readonly forwardsCertificates: boolean;
   /** The namespace of the ListenerSet, if it is a tenant's and configures the CA for the host's clients. */
@@ -36,26 +36,29 @@ export type HostContext = {
   readonly extend: (host: VirtualHost) => VirtualHost;
 };
 
-type Pass = (host: VirtualHost, context: HostContext) => VirtualHost;
+type HostPass = (host: VirtualHost, context: HostContext) => VirtualHost;
 
 const forEachRoute =
-  (pass: (route: Route, context: HostContext, host: VirtualHost) => Route): Pass =>
+  (pass: (route: Route, context: HostContext, host: VirtualHost) => Route): HostPass =>
   (host, context) => ({ ...host, routes: host.routes.map((route) => pass(route, context, host)) });
 
-/** The passes in their order, each with the reason for its place. */
-const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
+/** The passes in their order, each with the reason for its position. */
+const passes: readonly { readonly apply: HostPass; readonly reason: string }[] = [
   {
-    apply: forEachRoute((route, { defaults }) => withDefaults(route, defaults)),
+    apply: forEachRoute((route, { defaults }) => withRouteDefaults(route, defaults)),
     reason: "a default retry and a large buffer select other clusters, which the next passes must see",
   },
   {
     apply: forEachRoute((route, { listener, cookies, idleMs }) =>
-      settleIdleTimeout(settleCookie(settleRedirect(route, listener), listener.scheme, cookies), idleMs),
+      withListenerIdleTimeout(
+        withCookieAttributes(resolveRedirectPort(route, listener), listener.scheme, cookies),
+        idleMs,
+      ),
     ),
     reason: "these values come from the listener, and no other pass reads them",
   },
   {
-    apply: forEachRoute((route, { certificate }) => presentingRoute(route, certificate)),
+    apply: forEachRoute((route, { certificate }) => routeWithCertificate(route, certificate)),
     reason: "it renames clusters, and no later pass adds one",
   },
   {
@@ -68,7 +71,7 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
   },
 
   {
-    apply: (host) => withFittedExceptions(host),
+    apply: (host) => withHostExceptions(host),
     reason: "it must see only the users' filters, before we add our own",
   },
   { apply: withoutSpelledIdentities, reason: "the pass for guarded headers may turn modifiers into filters" },
@@ -107,4 +110,5 @@ const passes: readonly { readonly apply: Pass; readonly reason: string }[] = [
   },
 ];
 
-export const afterAllPasses: Pass = (host, context) => passes.reduce((each, { apply }) => apply(each, context), host);
+export const applyHostPasses: HostPass = (host, context) =>
+  passes.reduce((each, { apply }) => apply(each, context), host);

@@ -11,10 +11,10 @@ import {
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import { compareText } from "../../../core/lib/index.ts";
-import { pathsOf } from "../../../filters/index.ts";
+import { filterPathsHandledBy } from "../../../filters/index.ts";
 import { compareSpecificity } from "../../attach/index.ts";
 import { coversPaths } from "../../../access/index.ts";
-import type { Contender } from "../matches/precedence.ts";
+import type { ContendingRoute } from "../matches/precedence.ts";
 
 /**
  * A Service's filter gets routes for the paths that it handles only if they are below this prefix, because the
@@ -45,7 +45,7 @@ const rank = {
   match: 0,
 } as const;
 
-const byAge = (left: Contender, right: Contender): number =>
+const byAge = (left: ContendingRoute, right: ContendingRoute): number =>
   compareText(left.createdAt, right.createdAt) || compareText(left.key, right.key);
 
 /**
@@ -55,27 +55,30 @@ const byAge = (left: Contender, right: Contender): number =>
  * `mayClaim` is false for a path outside the prefixes of a guest of the host.
  */
 export function withOwnPaths(
-  contenders: readonly Contender[],
+  contenders: readonly ContendingRoute[],
   createdAtOf: (filter: string) => string,
   mayClaim: (route: Route, path: string) => boolean = () => true,
-): readonly Contender[] {
-  const claims = new Map<string, Contender>();
+): readonly ContendingRoute[] {
+  const claims = new Map<string, ContendingRoute>();
   for (const { route, statedHost, createdAt: ofRoute } of contenders)
     for (const filter of filtersOfRoute(route))
-      for (const { path } of pathsOf(filter)) {
+      for (const { path } of filterPathsHandledBy(filter)) {
         if (!asksFor(route, filter, path) || !mayClaim(route, path)) continue;
         const key = keyOfOrigin(filter.origin);
         const ofFilter = createdAtOf(key);
         const createdAt = compareText(ofRoute, ofFilter) > 0 ? ofRoute : ofFilter;
         const claim = { route: routeTo(filter, path, route), rank, statedHost, createdAt, key };
-        const rival = claims.get(path);
-        if (rival === undefined || (compareSpecificity(statedHost, rival.statedHost) || byAge(claim, rival)) < 0)
+        const competing = claims.get(path);
+        if (
+          competing === undefined ||
+          (compareSpecificity(statedHost, competing.statedHost) || byAge(claim, competing)) < 0
+        )
           claims.set(path, claim);
       }
   if (claims.size === 0) return contenders;
   // A rule that matches the path exactly wins over the filter if the rule is older. A rule of the same namespace wins
   // regardless of its age, since its author presumably intends that.
-  const outranks = (rule: Contender, claim: Contender, path: string) =>
+  const outranks = (rule: ContendingRoute, claim: ContendingRoute, path: string) =>
     takesExactly(rule.route, path) &&
     rule.statedHost === claim.statedHost &&
     (rule.route.origin.namespace === claim.route.origin.namespace || byAge(rule, claim) < 0);
@@ -85,8 +88,8 @@ export function withOwnPaths(
 
 function routeTo(filter: RequestFilter, path: string, { origin }: Route): Route {
   const match = { path: { kind: "exact", value: path }, headers: [], queryParams: [] } as const;
-  const place = { name: `${keyOfOrigin(filter.origin)}/${path}`, origin: filter.origin ?? origin, match };
-  return bareRoute(place, { kind: "respond", status: 404 }, [filter]);
+  const source = { name: `${keyOfOrigin(filter.origin)}/${path}`, origin: filter.origin ?? origin, match };
+  return bareRoute(source, { kind: "respond", status: 404 }, [filter]);
 }
 
 /** A path that an HTTPFilter should handle, but that does not reach it. `filter` is the HTTPFilter's key. */
@@ -99,12 +102,14 @@ export type LostPath = {
 
 /** The paths of a host that do not reach the filters that should handle them. */
 export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly LostPath[] {
-  const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter((each) => pathsOf(each).length > 0);
+  const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter(
+    (each) => filterPathsHandledBy(each).length > 0,
+  );
   return [...new Map(owners.map((owner) => [keyOfOrigin(owner.origin), owner]))].flatMap(([filter, owner]) =>
-    pathsOf(owner).flatMap(({ field, path, isVital = false }) => {
+    filterPathsHandledBy(owner).flatMap(({ field, path, isVital = false }) => {
       const route = routes.find((each) => takes(each, path));
       const first = [...ofListener, ...(route ? filtersOfRoute(route) : [])].find((each) =>
-        pathsOf(each).some((own) => own.path === path),
+        filterPathsHandledBy(each).some((own) => own.path === path),
       );
       if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
       const why = first

@@ -34,9 +34,9 @@ export function receivedRule(
         mirrors: [],
         idleTimeoutMs: 0,
       };
-  const place = { name: `${service}:${port}/received/0`, origin: originAt("Service", service), match: everyRequest };
+  const location = { name: `${service}:${port}/received/0`, origin: originAt("Service", service), match: everyRequest };
   return {
-    routes: [{ route: bareRoute(place, action), rank: { ...rankOf(everyRequest), rule: 0, match: 0 } }],
+    routes: [{ route: bareRoute(location, action), rank: { ...rankOf(everyRequest), rule: 0, match: 0 } }],
     needs,
     callers,
   };

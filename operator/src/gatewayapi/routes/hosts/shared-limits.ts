@@ -22,7 +22,7 @@ export type SharedLimit = {
 };
 
 /** Where a limit can be in a host, each with its obstacle. `splitAtBackstops` in `xds` says where the backstops run. */
-const places = {
+const positions = {
   anonymous: undefined,
   authenticated: undefined,
   rule: "it is not on a listener or Gateway",
@@ -30,7 +30,7 @@ const places = {
   overtaken: "it runs between authentication and other filters, on a listener with exceptions",
 } as const;
 
-type Place = keyof typeof places;
+type LimitPosition = keyof typeof positions;
 
 const isLimit = ({ counter }: RequestFilter): boolean => counter !== undefined;
 
@@ -44,23 +44,23 @@ export function sidesIn(filters: readonly RequestFilter[]): (index: number) => "
 export const isOvertaken = (filters: readonly RequestFilter[], index: number): boolean =>
   sidesIn(filters)(index) === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);
 
-function placeAt(filters: readonly RequestFilter[], index: number): Place {
+function positionAt(filters: readonly RequestFilter[], index: number): LimitPosition {
   const sideAt = sidesIn(filters);
   const side = sideAt(index);
   if (filters.some((filter, at) => at !== index && isLimit(filter) && sideAt(at) === side)) return "crowded";
   return isOvertaken(filters, index) ? "overtaken" : side;
 }
 
-const keyOf = (table: string, place: string, counter = ""): string => `${table} ${place} ${counter}`;
+const limitKey = (table: string, position: string, counter = ""): string => `${table} ${position} ${counter}`;
 
 const keysOf = ({ routeTable, filters = [], routes }: VirtualHost): readonly string[] => [
   ...filters.flatMap((filter, index) =>
-    isLimit(filter) && !isAlwaysSkipped(filter) ? keyOf(routeTable, placeAt(filters, index), filter.counter) : [],
+    isLimit(filter) && !isAlwaysSkipped(filter) ? limitKey(routeTable, positionAt(filters, index), filter.counter) : [],
   ),
   ...routes
     .flatMap(filtersOfRoute)
     .filter(isLimit)
-    .map(({ counter }) => keyOf(routeTable, "rule", counter)),
+    .map(({ counter }) => limitKey(routeTable, "rule", counter)),
 ];
 
 const differenceOf = (limit: RequestFilter): string | undefined =>
@@ -77,12 +77,12 @@ export function createSharedLimits(
     from: hostsOfLimits,
     compute: ([first = ""], key): SharedLimit | undefined => {
       const [table = "", ownPlace = ""] = key.split(" ", 2);
-      const counter = key.slice(keyOf(table, ownPlace).length);
+      const counter = key.slice(limitKey(table, ownPlace).length);
       const host = maySplit(table) ? virtualHosts.get(first) : undefined;
       const limit = host && filtersOfHost(host).find((filter) => filter.counter === counter);
       if (host === undefined || limit === undefined) return undefined;
-      const uses = Object.entries(places).flatMap(([place, obstacle]) => {
-        const hosts = hostsOfLimits.get(keyOf(table, place, counter));
+      const uses = Object.entries(positions).flatMap(([position, obstacle]) => {
+        const hosts = hostsOfLimits.get(limitKey(table, position, counter));
         return hosts ? { hosts, obstacle } : [];
       });
       if (!isInEveryPart(host.host) && uses.every(({ hosts }) => hosts.size === 1 && hosts.has(first)))

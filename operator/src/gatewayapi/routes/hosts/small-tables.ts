@@ -2,13 +2,13 @@
 // never shrink, so clients can fill each of them. This file finds the limits whose backstop refuses exactly what their
 // table would, and which therefore need only a small one: docs/adr/0019-limits-stand-in-the-route-table.md
 import {
+  filterPathsOf,
+  filtersInOrder,
   filtersOfRoute,
   keyOfOrigin,
   type RequestFilter,
   type Route,
-  sequenceOf,
   type VirtualHost,
-  waysOf,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { countingIn, differenceFromBackstop, fillTimeOf, traitsOf } from "../../../filters/index.ts";
@@ -32,7 +32,7 @@ export const limitUsesOf = ({ filters = [], routes }: VirtualHost): readonly Lim
   ...usesIn(filters),
   ...routes
     .filter((route) => filtersOfRoute(route).some(isLimit))
-    .flatMap((route) => waysOf({}, route).flatMap((way) => usesIn(sequenceOf(way), route, filters))),
+    .flatMap((route) => filterPathsOf({}, route).flatMap((path) => usesIn(filtersInOrder(path), route, filters))),
 ];
 
 /** A backstop has room for four buckets of limits in mode `AUDIT`, and a limit takes up to two. */

@@ -10,11 +10,11 @@ import {
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import type { Settings } from "../../inputs.ts";
+import type { TranslationSettings } from "../../inputs.ts";
 import type { Problem } from "../../problem.ts";
 import type { GatewaySide } from "../../views.ts";
 import { createSharedLimits } from "./shared-limits.ts";
-import type { RouteTables } from "./tables.ts";
+import type { TranslatedRouteTables } from "./tables.ts";
 
 /** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
 export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
@@ -26,8 +26,8 @@ export type ChainSources = {
   readonly httpsTables?: HttpsTables;
 };
 
-type Sources = ChainSources &
-  Pick<RouteTables, "routeTables" | "virtualHostsOf"> & {
+type SplitTableSources = ChainSources &
+  Pick<TranslatedRouteTables, "routeTables" | "virtualHostsOf"> & {
     readonly httpsTables: HttpsTables;
     readonly virtualHosts: Table<VirtualHost>;
   };
@@ -79,8 +79,8 @@ const whole = (message: string): SplitView => ({
 /** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
 export function createSplitTables(
   graph: Graph,
-  sources: Sources,
-  { keyModuleFolder = ownFolders.config }: Settings,
+  sources: SplitTableSources,
+  { keyModuleFolder = ownFolders.config }: TranslationSettings,
 ): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
   const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts } = sources;
   const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>

@@ -11,7 +11,7 @@ import {
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { isHttp } from "../../attach/index.ts";
 import type { ClassView, GatewaySide, ListenerGroup } from "../../views.ts";
-import { clusterNamesOf, keyServersOf, serversAskedBy } from "../forwarding/clusters-of.ts";
+import { clusterNamesOf, keyServersOf, serversCalledBy } from "../forwarding/clusters-of.ts";
 
 /**
  * A route table with at least this many hosts uses VHDS, unless the class sets another threshold. To Envoy, a table
@@ -34,7 +34,7 @@ export function createLiveTables(
   return graph.join<true>("liveRouteTables", { keysOf: [users, ...others], compute: () => true });
 }
 
-export type RouteTables = {
+export type TranslatedRouteTables = {
   readonly routeTables: Table<RouteTable>;
   readonly virtualHostsOf: Table<ReadonlySet<string>>;
   readonly clusterUses: Table<ReadonlySet<string>>;
@@ -49,7 +49,7 @@ export function createRouteTables(
   { classes, gateways }: Pick<GatewaySide, "classes" | "gateways">,
   live: Table<true>,
   virtualHosts: Table<VirtualHost>,
-): RouteTables {
+): TranslatedRouteTables {
   const settingsOf = (routeTable: string): ClassView["mesh"] => {
     const gateway = gateways.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
     return gateway === undefined ? undefined : classes.get(gateway.className)?.mesh;
@@ -60,7 +60,7 @@ export function createRouteTables(
   const clusterUses = graph.index("hostClusterUses", virtualHosts, (host) =>
     [
       ...host.routes.flatMap(clusterNamesOf),
-      ...serversAskedBy(host.filters ?? []),
+      ...serversCalledBy(host.filters ?? []),
       ...keyServersOf(filtersOfHost(host)),
     ].map((cluster) => useKey(host.proxy, cluster)),
   );

@@ -104,7 +104,7 @@ describe("virtual hosts", () => {
     });
   });
 
-  it("exist for hosts of listeners without routes, and answer 404", () => {
+  it("exist for hosts of listeners without routes, and return 404", () => {
     const { reservedHosts, routesAt, graph, virtualHosts } = fixture();
     const key = virtualHostKey(webTable, "a.example.com");
     reservedHosts.set(key, new Set(["l0"]));
@@ -114,7 +114,7 @@ describe("virtual hosts", () => {
     assert.equal(virtualHosts.size(), 0);
   });
 
-  it("answer 421 for hosts of other listeners", () => {
+  it("return 421 for hosts of other listeners", () => {
     const { misdirectedHosts, routesAt } = fixture();
     misdirectedHosts.set(virtualHostKey(webTable, "a.example.com"), new Set(["other"]));
     const [route] = routesAt("a.example.com") ?? [];

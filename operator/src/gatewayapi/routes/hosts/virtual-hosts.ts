@@ -2,7 +2,7 @@
 // first rule that matches everything. Most hosts have such a rule, so an edit of a wildcard seldom touches them. With
 // one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
 // would route each request twice.
-import { takesAll } from "../../../access/index.ts";
+import { matchesAllRequests } from "../../../access/index.ts";
 import {
   bareRoute,
   type ConfigurationKey,
@@ -23,7 +23,7 @@ import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
 import {
   anyHost,
   compareSpecificity,
-  covers,
+  coversHostname,
   type HostBorders,
   includesPath,
   isNothing,
@@ -33,17 +33,17 @@ import {
 import type { ServiceFilters } from "../../filters/index.ts";
 import { parseRouteKey, routeKey as keyOfRoute } from "../../route-objects.ts";
 import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../../views.ts";
-import { dependsOnClass, routeWhere } from "./allowance.ts";
+import { dependsOnClass, routeForClass } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "../guards/certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { everyRequest } from "../matches/match.ts";
 import { withOwnPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "../rule-filters/parent-filters.ts";
-import { type Contender, inOrder, type Standing } from "../matches/precedence.ts";
+import { type ContendingRoute, type PrecedenceKey, sortByPrecedence } from "../matches/precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
 import { plainListener } from "../rule-filters/redirect.ts";
 import { closedRoutes, type RequiredGuards } from "../guards/required-guards.ts";
-import { afterAllPasses } from "./host-passes.ts";
+import { applyHostPasses } from "./host-passes.ts";
 import type { HttpRouteKind } from "../close.ts";
 
 /**
@@ -100,7 +100,12 @@ export function createVirtualHosts(
     compute: (clients) => clients.ignoresPathCase,
   });
 
-  function contendersOf(routeKey: string, routeTable: string, host: string, isCopy: boolean): readonly Contender[] {
+  function contendersOf(
+    routeKey: string,
+    routeTable: string,
+    host: string,
+    isCopy: boolean,
+  ): readonly ContendingRoute[] {
     const view = rules.get(routeKey);
     const attachment = attachments.get(routeKey);
     if (view === undefined || attachment === undefined) return [];
@@ -114,14 +119,14 @@ export function createVirtualHosts(
     const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
     return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(withReserves(stated, routeTable, host), owners);
-      const place = { statedHost, createdAt, key };
+      const location = { statedHost, createdAt, key };
       if (closed?.includes(index)) {
         const causes = gatewaySide.guards?.causesAt?.(routeKey, routeTable, index) ?? [];
-        return closedRoutes(stated, causes).map((ranked) => ({ ...ranked, ...place }));
+        return closedRoutes(stated, causes).map((ranked) => ({ ...ranked, ...location }));
       }
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
-      if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...place }));
-      return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, place);
+      if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...location }));
+      return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, location);
     });
   }
 
@@ -135,15 +140,19 @@ export function createVirtualHosts(
     rule: RuleView,
     proxy: ConfigurationKey,
     kind: HttpRouteKind,
-    place: Omit<Standing, "rank">,
-  ): readonly Contender[] {
+    location: Omit<PrecedenceKey, "rank">,
+  ): readonly ContendingRoute[] {
     const filters = classFilters.get(gatewayOf(proxy));
-    return rule.routes.map(({ route, rank }) => ({ route: routeWhere(filters, rule, route, kind), rank, ...place }));
+    return rule.routes.map(({ route, rank }) => ({
+      route: routeForClass(filters, rule, route, kind),
+      rank,
+      ...location,
+    }));
   }
 
   /** Unmatched requests fall back to the routes of wider hosts, up to the listener's hostname. */
-  function contendersAt(routeTable: string, host: string): readonly Contender[] {
-    const contenders = new Map<string, readonly Contender[]>();
+  function contendersAt(routeTable: string, host: string): readonly ContendingRoute[] {
+    const contenders = new Map<string, readonly ContendingRoute[]>();
     for (const stated of [host, ...widerHostnames(host)]) {
       const key = virtualHostKey(routeTable, stated);
       for (const routeKey of routesOf.get(key) ?? []) {
@@ -157,7 +166,7 @@ export function createVirtualHosts(
       if (
         reservedHosts.get(key) !== undefined ||
         [...contenders.values()].some((routes) =>
-          routes.some(({ route, statedHost }) => takesAll(route.match) && covers(stated, statedHost)),
+          routes.some(({ route, statedHost }) => matchesAllRequests(route.match) && coversHostname(stated, statedHost)),
         )
       )
         break;
@@ -171,8 +180,8 @@ export function createVirtualHosts(
       const { routeTable, host } = parseVirtualHostKey(key);
       if (live.get(routeTable) === undefined) return undefined;
       const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
-      const place = { proxy, routeTable, host };
-      if (misdirectedHosts.get(key) !== undefined) return { ...place, routes: [misdirected(proxy)] };
+      const location = { proxy, routeTable, host };
+      if (misdirectedHosts.get(key) !== undefined) return { ...location, routes: [misdirectedRoute(proxy)] };
       const gateway = gatewayOf(proxy);
       const filters = filtersOf(routeTable, host);
       const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
@@ -184,9 +193,9 @@ export function createVirtualHosts(
           borders?.shareOf(keyOfRoute("HTTPRoute", `${namespace}/${name}`), routeTable, host) ?? "all",
           path,
         );
-      const routes = inOrder(withOwnPaths(contenders, filterCreatedAt, mayClaim));
-      const own = { ...place, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
-      return afterAllPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
+      const routes = sortByPrecedence(withOwnPaths(contenders, filterCreatedAt, mayClaim));
+      const own = { ...location, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
+      return applyHostPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
         listener: configurationTraits(proxy).hasForwardingClients
           ? { port, scheme: "http", hasForwardingClients: true }
           : httpsListener === undefined
@@ -231,7 +240,7 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
 }
 
 /** The route that returns 421 for a request that came on a connection for another listener of the port. */
-export function misdirected(proxy: ConfigurationKey): Route {
-  const place = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
-  return bareRoute(place, { kind: "respond", status: 421 });
+export function misdirectedRoute(proxy: ConfigurationKey): Route {
+  const location = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
+  return bareRoute(location, { kind: "respond", status: 421 });
 }

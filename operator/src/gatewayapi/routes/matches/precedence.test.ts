@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { comparePrecedence, type Contender, inOrder } from "./precedence.ts";
+import { comparePrecedence, type ContendingRoute, sortByPrecedence } from "./precedence.ts";
 
-const base: Contender = {
+const base: ContendingRoute = {
   route: {
     name: "",
     origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
@@ -16,17 +16,17 @@ const base: Contender = {
   key: "n/r",
 };
 
-const contender = (rank: Partial<Contender["rank"]>, rest: Partial<Contender> = {}): Contender => ({
+const contender = (rank: Partial<ContendingRoute["rank"]>, rest: Partial<ContendingRoute> = {}): ContendingRoute => ({
   ...base,
   ...rest,
   rank: { ...base.rank, ...rank },
 });
 
 /** The API's precedence rules, one by one. The first criterion that differs decides. */
-const criteria: readonly ((left: Contender, right: Contender) => boolean | undefined)[] = [
+const criteria: readonly ((left: ContendingRoute, right: ContendingRoute) => boolean | undefined)[] = [
   (left, right) => {
-    const isExact = (each: Contender) => !each.statedHost.startsWith("*");
-    const exact = (each: Contender) => (isExact(each) ? each.statedHost.length : 0);
+    const isExact = (each: ContendingRoute) => !each.statedHost.startsWith("*");
+    const exact = (each: ContendingRoute) => (isExact(each) ? each.statedHost.length : 0);
     return larger(exact(left), exact(right)) ?? larger(left.statedHost.length, right.statedHost.length);
   },
   (left, right) => holds(left.rank.path === "exact", right.rank.path === "exact"),
@@ -44,7 +44,7 @@ const criteria: readonly ((left: Contender, right: Contender) => boolean | undef
 const larger = (left: number, right: number) => (left === right ? undefined : left > right);
 const holds = (left: boolean, right: boolean) => larger(Number(left), Number(right));
 
-function precedes(left: Contender, right: Contender): boolean | undefined {
+function precedes(left: ContendingRoute, right: ContendingRoute): boolean | undefined {
   for (const criterion of criteria) {
     const verdict = criterion(left, right);
     if (verdict !== undefined) return verdict;
@@ -53,7 +53,7 @@ function precedes(left: Contender, right: Contender): boolean | undefined {
 }
 
 /** Few values of each, so that ties are common. Those that meet in one virtual host state its host or wildcards over it. */
-const contenders: fc.Arbitrary<readonly Contender[]> = fc.uniqueArray(
+const contenders: fc.Arbitrary<readonly ContendingRoute[]> = fc.uniqueArray(
   fc
     .record({
       path: fc.constantFrom("exact", "regex", "prefix"),
@@ -103,9 +103,9 @@ describe("comparePrecedence()", () => {
 });
 
 describe("inOrder()", () => {
-  const named = (name: string, each: Contender): Contender => ({ ...each, route: { ...each.route, name } });
+  const named = (name: string, each: ContendingRoute): ContendingRoute => ({ ...each, route: { ...each.route, name } });
   it("puts the examples of the API in order", () => {
-    const names = inOrder([
+    const names = sortByPrecedence([
       named("catch all", contender({})),
       named("younger", contender({ pathLength: 4 }, { createdAt: "2026-01-02T00:00:00.000Z", key: "a/a" })),
       named("second by name", contender({ pathLength: 4 }, { key: "n/s" })),

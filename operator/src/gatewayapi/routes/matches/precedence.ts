@@ -4,7 +4,7 @@ import { compareSpecificity } from "../../attach/index.ts";
 import type { MatchRank, RankedRoute } from "../../views.ts";
 
 /** A route that competes with those of other objects in one virtual host. */
-export type Contender = RankedRoute & {
+export type ContendingRoute = RankedRoute & {
   /** The hostname as the route's object states it. */
   readonly statedHost: string;
   /** The creation time of the route's object. Empty counts as oldest. */
@@ -30,12 +30,12 @@ const criteria = [
   ["age", (left, right) => compareText(left.createdAt, right.createdAt)],
   ["name", (left, right) => compareText(left.key, right.key)],
   ["place", (left, right) => left.rank.rule - right.rank.rule || left.rank.match - right.rank.match],
-] as const satisfies readonly (readonly [string, (left: Standing, right: Standing) => number])[];
+] as const satisfies readonly (readonly [string, (left: PrecedenceKey, right: PrecedenceKey) => number])[];
 
 /** All the values that precedence depends on. */
-export type Standing = Omit<Contender, "route">;
+export type PrecedenceKey = Omit<ContendingRoute, "route">;
 
-export function comparePrecedence(left: Standing, right: Standing): number {
+export function comparePrecedence(left: PrecedenceKey, right: PrecedenceKey): number {
   for (const criterion of criteria) {
     const order = criterion[1](left, right);
     if (order !== 0) return order;
@@ -44,14 +44,14 @@ export function comparePrecedence(left: Standing, right: Standing): number {
 }
 
 /** The first criterion of precedence in which two routes differ. */
-export const decidingCriterion = (left: Standing, right: Standing): (typeof criteria)[number][0] =>
+export const decidingCriterion = (left: PrecedenceKey, right: PrecedenceKey): (typeof criteria)[number][0] =>
   criteria.find(([, compare]) => compare(left, right) !== 0)?.[0] ?? "place";
 
 /**
  * Sorts routes by precedence. A GRPCRoute that matches all methods would also match plain HTTP requests. So if an
  * HTTPRoute for the same hostname follows it, it is restricted to gRPC calls.
  */
-export function inOrder(contenders: readonly Contender[]): readonly Route[] {
+export function sortByPrecedence(contenders: readonly ContendingRoute[]): readonly Route[] {
   const sorted = contenders.toSorted(
     (left, right) => comparePrecedence(left, right) || compareText(left.route.origin.kind, right.route.origin.kind),
   );

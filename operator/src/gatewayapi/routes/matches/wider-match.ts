@@ -10,7 +10,7 @@ import { createRuleReport } from "../report.ts";
  * A pattern for all strings with the same literal prefix as this regex, as far as that can be read from an invalid
  * regex.
  */
-export function startingLike(expression: string): string {
+export function samePrefixPattern(expression: string): string {
   const flag = /^\^?\(\?i\)/.exec(expression)?.[0] ?? "";
   return `${flag}${literalPrefix(expression.slice(flag.length)).slice(0, 256)}.*`;
 }
@@ -22,7 +22,7 @@ export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) =
   const { path: { value = "/" } = {}, grpcMethod } = ofPath;
   const start: PathMatch = {
     kind: "regex",
-    value: grpcMethod ? `/${startingLike(grpcMethod.service ?? "")}` : startingLike(value),
+    value: grpcMethod ? `/${samePrefixPattern(grpcMethod.service ?? "")}` : samePrefixPattern(value),
   };
   const ofService = grpcMethod && usable({ grpcMethod: { ...grpcMethod, method: "" } });
   const path = (usable(ofPath) ?? ofService)?.path ?? start;

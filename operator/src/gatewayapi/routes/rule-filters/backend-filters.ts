@@ -10,11 +10,11 @@ import {
   type WeightedBackend,
   withLists,
 } from "../../../core/ir/index.ts";
-import { isOf, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
+import { isFilterOf, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import type { ServiceFilter } from "../../filters/index.ts";
 import { type Problem, unusableFilter } from "../../problem.ts";
 import type { RuleNeed } from "../../views.ts";
-import type { Filters } from "./filters.ts";
+import type { TranslatedFilters } from "./filters.ts";
 import { type ClosedAction, closedShare } from "../close.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
@@ -26,7 +26,7 @@ export type TranslatedBackendFilters = {
 
 /** Combines the filters of a backendRef with those of its Service. `field` is the path of the backendRef. */
 export function translateBackendFilters(
-  { extensions, needs }: Pick<Filters, "needs"> & { readonly extensions: readonly RequestFilter[] },
+  { extensions, needs }: Pick<TranslatedFilters, "needs"> & { readonly extensions: readonly RequestFilter[] },
   owners: readonly ServiceFilter[],
   field: string,
   session?: SessionPersistence,
@@ -60,7 +60,7 @@ export function translateBackendFilters(
 }
 
 export const sessionOf = ({ filters }: WeightedBackend): SessionPersistence | undefined =>
-  filtersOfBackend(filters).find((filter) => isOf(sessionPersistence, filter))?.config;
+  filtersOfBackend(filters).find((filter) => isFilterOf(sessionPersistence, filter))?.config;
 
 /** Why a Service cannot be served: a filter that guards it is invalid. */
 export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefined {
@@ -87,7 +87,7 @@ export function bypassOfGuard(
 }
 
 /** What runs for a filter if the class does not meet these needs: the filter itself, its fallback, or nothing. */
-export function inPlaceOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
+export function allowedFormOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
   const need = missing.find(({ key }) => key === keyOfOrigin(filter.origin));
   if (need === undefined) return [filter];
   return need.standIn ? [{ ...filter, ...need.standIn }] : [];
@@ -124,7 +124,7 @@ export function withoutFilters(
       ...backend,
       ...(filters &&
         mapBackendFilters(filters, (list) =>
-          list.flatMap((filter) => (missed(filter, "filter") ? inPlaceOf(filter, missing) : [filter])),
+          list.flatMap((filter) => (missed(filter, "filter") ? allowedFormOf(filter, missing) : [filter])),
         )),
     })),
     ...closedShare(closed, weight, total, order),

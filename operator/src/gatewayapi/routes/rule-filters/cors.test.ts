@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPCORSFilter } from "@gatewright/crd-types/gateway/v1";
-import { translateCors } from "./cors.ts";
+import { translateCors } from "./mirror.ts";
 import { createRuleReport } from "../report.ts";
 import { describeProblem } from "../../problem.ts";
 

@@ -1,6 +1,12 @@
-import { filtersOfHost, gatewayOf, type ListMap, mapRouteFilters, type VirtualHost } from "../../../core/ir/index.ts";
+import {
+  type FilterListMap,
+  filtersOfHost,
+  gatewayOf,
+  mapRouteFilters,
+  type VirtualHost,
+} from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
-import { filterSettingsIn, hasSettings, withSettings } from "../../../filters/index.ts";
+import { filterSettingsIn, hasSettings, withClassSettings } from "../../../filters/index.ts";
 import type { ClassFilters } from "../../views.ts";
 
 /**
@@ -15,7 +21,7 @@ export function withFilterSettings(host: VirtualHost, classFilters: Table<ClassF
     settings[filter] === undefined ? [] : [[filter, settings[filter]] as const],
   );
   if (used.length === 0) return host;
-  const settle: ListMap = (list) => list.map((filter) => withSettings(filter, settings));
+  const settle: FilterListMap = (list) => list.map((filter) => withClassSettings(filter, settings));
   return {
     ...host,
     ...(host.filters && { filters: settle(host.filters) }),

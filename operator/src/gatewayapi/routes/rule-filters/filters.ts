@@ -9,32 +9,31 @@ import {
   extensionName,
   type ModuleOverride,
 } from "../../../core/ir/index.ts";
-import { maxExceptedSettings, needs, needsOwnRoute, type Traits, traitsOf } from "../../../filters/index.ts";
-import { countedFor } from "../../filters/index.ts";
+import { type FilterTraits, maxExceptedSettings, needs, needsOwnRoute, traitsOf } from "../../../filters/index.ts";
+import { withCounterOf } from "../../filters/index.ts";
 import { writtenAs } from "../../order/index.ts";
 import type { Problem } from "../../problem.ts";
 import type { RuleNeed, TargetingFilter, WrittenFilter } from "../../views.ts";
-import { namesIn } from "../additions.ts";
-import { translateCors } from "./cors.ts";
+import { modifiedHeaderNames } from "../added-headers.ts";
+import { translateCors, translateMirror } from "./mirror.ts";
 import { starredHeaders, translateExternalAuth } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
 import { isPreciseHostname } from "../../../core/lib/index.ts";
-import { translateMirror } from "./mirror.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
 import type { FoundFilter, FoundSetting, References, Unresolved } from "../references.ts";
 import type { RuleReport } from "../report.ts";
 import { mostSpecificOf } from "./specific-settings.ts";
 
-type FoundAnswer = FoundSetting & { readonly form: "answer" };
+type FoundResponse = FoundSetting & { readonly form: "answer" };
 
 /** The translated filters of a rule or backend. */
-export type Filters = {
+export type TranslatedFilters = {
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
   readonly redirect?: RedirectAction;
-  readonly answer?: FoundAnswer;
+  readonly answer?: FoundResponse;
   /** The new host, from URLRewrite or from setting the `Host` request header. */
   readonly host?: string;
   readonly path?: PathChange;
@@ -90,7 +89,7 @@ export type FilterContext = {
   readonly skips?: readonly RequestFilter[];
 };
 
-type Collected = { -readonly [K in keyof Filters]: Filters[K] } & {
+type CollectedFilters = { -readonly [K in keyof TranslatedFilters]: TranslatedFilters[K] } & {
   mirrors: Mirror[];
   requests: RequestFilter[];
   needs: RuleNeed[];
@@ -98,12 +97,16 @@ type Collected = { -readonly [K in keyof Filters]: Filters[K] } & {
 };
 
 /** Whether a filter that cannot be used may have been meant as a guard. */
-export const mayGuard = ({ extensionRef, externalAuth }: HTTPRouteFilter): boolean =>
+export const mayBeGuard = ({ extensionRef, externalAuth }: HTTPRouteFilter): boolean =>
   (extensionRef ?? externalAuth) !== undefined;
 
-export function translateFilters(filters: readonly HTTPRouteFilter[], field: string, context: FilterContext): Filters {
+export function translateFilters(
+  filters: readonly HTTPRouteFilter[],
+  field: string,
+  context: FilterContext,
+): TranslatedFilters {
   const { report, level } = context;
-  const collected: Collected = { mirrors: [], requests: [], needs: [], blockers: [] };
+  const collected: CollectedFilters = { mirrors: [], requests: [], needs: [], blockers: [] };
   const seen = new Set<FilterType>();
   const entries: WrittenFilter[] = [];
   const { kept, gates } = mostSpecificOf(context.targeting ?? [], filters, context.references, context.skips);
@@ -118,7 +121,7 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
     seen.add(filter.type);
     const before = { ...collected, requests: [...collected.requests] };
     applyOrRefuse(filter, at, collected, context);
-    if (filters.length > 1) entries.push(...entriesOf(filter, report.place(at), before, collected));
+    if (filters.length > 1) entries.push(...entriesOf(filter, report.fieldPath(at), before, collected));
   }
   if (entries.length > 1 && collected.requests.length > targeting.length)
     report.list({ place: level, targeting, entries });
@@ -133,11 +136,11 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
   if (seen.has("RequestRedirect"))
     for (const [index, { type }] of filters.entries())
       if (isForwarding(type))
-        report.remark(
+        report.warn(
           `${field}[${index}]`,
           `${type} has no effect together with RequestRedirect: no request is forwarded`,
         );
-  checkBesideAnswer(filters, field, collected, report);
+  checkBesideResponse(filters, field, collected, report);
   return withRedirectPath(collected, field, report);
 }
 
@@ -148,40 +151,40 @@ export function translateFilters(filters: readonly HTTPRouteFilter[], field: str
 function entriesOf(
   { type, extensionRef }: HTTPRouteFilter,
   field: string,
-  before: Collected,
-  collected: Collected,
+  before: CollectedFilters,
+  collected: CollectedFilters,
 ): readonly WrittenFilter[] {
   const filter = collected.requests[before.requests.length];
   if (filter !== undefined) return [writtenAs(filter, field)];
   const entry = { title: extensionRef ? `HTTPFilter ${extensionRef.name}` : type, field };
-  const adds = (part: keyof Collected) => collected[part] !== before[part];
+  const adds = (part: keyof CollectedFilters) => collected[part] !== before[part];
   if (adds("cors")) return [{ ...entry, does: "cors" }];
   if (adds("redirect") || adds("answer")) return [{ ...entry, does: "answer" }];
   const url = (["path", "host"] as const).filter(adds).map((part) => `:${part}`);
   const change = { ...entry, does: "change" } as const;
   return [
     ...(adds("requestHeaders")
-      ? [{ ...change, headers: namesIn(collected.requestHeaders), isModifier: true as const }]
+      ? [{ ...change, headers: modifiedHeaderNames(collected.requestHeaders), isModifier: true as const }]
       : []),
     ...(url.length > 0 ? [{ ...change, headers: url }] : []),
   ];
 }
 
-function checkBesideAnswer(
+function checkBesideResponse(
   filters: readonly HTTPRouteFilter[],
   field: string,
-  collected: Collected,
+  collected: CollectedFilters,
   report: RuleReport,
 ): void {
   const { answer, redirect, path } = collected;
   if (answer === undefined) return;
   if (redirect !== undefined)
     report.refuse(field, `RequestRedirect and ${answer.filter} cannot be combined`, "IncompatibleFilters");
-  const remark = (at: string, what: string) =>
-    report.remark(at, `${what} has no effect together with ${answer.filter}: no request is forwarded`);
+  const warn = (at: string, what: string) =>
+    report.warn(at, `${what} has no effect together with ${answer.filter}: no request is forwarded`);
   for (const [index, { type }] of filters.entries())
-    if (isForwarding(type) || type === "URLRewrite") remark(`${field}[${index}]`, type);
-  if (path?.kind === "regex") remark(field, "pathRewrite");
+    if (isForwarding(type) || type === "URLRewrite") warn(`${field}[${index}]`, type);
+  if (path?.kind === "regex") warn(field, "pathRewrite");
 }
 
 /** Whether a filter sets the field for its type and no other. Reports it if not. */
@@ -192,23 +195,23 @@ function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): 
     return false;
   }
   const { payload } = types[type];
-  const strangers = Object.values(types).flatMap((row) =>
+  const otherFields = Object.values(types).flatMap((row) =>
     row.payload !== payload && filter[row.payload] !== undefined ? [row.payload] : [],
   );
-  if (strangers.length > 0) report.refuse(at, `${type} does not support ${strangers.join(", ")}`);
+  if (otherFields.length > 0) report.refuse(at, `${type} does not support ${otherFields.join(", ")}`);
   if (filter[payload] === undefined) report.refuse(at, `${type} needs ${payload}`);
-  return strangers.length === 0 && filter[payload] !== undefined;
+  return otherFields.length === 0 && filter[payload] !== undefined;
 }
 
-function applyOrRefuse(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
+function applyOrRefuse(filter: HTTPRouteFilter, at: string, collected: CollectedFilters, context: FilterContext): void {
   const { report, level } = context;
   const mistakes = report.invalid.length;
   if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
   else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
-  if (mayGuard(filter)) collected.blockers.push(...report.invalid.slice(mistakes));
+  if (mayBeGuard(filter)) collected.blockers.push(...report.invalid.slice(mistakes));
 }
 
-function apply(filter: HTTPRouteFilter, at: string, collected: Collected, context: FilterContext): void {
+function apply(filter: HTTPRouteFilter, at: string, collected: CollectedFilters, context: FilterContext): void {
   const { report, references, matches } = context;
   const { requestRedirect, requestMirror, cors, externalAuth, extensionRef } = filter;
   if (requestRedirect !== undefined)
@@ -221,7 +224,7 @@ function apply(filter: HTTPRouteFilter, at: string, collected: Collected, contex
   if (externalAuth !== undefined) {
     const auth = translateExternalAuth(externalAuth, references, "ruleAuthorization");
     for (const { field, message } of starredHeaders(externalAuth))
-      report.remark(`${at}.externalAuth.${field}`, message, "star-header");
+      report.warn(`${at}.externalAuth.${field}`, message, "star-header");
     if (auth.kind === "filter") collected.requests.push(auth.filter);
     else if (auth.kind === "refused") report.refuse(`${at}.externalAuth.${auth.field}`, auth.message);
     else block(collected, auth, `${at}.externalAuth.backendRef`, report);
@@ -234,7 +237,7 @@ function apply(filter: HTTPRouteFilter, at: string, collected: Collected, contex
   rewrite(filter, at, collected, context);
 }
 
-function block(collected: Collected, problem: Unresolved, field: string, report: RuleReport): void {
+function block(collected: CollectedFilters, problem: Unresolved, field: string, report: RuleReport): void {
   collected.blockers.push(report.unresolve(field, problem));
 }
 
@@ -244,7 +247,7 @@ function block(collected: Collected, problem: Unresolved, field: string, report:
  */
 function attach(
   { filter, isGuard, standIn, target }: TargetingFilter & { readonly target: string },
-  collected: Collected,
+  collected: CollectedFilters,
   context: FilterContext,
 ): void {
   const found = context.references.attached(filter);
@@ -272,7 +275,7 @@ function add(
   target: FoundFilter,
   field: string,
   counted: string,
-  collected: Collected,
+  collected: CollectedFilters,
   context: FilterContext,
   ifDisallowed?: Pick<RuleNeed, "costs" | "standIn">,
 ): void {
@@ -282,7 +285,7 @@ function add(
   const traits = traitsOf(extension);
   if (level === "backend" && (needsOwnRoute(traits) || traits.replacesResponses))
     report.refuse(field, `${extension.filter} is supported on rules, not on backends`);
-  if (need !== undefined) collected.needs.push({ ...need, at: report.place(field), ...ifDisallowed });
+  if (need !== undefined) collected.needs.push({ ...need, at: report.fieldPath(field), ...ifDisallowed });
   const twin = collected.requests.findLast(({ filter }) => filter === extension.filter);
   const isFallback = traits.isCors && extension.except && twin?.isTargeting;
   const why = twin && !isFallback ? whyOnlyOne(traits) : undefined;
@@ -292,11 +295,11 @@ function add(
       `HTTPFilters ${twin?.origin?.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once: ${why}`,
       "IncompatibleFilters",
     );
-  collected.requests.push(countedFor(counted, extension));
+  collected.requests.push(withCounterOf(counted, extension));
 }
 
 /** Why a list cannot have two filters of a kind. Each filter of the other kinds gets an instance of its own in Envoy. */
-function whyOnlyOne(traits: Traits): string | undefined {
+function whyOnlyOne(traits: FilterTraits): string | undefined {
   if (traits.isCors) return "Envoy has one CORS policy for a request";
   if (traits.storesResponses) return "a request uses one cache";
   return needs(traits, "wholeBody") ? "each of them would need to be the first to get the body" : undefined;
@@ -305,7 +308,7 @@ function whyOnlyOne(traits: Traits): string | undefined {
 function applySetting(
   target: FoundSetting,
   at: string,
-  collected: Collected,
+  collected: CollectedFilters,
   { report, level, skips }: FilterContext,
 ): void {
   const { gate, origin } = target;
@@ -315,24 +318,24 @@ function applySetting(
   if (level === "backend") report.refuse(at, `${name} is supported on rules, not on backends`);
   else if (target.form === "pathRewrite") setPath(collected, target.path, at, report);
   else if (target.form === "moduleOverride") addOverride(collected, target, at, report);
-  else if (target.form === "answer") setAnswer(collected, target, at, report);
+  else if (target.form === "answer") setResponse(collected, target, at, report);
   else if (collected.idleTimeoutMs === undefined) collected.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
 }
 
-function addGate(collected: Collected, gate: RequestFilter, at: string, report: RuleReport): void {
+function addGate(collected: CollectedFilters, gate: RequestFilter, at: string, report: RuleReport): void {
   collected.gates = [...(collected.gates ?? []), gate];
   if (collected.gates.length === maxExceptedSettings + 1)
     report.refuse(at, `at most ${maxExceptedSettings} settings of a rule can have exceptions`, "IncompatibleFilters");
 }
 
-function setAnswer(collected: Collected, answer: FoundAnswer, at: string, report: RuleReport): void {
+function setResponse(collected: CollectedFilters, answer: FoundResponse, at: string, report: RuleReport): void {
   if (collected.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
   collected.answer = answer;
 }
 
 function addOverride(
-  collected: Collected,
+  collected: CollectedFilters,
   target: FoundSetting & { form: "moduleOverride" },
   at: string,
   report: RuleReport,
@@ -344,7 +347,7 @@ function addOverride(
   collected.overrides = [...(collected.overrides ?? []), { origin, extension, config, builds: [] }];
 }
 
-function setPath(collected: Collected, path: PathChange, field: string, report: RuleReport): void {
+function setPath(collected: CollectedFilters, path: PathChange, field: string, report: RuleReport): void {
   if (collected.path !== undefined && [collected.path.kind, path.kind].includes("regex"))
     report.refuse(field, pathChangedTwice, "IncompatibleFilters");
   collected.path = path;
@@ -353,7 +356,7 @@ function setPath(collected: Collected, path: PathChange, field: string, report: 
 const pathChangedTwice = "the path is changed twice: by pathRewrite and by another filter";
 
 /** Moves a `pathRewrite` into the rule's RequestRedirect, if it has one, where it sets the path of `Location`. */
-function withRedirectPath(collected: Collected, field: string, report: RuleReport): Filters {
+function withRedirectPath(collected: CollectedFilters, field: string, report: RuleReport): TranslatedFilters {
   const { redirect, path } = collected;
   if (redirect === undefined || path?.kind !== "regex") return collected;
   if (redirect.path !== undefined) report.refuse(field, pathChangedTwice, "IncompatibleFilters");
@@ -361,7 +364,12 @@ function withRedirectPath(collected: Collected, field: string, report: RuleRepor
 }
 
 /** Translates header modifiers and URLRewrite, which work both on a rule and on a backendRef. */
-function rewrite(filter: HTTPRouteFilter, at: string, collected: Collected, { report, matches }: FilterContext): void {
+function rewrite(
+  filter: HTTPRouteFilter,
+  at: string,
+  collected: CollectedFilters,
+  { report, matches }: FilterContext,
+): void {
   const { requestHeaderModifier, responseHeaderModifier, urlRewrite } = filter;
   if (requestHeaderModifier !== undefined) {
     const field = `${at}.requestHeaderModifier`;
@@ -387,7 +395,7 @@ function rewrite(filter: HTTPRouteFilter, at: string, collected: Collected, { re
   setHost(collected, hostname, `${at}.urlRewrite.hostname`, report);
 }
 
-function setHost(collected: Collected, host: string, field: string, report: RuleReport): void {
+function setHost(collected: CollectedFilters, host: string, field: string, report: RuleReport): void {
   if (collected.host !== undefined)
     report.refuse(field, "the host is changed twice: by URLRewrite and by a request header", "IncompatibleFilters");
   collected.host = host;

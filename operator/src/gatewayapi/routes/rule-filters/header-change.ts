@@ -1,6 +1,12 @@
 import type { HTTPHeader, HTTPHeaderFilter } from "@gatewright/crd-types/gateway/v1";
 import type { Header, HeaderChange } from "../../../core/ir/index.ts";
-import { isFraming, isHeaderValue, isToken, whyLeftOut, whyLiteral } from "../../../core/lib/index.ts";
+import {
+  ignoredHeaderWarning,
+  isFramingHeader,
+  isHeaderValue,
+  isToken,
+  literalGroupWarning,
+} from "../../../core/lib/index.ts";
 import type { RuleReport } from "../report.ts";
 
 /** A host, with a port or without. */
@@ -27,9 +33,9 @@ export function translateHeaderChange(
 
   /** Whether the header `stated` may be changed by `list`, and is not changed already. */
   function claim(stated: string, list: "set" | "add" | "remove", at: string): boolean {
-    const warning = whyLeftOut(stated, list, direction);
+    const warning = ignoredHeaderWarning(stated, list, direction);
     if (warning !== undefined) {
-      report.remark(at, warning);
+      report.warn(at, warning);
       return false;
     }
     const name = stated.toLowerCase();
@@ -39,7 +45,7 @@ export function translateHeaderChange(
     if (owner === list) return false;
     if (owner !== undefined) report.refuse(at, `${stated} is already in ${owner}: a header can have only one action`);
     else if (!isToken(name)) report.refuse(at, `${JSON.stringify(stated)} is not a valid header name`);
-    else if (isFraming(name))
+    else if (isFramingHeader(name))
       report.refuse(at, `${stated} is a connection header and cannot be changed; delete the entry`);
     else if (name === "host" && (direction === "response" || list !== "set"))
       report.refuse(at, "host cannot be changed here: use urlRewrite.hostname");
@@ -59,8 +65,8 @@ export function translateHeaderChange(
       const [variable] = variablePattern.exec(value) ?? [];
       const literal = variable
         ? `${variable} is sent as literal text; to send its value, use an HTTPFilter with headerMutation`
-        : whyLiteral(value);
-      if (literal !== undefined) report.remark(`${at}.value`, literal, "literal-variable");
+        : literalGroupWarning(value);
+      if (literal !== undefined) report.warn(`${at}.value`, literal, "literal-variable");
       if (lower !== "host") return [{ name: lower, value }];
       if (!isAuthority(value)) report.refuse(`${at}.value`, `${JSON.stringify(value)} is not a host`);
       host = value;

@@ -1,6 +1,6 @@
 import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../../core/ir/index.ts";
 import { deepEqual, type Table } from "../../../core/lib/index.ts";
-import { filtersAt, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
+import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import type { RuleView } from "../../views.ts";
 import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { causeAt, closedAction } from "../close.ts";
@@ -15,7 +15,7 @@ export function parentFiltersOf(routeTable: string, serviceFilters: Table<Servic
   if (parent === undefined) return [];
   const backend = { kind: "Service", key: parent.service, port: parent.port } as const;
   // A credential goes only to its own backend.
-  return filtersAt(serviceFilters, backend).filter(({ isCredential }) => !isCredential);
+  return filtersAtPort(serviceFilters, backend).filter(({ isCredential }) => !isCredential);
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPRequestRedirectFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RedirectAction, Route } from "../../../core/ir/index.ts";
-import { type ListenerFacts, settleRedirect, translateRedirect } from "./redirect.ts";
+import { type ListenerFacts, resolveRedirectPort, translateRedirect } from "./redirect.ts";
 import { createRuleReport } from "../report.ts";
 import { describeProblem } from "../../problem.ts";
 
@@ -14,7 +14,7 @@ function translate(stated: unknown) {
 }
 
 describe("translateRedirect()", () => {
-  it("answers 302 by default", () =>
+  it("returns 302 by default", () =>
     assert.deepEqual(translate({}), { translated: { kind: "redirect", status: 302 }, problems: [] }));
 
   it("translates all fields together", () =>
@@ -40,7 +40,7 @@ describe("translateRedirect()", () => {
     ));
 
   for (const statusCode of [301, 302, 303, 307, 308] as const)
-    it(`answers ${statusCode}`, () => assert.equal(translate({ statusCode }).translated.status, statusCode));
+    it(`returns ${statusCode}`, () => assert.equal(translate({ statusCode }).translated.status, statusCode));
 
   for (const [filter, message] of [
     [{ statusCode: 304 }, /statusCode: 304 is not supported/],
@@ -58,7 +58,7 @@ describe("translateRedirect()", () => {
     });
 });
 
-describe("settleRedirect()", () => {
+describe("resolveRedirectPort()", () => {
   const settle = (action: Omit<RedirectAction, "kind" | "status">, listener: ListenerFacts) => {
     const route: Route = {
       name: "r",
@@ -67,7 +67,7 @@ describe("settleRedirect()", () => {
       action: { kind: "redirect", status: 302, ...action },
       extensions: [],
     };
-    return settleRedirect(route, listener).action;
+    return resolveRedirectPort(route, listener).action;
   };
   const redirect = (rest: Omit<RedirectAction, "kind" | "status">) => ({ kind: "redirect", status: 302, ...rest });
   const [http80, http8080, https443, https8443] = [
@@ -118,6 +118,6 @@ describe("settleRedirect()", () => {
       action: { kind: "respond", status: 500 },
       extensions: [],
     };
-    assert.equal(settleRedirect(route, http8080), route);
+    assert.equal(resolveRedirectPort(route, http8080), route);
   });
 });

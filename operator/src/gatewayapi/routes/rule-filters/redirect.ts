@@ -10,10 +10,10 @@ const defaultPorts: Readonly<Record<Scheme, number>> = { http: 80, https: 443 };
 
 const isScheme = (text: string): text is Scheme => text === "http" || text === "https";
 
-type Status = RedirectAction["status"];
-const statuses: readonly Status[] = [301, 302, 303, 307, 308];
+type RedirectStatus = RedirectAction["status"];
+const statuses: readonly RedirectStatus[] = [301, 302, 303, 307, 308];
 
-/** Translates a redirect as written. `settleRedirect` fills in a missing port once the listener is known. */
+/** Translates a redirect as written. `resolveRedirectPort` fills in a missing port once the listener is known. */
 export function translateRedirect(
   filter: HTTPRequestRedirectFilter,
   matches: readonly HTTPRouteMatch[],
@@ -96,7 +96,7 @@ export function plainListener(port: number, { httpsPorts, proxyProtocol }: Clien
  * Resolves a redirect's port as Gateway API specifies: the explicit port, else the default of an explicit scheme, else
  * the listener's. Rules are independent of listeners, so this runs last, for each virtual host.
  */
-export function settleRedirect(route: Route, listener: ListenerFacts): Route {
+export function resolveRedirectPort(route: Route, listener: ListenerFacts): Route {
   if (route.action.kind !== "redirect") return route;
   const { port: stated, ...action } = route.action;
   const scheme = action.scheme ?? listener.scheme;
@@ -105,8 +105,8 @@ export function settleRedirect(route: Route, listener: ListenerFacts): Route {
   // Set if the redirect sets neither port nor scheme. On a default port it then names no port, so that a client that
   // reached the listener through port translation keeps the port that it used.
   const isRequests = stated === undefined && action.scheme === undefined;
-  const settled = listener.hasForwardingClients ? { ...action, scheme } : action;
+  const resolved = listener.hasForwardingClients ? { ...action, scheme } : action;
   return isOwn && (action.host !== undefined || isRequests)
-    ? { ...route, action: settled }
-    : { ...route, action: { ...settled, port } };
+    ? { ...route, action: resolved }
+    : { ...route, action: { ...resolved, port } };
 }

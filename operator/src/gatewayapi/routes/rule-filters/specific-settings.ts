@@ -6,7 +6,7 @@ import { traitsOf } from "../../../filters/index.ts";
 import type { TargetingFilter } from "../../views.ts";
 import type { References } from "../references.ts";
 
-type Setting = {
+type SingleSetting = {
   readonly kind: "answer" | "idleTimeout" | "pathRewrite" | "cors" | "storedResponses";
   /** Set if requests that skip the setting get a copy of the rule. */
   readonly gate?: RequestFilter;
@@ -15,7 +15,7 @@ type Setting = {
 };
 
 /** A `moduleOverride` or a `buffer` may refuse requests, so a more specific one never replaces it. */
-function settingOf(found: ReturnType<References["attached"]>): readonly Setting[] {
+function settingOf(found: ReturnType<References["attached"]>): readonly SingleSetting[] {
   if (found.kind === "unresolved") return [];
   if (found.kind === "setting")
     return found.form === "moduleOverride" ? [] : [{ kind: found.form, ...(found.gate && { gate: found.gate }) }];
@@ -24,7 +24,7 @@ function settingOf(found: ReturnType<References["attached"]>): readonly Setting[
   return storesResponses ? [{ kind: "storedResponses" }] : [];
 }
 
-const listedIn = (filter: HTTPRouteFilter, references: References): readonly Setting[] => [
+const listedIn = (filter: HTTPRouteFilter, references: References): readonly SingleSetting[] => [
   ...(filter.extensionRef ? settingOf(references.filter(filter.extensionRef)) : []),
   ...(filter.requestRedirect ? [{ kind: "answer" } as const] : []),
   ...((filter.urlRewrite ?? filter.requestRedirect)?.path ? [{ kind: "pathRewrite" } as const] : []),
@@ -43,20 +43,20 @@ export function mostSpecificOf<T extends TargetingFilter>(
   skips: readonly RequestFilter[] = [],
 ): { readonly kept: readonly T[]; readonly gates: readonly RequestFilter[] } {
   if (targeting.length === 0) return { kept: targeting, gates: [] };
-  const isPresent = ({ gate }: Setting) => !skips.some(({ origin }) => origin?.name === gate?.origin?.name);
+  const isPresent = ({ gate }: SingleSetting) => !skips.some(({ origin }) => origin?.name === gate?.origin?.name);
   const settingsOf = ({ filter }: T) => settingOf(references.attached(filter)).filter(isPresent);
   const ofRule = listed.flatMap((filter) => listedIn(filter, references)).filter(isPresent);
   const ofSection = targeting.filter(({ rule }) => rule !== undefined).flatMap(settingsOf);
   const gates: RequestFilter[] = [];
-  function givesWay(each: T): boolean {
+  function isOverridden(each: T): boolean {
     const [own] = settingsOf(each);
     const stronger = each.rule === undefined ? [...ofRule, ...ofSection] : ofRule;
-    const rivals = stronger.filter(({ kind }) => kind === own?.kind);
-    if (rivals.every(({ leavesGaps }) => leavesGaps)) return false;
-    if (own?.gate && rivals.every(({ gate }) => gate)) gates.push(own.gate);
+    const competing = stronger.filter(({ kind }) => kind === own?.kind);
+    if (competing.every(({ leavesGaps }) => leavesGaps)) return false;
+    if (own?.gate && competing.every(({ gate }) => gate)) gates.push(own.gate);
     return true;
   }
   const isLast = (each: T) => each.rule !== undefined && settingsOf(each).length > 0;
-  const kept = targeting.filter((each) => !givesWay(each));
+  const kept = targeting.filter((each) => !isOverridden(each));
   return { kept: kept.toSorted((left, right) => Number(isLast(left)) - Number(isLast(right))), gates };
 }

@@ -7,11 +7,11 @@ import { guardConnections } from "../../filters/index.ts";
 import { describeProblems } from "../../problem.ts";
 import type { RouteObject } from "../../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
-import { namesOf } from "../forwarding/clusters-of.ts";
+import { clusterRefsOf } from "../forwarding/clusters-of.ts";
 import type { References } from "../references.ts";
 import { createRuleReport, lostAffinity, type RuleReport, weightOf } from "../report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
-import { isMet, missedRules, targetedBy } from "./targeting.ts";
+import { hasTargetedRule, missedRules, targetedBy } from "./targeting.ts";
 import type { HttpRouteKind } from "../close.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
 
@@ -57,10 +57,10 @@ function shareOut(
     const field = `backendRefs[${index}]`;
     const weight = weightOf(ref, field, report);
     const target = references.backend(ref, "connections");
-    if (target.kind === "cluster" && target.losesAffinity) report.remark(field, lostAffinity, "session-affinity");
+    if (target.kind === "cluster" && target.losesAffinity) report.warn(field, lostAffinity, "session-affinity");
     if (target.kind === "unresolved") report.unresolve(field, target);
     else if (target.lacksStandbys)
-      report.remark(
+      report.warn(
         field,
         "failover skips a standby of this backend, because the standby has a guard or supports only HTTP",
       );
@@ -68,7 +68,7 @@ function shareOut(
   });
   const used = report.invalid.length > 0 ? [] : shares.filter(({ weight }) => weight > 0);
   const tcp: TcpProxy = {
-    backends: used.flatMap(({ weight, cluster }) => (cluster ? { ...namesOf(cluster), weight } : [])),
+    backends: used.flatMap(({ weight, cluster }) => (cluster ? { ...clusterRefsOf(cluster), weight } : [])),
     failingWeight: used.reduce((sum, { weight, cluster }) => (cluster ? sum : sum + weight), 0),
   };
   const names = new Set(tcp.backends.flatMap(({ cluster, members = [] }) => [cluster, ...members]));
@@ -110,7 +110,7 @@ export function withConnectionGuards(
   filters: Table<FilterView>,
 ): RulesView {
   if (targeting.length === 0) return view;
-  const keys = new Set(targeting.filter((each) => isMet(each, spec.rules)).map(({ filter }) => filter));
+  const keys = new Set(targeting.filter((each) => hasTargetedRule(each, spec.rules)).map(({ filter }) => filter));
   const guards = [...keys].map((key) => guardConnections(key, filters.get(key)));
   const own = guards.length > 0 && { addressLists: guards.map(({ list }) => list) };
   const problems = guards.flatMap(({ problem }) => (problem ? { ...problem, field: "spec.rules[0]" } : []));

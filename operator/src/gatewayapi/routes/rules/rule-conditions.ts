@@ -1,5 +1,5 @@
 import { describeProblems } from "../../problem.ts";
-import type { Outcome, RulesView } from "../../views.ts";
+import type { RulesOutcome, RulesView } from "../../views.ts";
 import type { TranslatedRule } from "./rule.ts";
 
 /** The conditions that result from the rules. */
@@ -16,7 +16,7 @@ export function conditionsOfRules(
   };
 }
 
-function resolvedRefs(rules: readonly TranslatedRule[]): Outcome {
+function resolvedRefs(rules: readonly TranslatedRule[]): RulesOutcome {
   const problems = rules.flatMap(({ unresolved }) => unresolved);
   const [first] = problems;
   return first === undefined
@@ -50,6 +50,6 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
 function insteadOf(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
   if (answer?.kind !== "respond") return "so its requests go to other rules, unless they need a guard";
-  const answering = `answering ${answer.status} instead`;
-  return dropped.some(({ hasLostMatch }) => hasLostMatch) ? `${answering} where a match is valid` : answering;
+  const responding = `answering ${answer.status} instead`;
+  return dropped.some(({ hasLostMatch }) => hasLostMatch) ? `${responding} where a match is valid` : responding;
 }

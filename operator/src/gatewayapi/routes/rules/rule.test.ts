@@ -144,7 +144,7 @@ describe("translateRule()", () => {
     }
   });
 
-  it("answers 500 if the authorization server is missing, and names the field", () => {
+  it("returns 500 if the authorization server is missing, and names the field", () => {
     const { routes, unresolved } = translate({ filters: [auth("missing")], backendRefs: [app] });
     assert.deepEqual(routes[0]?.action, { ...closed, causes: unresolved });
     assert.equal(unresolved[0]?.field, "spec.rules[2].filters[0].externalAuth.backendRef");
@@ -486,7 +486,7 @@ describe("translateRule()", () => {
       ),
     ];
     for (const [title, rule, reason, message] of cases)
-      it(`answers 500 for ${title}`, () => {
+      it(`returns 500 for ${title}`, () => {
         const { routes, invalid } = translate(rule);
         assert.equal(invalid[0]?.reason, reason);
         assert.match(describeProblem(invalid[0]), message);
@@ -495,7 +495,7 @@ describe("translateRule()", () => {
         assert.partialDeepStrictEqual(routes[0]?.action, { kind: "respond", status: 500 });
       });
 
-    it("answers 500 for the valid matches, and omits the invalid one", () => {
+    it("returns 500 for the valid matches, and omits the invalid one", () => {
       const { routes, invalid } = translate({
         matches: [{ path: { value: "/a" } }, { path: { type: "RegularExpression", value: "(" } }],
         backendRefs: [app],
@@ -507,7 +507,7 @@ describe("translateRule()", () => {
       );
     });
 
-    it("answers 500 if one filter is missing, without running the other", () => {
+    it("returns 500 if one filter is missing, without running the other", () => {
       const { routes, invalid, unresolved } = translate({
         filters: [extensionRef("f"), extensionRef("missing"), setHeader("a", "1")],
         backendRefs: [app],
@@ -525,7 +525,7 @@ describe("translateRule()", () => {
       assert.equal(routes[0].requestHeaders, undefined);
     });
 
-    it("answers 500 for a redirect behind a missing filter", () =>
+    it("returns 500 for a redirect behind a missing filter", () =>
       assert.deepEqual(translate({ filters: [extensionRef("missing"), redirect] }).routes[0]?.action, {
         kind: "respond",
         status: 500,

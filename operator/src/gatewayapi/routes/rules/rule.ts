@@ -3,7 +3,7 @@ import {
   type Cause,
   filtersOfRoute,
   isClosed,
-  isStandIn,
+  isSubstituteResponse,
   type Origin,
   type RequestFilter,
   type Route,
@@ -11,10 +11,10 @@ import {
   type SessionPersistence,
 } from "../../../core/ir/index.ts";
 import { objectKey, trimmed } from "../../../core/lib/index.ts";
-import { headersOfAnswer, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
+import { directResponseHeaders, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import { backendKeyOf } from "../../backends/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../../views.ts";
-import { type Filters, mayGuard, translateFilters } from "../rule-filters/filters.ts";
+import { mayBeGuard, type TranslatedFilters, translateFilters } from "../rule-filters/filters.ts";
 import { translateForward } from "../forwarding/forward.ts";
 import { grpcRank, regexPath, type RequestMatch } from "../matches/grpc.ts";
 import { closedAction, type HttpRouteKind } from "../close.ts";
@@ -24,15 +24,15 @@ import type { References } from "../references.ts";
 import { createRuleReport, type RuleProblems, type RuleReport } from "../report.ts";
 import { withRuleFilters } from "../running-order.ts";
 import { withPrivateServices } from "../guards/service-privacy.ts";
-import { combinationsOf, skipping } from "../guards/skipped-settings.ts";
+import { combinationsOf, copyForSkipped } from "../guards/skipped-settings.ts";
 import { expressionsOf, isCloseTo, withSmallExpressions } from "./stand-ins.ts";
 import { widerMatch } from "../matches/wider-match.ts";
 import { writtenOrderOf } from "../written-order.ts";
 import { parseSession } from "../../policies/index.ts";
 import type { UnreadField } from "../../../core/store/index.ts";
 
-/** The place of a rule in its route. */
-export type RulePlace = {
+/** Identifies a rule by its route and its index. */
+export type RuleLocation = {
   readonly kind: HttpRouteKind;
   readonly namespace: string;
   readonly route: string;
@@ -58,13 +58,13 @@ const matchesOf = ({ matches = [] }: HTTPRouteRule): readonly HTTPRouteMatch[] =
 /** Translates a rule. An invalid one, or one with a missing filter, must not let requests pass, so it returns 500. */
 export function translateRule(
   rule: HTTPRouteRule,
-  place: RulePlace,
+  location: RuleLocation,
   references: References,
   unread: readonly UnreadField[] = [],
   ofRoute: readonly TargetingFilter[] = [],
 ): TranslatedRule {
   const translate = (skips: readonly RequestFilter[]) =>
-    translateWithout(skips, rule, place, references, unread, ofRoute);
+    translateWithout(skips, rule, location, references, unread, ofRoute);
   const { gates, ...whole } = translate([]);
   if (gates.length === 0) return whole;
   const copies = combinationsOf(gates).map((skips) => ({ skips, ...translate(skips) }));
@@ -73,7 +73,7 @@ export function translateRule(
   // The copy that skips all settings uses all of the rule's other parts.
   const { remarks, needs } = copies[0] ?? whole;
   const routes = copies.flatMap(({ skips, routes: own }) =>
-    own.map(({ route, rank }) => ({ route: skipping(skips, route), rank })),
+    own.map(({ route, rank }) => ({ route: copyForSkipped(skips, route), rank })),
   );
   return { ...whole, remarks, routes: [...routes, ...whole.routes], ...(needs && { needs }) };
 }
@@ -82,46 +82,46 @@ export function translateRule(
 function translateWithout(
   skips: readonly RequestFilter[],
   rule: HTTPRouteRule,
-  place: RulePlace,
+  location: RuleLocation,
   references: References,
   unread: readonly UnreadField[],
   ofRoute: readonly TargetingFilter[],
 ): TranslatedRule & { readonly gates: readonly RequestFilter[] } {
-  const report = createRuleReport(place.index, unread);
+  const report = createRuleReport(location.index, unread);
   const matches = matchesOf(rule);
-  const name = ruleName(rule, place);
-  const session = translateSession(rule, `${place.kind} ${name}`, report);
+  const name = ruleName(rule, location);
+  const session = translateSession(rule, `${location.kind} ${name}`, report);
   const context = {
-    rule: `${place.kind} ${name}`,
+    rule: `${location.kind} ${name}`,
     matches,
     references,
     report,
-    kind: place.kind,
-    hasUpgrades: place.kind === "HTTPRoute",
-    ...(session && { sessionOwner: { origin: originOf(place), rule: name } }),
+    kind: location.kind,
+    hasUpgrades: location.kind === "HTTPRoute",
+    ...(session && { sessionOwner: { origin: originOf(location), rule: name } }),
   };
   const filters = translateFilters(rule.filters ?? [], "filters", {
     ...context,
     level: "rule",
     skips,
-    targeting: targetingOf(rule, place, ofRoute),
+    targeting: targetingOf(rule, location, ofRoute),
   });
   const ownAction = ownActionOf(rule, filters, report);
   // Translate the forwarding even if the rule redirects, so that mistakes in timeouts and retries are reported.
   const forward = translateForward(rule, filters, context);
   const translated = matches.map((match, index) => translateMatch(match, `matches[${index}]`, report));
 
-  const served = withPrivateServices(treat(filters, ownAction ?? forward.action, session), {
-    namespace: place.namespace,
+  const served = withPrivateServices(behaviourOf(filters, ownAction ?? forward.action, session), {
+    namespace: location.namespace,
     references,
     report,
   });
   const causes = [...report.invalid, ...filters.blockers];
   const fails = causes.length > 0;
-  const closed = () => closedTreatment(rule, place, references, causes);
-  const treatment = fails ? closed() : withBackendsOf(rule, place, references, served);
+  const closed = () => closedBehaviour(rule, location, references, causes);
+  const behaviour = fails ? closed() : withBackendsOf(rule, location, references, served);
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
-    match === undefined ? [] : [rankedRoute(match, index, rule, place, treatment)],
+    match === undefined ? [] : [rankedRoute(match, index, rule, location, behaviour)],
   );
   const { invalid, unresolved, remarks } = report;
   const order = fails ? undefined : writtenOrderOf(report.lists);
@@ -133,7 +133,7 @@ function translateWithout(
     ...withInvalidMatches(
       routes,
       matches.flatMap((stated, index) =>
-        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, place, closed()),
+        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, location, closed()),
       ),
       (route) => filters.blockers.length > 0 || forward.hidesGuard || keepsOut({ ...route, ...served }),
     ),
@@ -145,7 +145,7 @@ function translateWithout(
 }
 
 const keepsOut = (route: Route): boolean =>
-  (isClosed(route.action) && !isStandIn(route.action)) ||
+  (isClosed(route.action) && !isSubstituteResponse(route.action)) ||
   filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
 
 /**
@@ -167,35 +167,39 @@ const closedRoute = (
   { match, rank }: ReturnType<typeof widerMatch>,
   index: number,
   rule: HTTPRouteRule,
-  place: RulePlace,
-  closed: Treatment,
-): RankedRoute => rankedRoute(match, index, rule, place, closed, rank);
+  location: RuleLocation,
+  closed: RouteBehaviour,
+): RankedRoute => rankedRoute(match, index, rule, location, closed, rank);
 
-const closedTreatment = (rule: HTTPRouteRule, place: RulePlace, references: References, causes: readonly Cause[]) =>
-  withBackendsOf(rule, place, references, withRuleFilters({ action: closedAction(place.kind, causes) }, []));
+const closedBehaviour = (
+  rule: HTTPRouteRule,
+  location: RuleLocation,
+  references: References,
+  causes: readonly Cause[],
+) => withBackendsOf(rule, location, references, withRuleFilters({ action: closedAction(location.kind, causes) }, []));
 
 /** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
 function withBackendsOf(
   rule: HTTPRouteRule,
-  place: RulePlace,
+  location: RuleLocation,
   references: References,
-  treatment: Treatment,
-): Treatment {
-  const { action } = treatment;
-  if (action.kind !== "respond" || !rule.backendRefs?.length) return treatment;
+  behaviour: RouteBehaviour,
+): RouteBehaviour {
+  const { action } = behaviour;
+  if (action.kind !== "respond" || !rule.backendRefs?.length) return behaviour;
   const standsFor = rule.backendRefs.flatMap((ref) => {
     const target = references.backend(ref, "requests");
     const isForbidden = target.kind === "unresolved" && target.reason === "RefNotPermitted" && !target.skipsGuard;
-    return (isForbidden ? undefined : backendKeyOf(ref, place.namespace)) ?? [];
+    return (isForbidden ? undefined : backendKeyOf(ref, location.namespace)) ?? [];
   });
-  return { ...treatment, action: { ...action, standsFor } };
+  return { ...behaviour, action: { ...action, standsFor } };
 }
 
 /**
  * The filters that target a rule or its route, each once. A filter that the rule also lists runs only where it is
  * listed.
  */
-function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace, all: readonly TargetingFilter[]) {
+function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RuleLocation, all: readonly TargetingFilter[]) {
   if (all.length === 0) return [];
   const listed = (rule.filters ?? []).flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? ref.name : []));
   const seen = new Set(listed.map((name) => objectKey(namespace, name)));
@@ -210,7 +214,7 @@ function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RulePlace,
  */
 function ownActionOf(
   { backendRefs = [] }: HTTPRouteRule,
-  { redirect, answer }: Filters,
+  { redirect, answer }: TranslatedFilters,
   report: RuleReport,
 ): RouteAction | undefined {
   if (backendRefs.length > 0 && redirect)
@@ -218,7 +222,7 @@ function ownActionOf(
   if (answer === undefined) return redirect;
   const { filter, origin, status, body, encoding } = answer;
   if (backendRefs.length > 0)
-    report.remark("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
+    report.warn("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
   return redirect ?? { kind: "respond", status, answer: { filter, origin, body, ...(encoding && { encoding }) } };
 }
 
@@ -234,28 +238,28 @@ function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport
  */
 export function failRule(
   rule: HTTPRouteRule,
-  place: RulePlace,
+  location: RuleLocation,
   references: References,
   cause: Cause,
   targeting: readonly TargetingFilter[] = [],
 ): readonly RankedRoute[] {
-  const closed = closedTreatment(rule, place, references, [cause]);
+  const closed = closedBehaviour(rule, location, references, [cause]);
   const mayHaveGuard =
-    targetingOf(rule, place, targeting).some(({ isGuard }) => isGuard) ||
-    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) => filters?.some(mayGuard));
-  const report = createRuleReport(place.index);
+    targetingOf(rule, location, targeting).some(({ isGuard }) => isGuard) ||
+    [rule, ...(rule.backendRefs ?? [])].some(({ filters }) => filters?.some(mayBeGuard));
+  const report = createRuleReport(location.index);
   return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
     const match = translateMatch(stated, `matches[${index}]`, report);
-    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, place, closed)];
+    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, location, closed)];
     const wider = widerMatch(stated, (part) => !hasRegex(part));
-    return mayHaveGuard ? [closedRoute(wider, index, rule, place, closed)] : [];
+    return mayHaveGuard ? [closedRoute(wider, index, rule, location, closed)] : [];
   });
 }
 
 /** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
 export const refuseRule = (
   rule: HTTPRouteRule,
-  place: RulePlace,
+  location: RuleLocation,
   references: References,
   cause: Cause,
 ): readonly RankedRoute[] =>
@@ -267,8 +271,8 @@ export const refuseRule = (
       match ? { match, rank: rankOf(match) } : widerMatch(small),
       index,
       rule,
-      place,
-      closedTreatment(rule, place, references, [cause]),
+      location,
+      closedBehaviour(rule, location, references, [cause]),
     );
     const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
     const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };
@@ -278,28 +282,28 @@ export const refuseRule = (
     };
   });
 
-type Treatment = Pick<
+type RouteBehaviour = Pick<
   Route,
   "action" | "filters" | "extensions" | "overrides" | "requestHeaders" | "responseHeaders" | "cors"
 >;
 
-const treat = (
-  { requestHeaders, responseHeaders, cors, requests, overrides, answer }: Filters,
+const behaviourOf = (
+  { requestHeaders, responseHeaders, cors, requests, overrides, answer }: TranslatedFilters,
   action: RouteAction,
   session: SessionPersistence | undefined,
-): Treatment => ({
+): RouteBehaviour => ({
   ...withRuleFilters({ action }, requests, session && [{ filter: sessionPersistence.name, config: session }]),
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),
   ...(responseHeaders !== undefined && { responseHeaders }),
-  ...(answer && { responseHeaders: headersOfAnswer(answer, responseHeaders) }),
+  ...(answer && { responseHeaders: directResponseHeaders(answer, responseHeaders) }),
   ...(cors !== undefined && { cors }),
 });
 
-const ruleName = ({ name }: HTTPRouteRule, { namespace, route, index }: RulePlace): string =>
+const ruleName = ({ name }: HTTPRouteRule, { namespace, route, index }: RuleLocation): string =>
   `${namespace}/${route}/${name ?? index}`;
 
-const originOf = ({ kind, namespace, route, index }: RulePlace): Origin => ({
+const originOf = ({ kind, namespace, route, index }: RuleLocation): Origin => ({
   kind,
   namespace,
   name: route,
@@ -310,18 +314,18 @@ function rankedRoute(
   match: Route["match"],
   index: number,
   rule: HTTPRouteRule,
-  place: RulePlace,
-  treatment: Treatment,
+  location: RuleLocation,
+  behaviour: RouteBehaviour,
   rank = rankOf(match),
 ): RankedRoute {
-  const { kind } = place;
+  const { kind } = location;
   return {
     route: withRewritesAtPickers({
-      name: `${ruleName(rule, place)}/${index}`,
-      origin: originOf(place),
+      name: `${ruleName(rule, location)}/${index}`,
+      origin: originOf(location),
       match,
-      ...treatment,
+      ...behaviour,
     }),
-    rank: { ...rank, ...(kind === "GRPCRoute" && grpcRank(match.path)), rule: place.index, match: index },
+    rank: { ...rank, ...(kind === "GRPCRoute" && grpcRank(match.path)), rule: location.index, match: index },
   };
 }

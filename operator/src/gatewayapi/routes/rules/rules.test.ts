@@ -130,7 +130,7 @@ describe("rules", () => {
       ["one of another namespace", extensionRef("elsewhere"), "FilterNotFound", /team-a\/elsewhere/],
     ];
     for (const [title, filter, reason, message] of cases)
-      it(`says ${reason} of ${title}, and answers 500 for its rule alone`, () => {
+      it(`says ${reason} of ${title}, and returns 500 for its rule alone`, () => {
         const { view, actions, putFilter, store } = fixture(
           { filters: [filter], backendRefs: [app] },
           { backendRefs: [app] },
@@ -241,7 +241,7 @@ describe("rules", () => {
       assert.match(accepted.message, /^spec\.rules\[0\]\.timeouts\.request/);
     });
 
-    it("is denied while Envoy rejects the route, which answers 500 where it can", () => {
+    it("is denied while Envoy rejects the route, which returns 500 where it can", () => {
       const { view, actions, quarantine, put, routesAt } = fixture(
         {
           matches: [{ path: { value: "/a" } }, { path: { type: "RegularExpression", value: "/b.*" } }],

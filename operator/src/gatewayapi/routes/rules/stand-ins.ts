@@ -7,7 +7,7 @@ import type { RequestMatch } from "../matches/grpc.ts";
 import { everyRequest } from "../matches/match.ts";
 import { comparePrecedence } from "../matches/precedence.ts";
 import { closedRoutes } from "../guards/required-guards.ts";
-import { startingLike } from "../matches/wider-match.ts";
+import { samePrefixPattern } from "../matches/wider-match.ts";
 
 const maxSteps = { path: 200, value: 30 };
 
@@ -15,7 +15,7 @@ const maxSteps = { path: 200, value: 30 };
 function smaller(expression: string, of: keyof typeof maxSteps): string {
   if (regexSteps(expression) <= maxSteps[of]) return expression;
   const looser = withoutCounts(expression);
-  return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? startingLike(expression) : ".*";
+  return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? samePrefixPattern(expression) : ".*";
 }
 
 /** Whether a small regex matches little more than the one that it replaces. */
@@ -67,12 +67,12 @@ export const standInsOf = ({ rules }: RulesView, causes: readonly Cause[]): read
       return { route: { ...route, match: { ...route.match, ...parts, ...(!isClose && { isWidened: true }) } }, rank };
     });
 
-const samePlace = { statedHost: "", createdAt: "", key: "" };
+const samePrecedence = { statedHost: "", createdAt: "", key: "" };
 
 /** One stand-in in place of several. It has the prefix that their paths share, and the highest of their ranks. */
 export function mergedStandIns(all: readonly RankedRoute[]): readonly RankedRoute[] {
   const [first] = all.toSorted((left, right) =>
-    comparePrecedence({ ...left, ...samePlace }, { ...right, ...samePlace }),
+    comparePrecedence({ ...left, ...samePrecedence }, { ...right, ...samePrecedence }),
   );
   if (first === undefined || all.length === 1) return all;
   const shared = all

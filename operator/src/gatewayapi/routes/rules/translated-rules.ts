@@ -1,8 +1,8 @@
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { BackendTransport, BackendView } from "../../backends/index.ts";
 import type { ServiceFilters } from "../../filters/index.ts";
-import type { Inputs } from "../../inputs.ts";
-import { type Grants, rejectionOf } from "../../refs/index.ts";
+import type { TranslationInputs } from "../../inputs.ts";
+import { type Grants, objectRejectionOf } from "../../refs/index.ts";
 import type { RouteObject, RouteObjects } from "../../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
 import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
@@ -25,7 +25,7 @@ export type RuleSources = {
 /** The translated rules of each route, independent of its parents. By `routeKey`. */
 export const createRules = (
   graph: Graph,
-  { quarantine }: Inputs,
+  { quarantine }: TranslationInputs,
   { own, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
 ): Table<RulesView> =>
   graph.join<RulesView>("rules", {
@@ -35,7 +35,7 @@ export const createRules = (
       const route = routeObjects.get(key);
       if (route === undefined) return undefined;
       const { kind, object } = route;
-      const rejection = rejectionOf(quarantine, kind, object);
+      const rejection = objectRejectionOf(quarantine, kind, object);
       const grants = grantsOf(route);
       const referencesOf = (transport?: BackendTransport) =>
         createReferences(object.metadata.namespace ?? "", { ...tables, grants }, kind, transport);

@@ -2,7 +2,7 @@ import { parseQuarantineKey, parseRouteKey, type Problem, type Translation } fro
 import { configurationKey, nodesConfiguration, parseConfigurationKey } from "../../../core/ir/index.ts";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import { isStoredKind, keyOf } from "../../../core/store/index.ts";
+import { isStoredKind, storeKeyOf } from "../../../core/store/index.ts";
 import { selectorReferences } from "../../overview/index.ts";
 import type { EnvoyItem, EnvoyRejection, Traffic, TrafficItem } from "../items.ts";
 import { parseObjectName, toObjectName } from "./names.ts";
@@ -104,7 +104,7 @@ function* gatewaysUsing(object: string, { translation, store }: Reconciler): Gen
 
 function meshConfigOf(gateway: string, { classes, gateways }: Translation): string | undefined {
   const mesh = classes.get(gateways.get(gateway)?.className ?? "")?.mesh;
-  return mesh?.metadata.name ? `MeshConfig ${keyOf(mesh)}` : undefined;
+  return mesh?.metadata.name ? `MeshConfig ${storeKeyOf(mesh)}` : undefined;
 }
 
 /** The traffic of all replicas. Envoys keep the counters of deleted routes, which are left out here. */

@@ -15,7 +15,7 @@ import {
   shortNameOf,
   traitsOf,
 } from "../../../filters/index.ts";
-import { siteOf } from "../../../gatewayapi/index.ts";
+import { workloadOf } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { FilterUse } from "../items.ts";
 import { toObjectName } from "./names.ts";
@@ -46,7 +46,7 @@ export function extensionsByPort(
     const running =
       listeners.get(key)?.extensions?.filter(({ code, ofService }) => code.kind !== "allow" && !ofService) ?? [];
     if (running.length === 0) continue;
-    const { site, port } = siteOf(key);
+    const { site, port } = workloadOf(key);
     const uses = running.map((extension): FilterUse => {
       const { kind, namespace, name } = extension.origin;
       const conditions = listOf(fieldOf(statuses.get(`${kind} ${namespace}/${name}`)?.status, "conditions"));

@@ -7,7 +7,7 @@ import {
   type Translation,
   widerHostnames,
 } from "../../../gatewayapi/index.ts";
-import { answersForRule, refusesWith } from "../../../filters/index.ts";
+import { refusesWith, respondsForRule } from "../../../filters/index.ts";
 import { findReason } from "../../explain/index.ts";
 import type { FilterUse, RequestItem } from "../items.ts";
 import { describeFilters, describeUserFilters, possibleRefusingFilters } from "./filters.ts";
@@ -94,7 +94,7 @@ const isCut = (line: LoggedFields): boolean =>
 function describeEnding(line: LoggedFields, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
   const fault = classifyError(line.status, line.grpcStatus);
   const states = ({ name }: FilterUse) =>
-    line.details === "direct_response" ? answersForRule(name) : refusesWith(name, line.details);
+    line.details === "direct_response" ? respondsForRule(name) : refusesWith(name, line.details);
   const reason = findReason({
     ...line,
     ...(fault && filters && { isStated: filters.some(states) }),

@@ -9,8 +9,8 @@ import {
   testCaHandshake,
 } from "../../../cluster/identity/index.ts";
 import { nodeId, nodesConfiguration } from "../../../core/ir/index.ts";
-import { certificatesIn, isIssuedBy, termOf } from "../../../core/lib/index.ts";
-import { defaultTrustDomain, titleOf, warningMs } from "../../../gatewayapi/index.ts";
+import { isIssuedBy, splitCertificates, validityPeriodOf } from "../../../core/lib/index.ts";
+import { defaultTrustDomain, subjectTitleOf, warningMs } from "../../../gatewayapi/index.ts";
 import { readClassSettings } from "../class-settings.ts";
 import type { ClusterFacts, DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
@@ -70,7 +70,7 @@ async function diagnoseAuthority(
   const parsed = parseTrust(data);
   if (parsed.kind === "unusable") return [error(`${what} cannot be used: ${parsed.message}`, advice("replace"))];
   const { trust } = parsed;
-  const { fromMs, untilMs } = termOf(trust.authority.certificate);
+  const { fromMs, untilMs } = validityPeriodOf(trust.authority.certificate);
   const [from, until] = [fromMs, untilMs].map((ms) => new Date(ms).toISOString());
   if (nowMs < fromMs) return [error(`${what} is not valid before ${from}`, advice("renew"))];
   if (nowMs >= untilMs) return [error(`${what} expired at ${until}`, advice("renew"))];
@@ -97,10 +97,10 @@ async function diagnoseAuthority(
 /** The name of a trusted CA above the signing one. A copy of the signing CA, with the same key, does not count. */
 function trustedIssuerOf({ authority, bundle }: CaTrust, chain: string): string | undefined {
   const { publicKey } = new X509Certificate(authority.certificate);
-  const issuer = certificatesIn(bundle).find(
+  const issuer = splitCertificates(bundle).find(
     (pem) =>
       !new X509Certificate(pem).publicKey.equals(publicKey) &&
-      certificatesIn(chain).some((each) => isIssuedBy(each, pem)),
+      splitCertificates(chain).some((each) => isIssuedBy(each, pem)),
   );
-  return issuer && titleOf(new X509Certificate(issuer));
+  return issuer && subjectTitleOf(new X509Certificate(issuer));
 }

@@ -2,7 +2,7 @@ import { kinds } from "@gatewright/crd-types";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { objectKey } from "../../../core/store/index.ts";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { type ClusterReader, resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk, warning } from "../result.ts";
@@ -58,7 +58,7 @@ async function checkLoadBalancers(reader: ClusterReader): Promise<readonly Docto
   if (services.length === 0 || !services.every(isWaiting)) return [];
   return [
     warning(
-      `no Service of type LoadBalancer has an address, so Gateways may get none: ${listed(services.map(namespacedName))}`,
+      `no Service of type LoadBalancer has an address, so Gateways may get none: ${formatList(services.map(namespacedName))}`,
       loadBalancerAdvice,
     ),
   ];

@@ -1,5 +1,5 @@
 import { compareReleases, kinds, supportedReleases } from "@gatewright/crd-types";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import { type CrdMetadata, crdNameOf, type DoctorCheck, isOfGatewayApi } from "../cluster-facts.ts";
 import { type DoctorResult, error, ok, orOk, warning } from "../result.ts";
 
@@ -9,7 +9,8 @@ const applyAdvice = "apply gateway-api-crds.yaml or gateway-api-experimental-crd
 
 const versionOf = ({ annotations }: CrdMetadata) => annotations?.["gateway.networking.k8s.io/bundle-version"] ?? "";
 const channelOf = ({ annotations }: CrdMetadata) => annotations?.["gateway.networking.k8s.io/channel"] ?? "unknown";
-const formatCrdNames = (crds: readonly CrdMetadata[]) => listed(crds.map(({ name }) => name.split(".", 1).join("")));
+const formatCrdNames = (crds: readonly CrdMetadata[]) =>
+  formatList(crds.map(({ name }) => name.split(".", 1).join("")));
 
 export const checkGatewayApi: DoctorCheck = async (cluster) => {
   const crds = (await cluster.crds()).filter(isOfGatewayApi);

@@ -3,8 +3,8 @@ import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { HTTPFilter, MeshConfig, OIDC } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRoute, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import { fieldOf, messageOf, Sensitive } from "../../../core/lib/index.ts";
-import { keyOf, objectKey } from "../../../core/store/index.ts";
-import { listed } from "../../../gatewayapi/index.ts";
+import { objectKey, storeKeyOf } from "../../../core/store/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import { ModuleFault } from "../../../modules/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { browserOrigins, findLoginHosts, type LoginHost, type RoutesAndParents } from "../logins/hosts.ts";
@@ -36,7 +36,7 @@ export const checkLogins: DoctorCheck = async ({ reader, namespace, skipsProvide
       .map((origins) => origins.map((origin) => origin + path));
     const tried = skipsProviders ? [] : await tryLogin(reader, filter, { oidc, policies, callbacks });
     return [...tried, ...diagnoseDoubleRefresh(filter, oidc, hosts, envoys)].map((result) =>
-      Object.assign({}, result, { message: `HTTPFilter ${keyOf(filter)}: ${result.message}` }),
+      Object.assign({}, result, { message: `HTTPFilter ${storeKeyOf(filter)}: ${result.message}` }),
     );
   }
 
@@ -148,7 +148,7 @@ function diagnoseDoubleRefresh(
   const most = Math.max(...several.map((key) => envoys.get(key) ?? 0));
   return [
     warning(
-      `two Envoys of Gateway ${listed(several)} can redeem the same refresh token, which ends the session if the provider allows only one use`,
+      `two Envoys of Gateway ${formatList(several)} can redeem the same refresh token, which ends the session if the provider allows only one use`,
       `allow reuse at the provider (Keycloak: Refresh Token Max Reuse ${most - 1} or more; others: a grace period), then annotate the HTTPFilter with ${acknowledgement}=reusable; or set useRefreshToken: false`,
     ),
   ];

@@ -3,7 +3,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Node } from "@gatewright/crd-types/core/v1";
 import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { meshPodOf, type NodeState } from "../../../cluster/discovery/index.ts";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import type { ClusterFacts, DoctorCheck, InstalledMesh } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk, warning } from "../result.ts";
@@ -25,10 +25,10 @@ export const checkMeshNodes: DoctorCheck = async (cluster) => {
   const describe = `kubectl -n ${mesh.namespace} describe daemonsets,pods`;
   return orOk(
     [
-      ...(down.length > 0 ? [error(`the mesh has no ready pod on ${listed(down)}`, describe)] : []),
+      ...(down.length > 0 ? [error(`the mesh has no ready pod on ${formatList(down)}`, describe)] : []),
       ...(failed.length > 0 ? [await failureOn(failed, mesh, cluster)] : []),
       ...(untested.length > 0
-        ? [warning(`the capture test has no result on ${listed(untested)}`, `wait a minute, then ${describe}`)]
+        ? [warning(`the capture test has no result on ${formatList(untested)}`, `wait a minute, then ${describe}`)]
         : []),
     ],
     `the capture test passes on each node (${all.length})`,
@@ -44,7 +44,7 @@ async function failureOn(
     pods.find((each) => meshPodOf(each).role === "test" && meshPodOf(each).node === nodes[0])?.metadata?.name ?? "";
   const logged = await reader.lastLogLine(namespace, pod);
   return error(
-    `the capture test fails on ${listed(nodes)}${logged && `; ${pod} logs: ${logged}`}`,
+    `the capture test fails on ${formatList(nodes)}${logged && `; ${pod} logs: ${logged}`}`,
     logged === ""
       ? `kubectl -n ${namespace} describe pod ${pod}`
       : "remove the cause; until then, do not rely on routes and filters of Services there",

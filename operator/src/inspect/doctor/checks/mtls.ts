@@ -1,6 +1,6 @@
 import { kinds } from "@gatewright/crd-types";
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
-import { keyOf } from "../../../core/store/index.ts";
+import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk, warning } from "../result.ts";
@@ -25,7 +25,7 @@ const advice: Readonly<Record<string, string>> = {
 
 function diagnosePolicy(policy: ServicePolicy): readonly DoctorResult[] {
   const { metadata, spec, status } = policy;
-  const title = `ServicePolicy ${keyOf(policy)}`;
+  const title = `ServicePolicy ${storeKeyOf(policy)}`;
   const describe = `kubectl -n ${metadata.namespace} describe servicepolicy ${metadata.name}`;
   const programmed = status?.conditions?.find(({ type }) => type === "Programmed");
   if (programmed === undefined) return [warning(`the mtls of ${title} applies to no port`, describe)];

@@ -1,4 +1,4 @@
-import { keyOf } from "../../../core/store/index.ts";
+import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { type ClusterReader, resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
@@ -21,7 +21,7 @@ export const checkNetworkPolicies: DoctorCheck = async ({ reader, namespace, mes
   const ours = [namespace, installed?.namespace];
   const names = (await networkPoliciesIn(reader))
     .filter(({ metadata }) => !ours.includes(metadata.namespace))
-    .map(keyOf);
+    .map(storeKeyOf);
   if (names.length === 0) return [];
   return [
     warning(

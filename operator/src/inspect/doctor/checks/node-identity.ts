@@ -1,5 +1,5 @@
 import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { error, orOk, warning } from "../result.ts";
 import { describeRights, operatorSubject, rightsTo } from "../rights.ts";
@@ -19,7 +19,7 @@ export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, instal
     ...rightsTo(["get"], [{ group: "", plural: "pods" }], mesh.namespace),
   ];
   const lacking = own.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
-  const shares = `a pod on ${listed(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
+  const shares = `a pod on ${formatList(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
   return orOk(
     [
       ...(lacking.length > 0

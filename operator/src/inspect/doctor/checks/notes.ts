@@ -1,7 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { HTTPFilter, ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { keyOf } from "../../../core/store/index.ts";
+import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { orOk, warning } from "../result.ts";
@@ -23,8 +23,8 @@ export const checkNotes: DoctorCheck = async ({ reader, installation, served }) 
   const warnings = all.flatMap(({ kind, object }) => {
     const { status, message } = acceptance(object) ?? {};
     const describe = `kubectl -n ${object.metadata.namespace} describe ${kind.toLowerCase()} ${object.metadata.name}`;
-    if (status === "False") return warning(`${kind} ${keyOf(object)} is not accepted: ${message}`, describe);
-    return status === "True" && message ? warning(`${kind} ${keyOf(object)}: ${message}`, describe) : [];
+    if (status === "False") return warning(`${kind} ${storeKeyOf(object)} is not accepted: ${message}`, describe);
+    return status === "True" && message ? warning(`${kind} ${storeKeyOf(object)}: ${message}`, describe) : [];
   });
   return all.length === 0 ? [] : orOk(warnings, "no filter, policy or Gateway has a warning");
 };

@@ -1,7 +1,7 @@
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
-import { covers } from "../../../gatewayapi/index.ts";
+import { coversHostname } from "../../../gatewayapi/index.ts";
 import { type DoctorResult, warning } from "../result.ts";
 
 type NamespacePolicy = { readonly from?: string; readonly selector?: LabelSelector } | undefined;
@@ -30,7 +30,8 @@ export function diagnoseUnownedHosts(
   entries: readonly HostOwner[],
 ): readonly DoctorResult[] {
   const owned = entries.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
-  const isOpen = (host = "*") => !owned.some(({ hostname }) => covers(hostname, host) || covers(host, hostname));
+  const isOpen = (host = "*") =>
+    !owned.some(({ hostname }) => coversHostname(hostname, host) || coversHostname(host, hostname));
   const openAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
     listeners
       .filter(({ protocol }) => ["HTTP", "HTTPS", "TLS"].includes(protocol))

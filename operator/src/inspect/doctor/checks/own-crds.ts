@@ -1,7 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import { crdKind, crdNameOf, type DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { error, orOk, warning } from "../result.ts";
@@ -24,7 +24,7 @@ export const checkOwnCrds: DoctorCheck = async ({ reader, installation }) => {
       const lacking = lackingFields(schemas[kind], stored ?? {}, []);
       return lacking.length === 0
         ? []
-        : [warning(`the CRD of ${kind} is older than this command: it lacks ${listed(lacking)}`, advice)];
+        : [warning(`the CRD of ${kind} is older than this command: it lacks ${formatList(lacking)}`, advice)];
     }),
   );
   return isInstalled ? orOk(problems.flat(), "Gatewright's CRDs have all fields of this release") : problems.flat();

@@ -3,7 +3,7 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { isStoredKind } from "../../../core/store/index.ts";
-import { guardedTargetsOf, isKept, prunedGuardWarning } from "../../../gatewayapi/index.ts";
+import { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
@@ -19,7 +19,7 @@ export const checkPruning: DoctorCheck = async ({ reader, served }) => {
   const lists = await Promise.all(
     [...targeted].filter(isStoredKind).map(async (kind) => {
       const all = await reader.list<{ metadata: ObjectMeta }>(resourcePathOf(kinds[kind]));
-      return all.flatMap(({ metadata }) => (isKept(metadata) ? { kind, metadata } : []));
+      return all.flatMap(({ metadata }) => (isProtectedFromPruning(metadata) ? { kind, metadata } : []));
     }),
   );
   const kept = lists.flat();

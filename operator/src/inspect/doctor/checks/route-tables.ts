@@ -1,6 +1,6 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Gateway, HTTPRoute } from "@gatewright/crd-types/gateway/v1";
-import { covers } from "../../../gatewayapi/index.ts";
+import { coversHostname } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
@@ -39,7 +39,7 @@ function attachedHostnames(
   routes: readonly HTTPRoute[],
 ): ReadonlySet<string> {
   const own = spec.listeners.find(({ name }) => name === listener)?.hostname ?? "*";
-  const isAdmitted = (host: string) => !host.startsWith("*") && covers(own, host);
+  const isAdmitted = (host: string) => !host.startsWith("*") && coversHostname(own, host);
   const isAttached = (route: HTTPRoute) =>
     route.spec.parentRefs?.some(
       ({ kind = "Gateway", namespace = route.metadata.namespace, name, sectionName = listener }) =>

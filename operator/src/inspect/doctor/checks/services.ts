@@ -1,7 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Pod, Service } from "@gatewright/crd-types/core/v1";
-import { ownLabels, whyUnselected } from "../../../core/lib/index.ts";
-import { keyOf } from "../../../core/store/index.ts";
+import { ownLabels, selectorMismatch } from "../../../core/lib/index.ts";
+import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { error, ok, orOk } from "../result.ts";
@@ -14,7 +14,7 @@ export const checkOperatorService: DoctorCheck = async ({ reader, installation, 
   const name = `Service ${namespace}/gatewright`;
   const [effect, advice] = ["Envoys cannot connect", "apply install.yaml or upgrade the Helm release again"];
   if (service === undefined) return [error(`${name} does not exist, so ${effect}`, advice)];
-  const why = whyUnselected(service.spec?.selector, [deployment.spec?.template.metadata?.labels ?? {}]);
+  const why = selectorMismatch(service.spec?.selector, [deployment.spec?.template.metadata?.labels ?? {}]);
   return [
     why === undefined
       ? ok(`${name} selects the operator's pods`)
@@ -31,7 +31,7 @@ const envoySelector = {
  * requests.
  */
 export const checkGatewayServices: DoctorCheck = async ({ reader, served }) => {
-  const gateways = new Set((await served())?.gateways.map(keyOf));
+  const gateways = new Set((await served())?.gateways.map(storeKeyOf));
   if (gateways.size === 0) return [];
   const [services, pods] = await Promise.all([
     reader.list<Service>(resourcePathOf(kinds.Service), envoySelector),
@@ -44,11 +44,11 @@ export const checkGatewayServices: DoctorCheck = async ({ reader, served }) => {
     if (!ownerReferences.some(({ kind, name }) => kind === "Gateway" && gateways.has(`${namespace}/${name}`)))
       return [];
     const labels = (envoys.get(gatewayOf(service)) ?? []).map(({ metadata }) => metadata.labels ?? {});
-    const why = whyUnselected(service.spec?.selector, labels);
+    const why = selectorMismatch(service.spec?.selector, labels);
     return why === undefined
       ? []
       : error(
-          `Service ${keyOf(service)} selects no Envoy of its Gateway: ${why}`,
+          `Service ${storeKeyOf(service)} selects no Envoy of its Gateway: ${why}`,
           "correct the selector with kubectl edit, and any admission policy that has changed it",
         );
   });

@@ -1,7 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import { keyOf } from "../../../core/store/index.ts";
+import { storeKeyOf } from "../../../core/store/index.ts";
 import { isSignatureReason, signaturePolicyProblems } from "../../../modules/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
@@ -12,14 +12,17 @@ export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
   if (!configs.some(({ spec }) => spec?.modules?.signatures)) return [];
   const ofSigners = configs.flatMap((config) =>
     signaturePolicyProblems(config.spec?.modules?.signatures ?? {}).map(({ field, message }) =>
-      error(`MeshConfig ${keyOf(config)}: spec.modules.signatures.${field}: ${message}`, "correct or remove the entry"),
+      error(
+        `MeshConfig ${storeKeyOf(config)}: spec.modules.signatures.${field}: ${message}`,
+        "correct or remove the entry",
+      ),
     ),
   );
   const extensions = await reader.list<TrafficExtension>(resourcePathOf(kinds.TrafficExtension));
   const ofModules = extensions.flatMap((extension) => {
     const refusal = extension.status?.conditions?.find(({ reason }) => isSignatureReason(reason));
     const advice = "sign the build, or add its signer to spec.modules.signatures of the MeshConfig";
-    return refusal ? [error(`TrafficExtension ${keyOf(extension)}: ${refusal.message}`, advice)] : [];
+    return refusal ? [error(`TrafficExtension ${storeKeyOf(extension)}: ${refusal.message}`, advice)] : [];
   });
   return orOk([...ofSigners, ...ofModules], "no module is refused for its signature");
 };

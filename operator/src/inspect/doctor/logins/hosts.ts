@@ -1,8 +1,8 @@
 // Finds the listeners and hosts at which an OIDC filter is used, from the statuses of routes.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway, HTTPRoute, ListenerSet, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { keyOf, objectKey } from "../../../core/store/index.ts";
-import { anyHost, covers, selects } from "../../../gatewayapi/index.ts";
+import { objectKey, storeKeyOf } from "../../../core/store/index.ts";
+import { anyHost, coversHostname, selectsLabels } from "../../../gatewayapi/index.ts";
 
 export type RoutesAndParents = {
   readonly routes: readonly HTTPRoute[];
@@ -29,7 +29,7 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
   const isSelected = ({ kind, metadata }: HTTPRoute | Gateway | ListenerSet) =>
     metadata.namespace === filter.metadata.namespace &&
     (filter.spec.targetSelectors ?? []).some(
-      (selector) => selector.kind === kind && selects(selector, metadata.labels),
+      (selector) => selector.kind === kind && selectsLabels(selector, metadata.labels),
     );
 
   function isInRules(route: HTTPRoute): boolean {
@@ -37,19 +37,22 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
       metadata: { namespace = "" },
       spec,
     } = route;
-    if (targets("HTTPRoute", keyOf(route)) || isSelected({ ...route, kind: "HTTPRoute" })) return true;
+    if (targets("HTTPRoute", storeKeyOf(route)) || isSelected({ ...route, kind: "HTTPRoute" })) return true;
     const backends = (spec.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
     return (
       backends.some((ref) => targets(ref.kind ?? "Service", objectKey(ref.namespace ?? namespace, ref.name))) ||
       [...(spec.rules ?? []), ...backends]
         .flatMap(({ filters = [] }) => filters)
-        .some(({ extensionRef: ref }) => ref?.kind === "HTTPFilter" && objectKey(namespace, ref.name) === keyOf(filter))
+        .some(
+          ({ extensionRef: ref }) =>
+            ref?.kind === "HTTPFilter" && objectKey(namespace, ref.name) === storeKeyOf(filter),
+        )
     );
   }
 
   function hostsAt(route: HTTPRoute, ref: ParentReference): readonly LoginHost[] {
     const key = objectKey(ref.namespace ?? route.metadata.namespace ?? "", ref.name);
-    const parent = parents.find((each) => each.kind === (ref.kind ?? "Gateway") && keyOf(each) === key);
+    const parent = parents.find((each) => each.kind === (ref.kind ?? "Gateway") && storeKeyOf(each) === key);
     if (parent === undefined) return [];
     const gateway = gatewayOf(parent);
     return parent.spec.listeners.flatMap(({ name, port, protocol, hostname = anyHost }) => {
@@ -59,10 +62,12 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
         targets("Gateway", gateway, name) ||
         isInRules(route) ||
         parents.some(
-          (each) => (each === parent || (each.kind === "Gateway" && keyOf(each) === gateway)) && isSelected(each),
+          (each) => (each === parent || (each.kind === "Gateway" && storeKeyOf(each) === gateway)) && isSelected(each),
         );
       return (isAttached && isUsed ? (route.spec.hostnames ?? [anyHost]) : [])
-        .flatMap((stated) => (covers(hostname, stated) ? stated : covers(stated, hostname) ? hostname : []))
+        .flatMap((stated) =>
+          coversHostname(hostname, stated) ? stated : coversHostname(stated, hostname) ? hostname : [],
+        )
         .map((host) => ({ gateway, host, protocol, port }));
     });
   }
@@ -76,7 +81,7 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
 
 const gatewayOf = (parent: Gateway | ListenerSet): string =>
   parent.kind === "Gateway"
-    ? keyOf(parent)
+    ? storeKeyOf(parent)
     : objectKey(parent.spec.parentRef.namespace ?? parent.metadata.namespace ?? "", parent.spec.parentRef.name);
 
 /**

@@ -11,7 +11,7 @@ import { hash, randomUUID } from "node:crypto";
 import type { OIDC } from "@gatewright/crd-types/config/v1";
 import { fieldOf, parseJson, Sensitive, textOf } from "../../../core/lib/index.ts";
 import { usesDiscovery } from "../../../filters/index.ts";
-import { listed } from "../../../gatewayapi/index.ts";
+import { formatList } from "../../../gatewayapi/index.ts";
 import { type FetchPolicy, type HttpClient, readLimitedBody } from "../../../modules/index.ts";
 import { createProviderClient, fetchProvider } from "../../../providers/index.ts";
 import { type DoctorResult, error, ok } from "../result.ts";
@@ -58,8 +58,8 @@ export async function tryProvider(login: LoginSettings): Promise<readonly Doctor
   );
   const parts = [
     "its provider has keys, and does not reject the client",
-    ...(known.length > 0 ? [`it knows ${listed(known)}`] : []),
-    ...(unsure.length > 0 ? [`the provider's responses do not show whether it knows ${listed(unsure)}`] : []),
+    ...(known.length > 0 ? [`it knows ${formatList(known)}`] : []),
+    ...(unsure.length > 0 ? [`the provider's responses do not show whether it knows ${formatList(unsure)}`] : []),
     ...(outcomes.length === 0
       ? ["no redirect URI was tested, since none of the filter's routes has a hostname without a wildcard"]
       : []),

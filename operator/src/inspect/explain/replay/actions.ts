@@ -12,10 +12,10 @@ import {
   CannotSay,
   editHeaders,
   formatterOf,
+  type HeaderLines,
   headerOf,
-  type Headers,
   replaceRegex,
-  type Request,
+  type ReplayRequest,
   splitPath,
   withoutPort,
 } from "../../../core/replay/index.ts";
@@ -25,7 +25,7 @@ export function applyRouteAction(
   route: Route,
   action: RouteAction,
   share: WeightedCluster_ClusterWeight | undefined,
-  request: Request,
+  request: ReplayRequest,
 ): void {
   const format = formatterOf(request);
   for (const level of share === undefined ? [route] : [share, route])
@@ -61,7 +61,7 @@ function substitute({ pattern, substitution }: RegexMatchAndSubstitute, whole: s
 /** The statuses, in the order of Envoy's RedirectResponseCode. */
 const redirectStatuses = [301, 302, 303, 307, 308];
 
-export function applyRedirectAction(route: Route, action: RedirectAction, request: Request): LocalResponse {
+export function applyRedirectAction(route: Route, action: RedirectAction, request: ReplayRequest): LocalResponse {
   const sentScheme = headerOf(request, "x-forwarded-proto");
   const scheme =
     action.schemeRewriteSpecifier.case === "schemeRedirect" ? action.schemeRewriteSpecifier.value : sentScheme;
@@ -72,7 +72,7 @@ export function applyRedirectAction(route: Route, action: RedirectAction, reques
   const path = redirectPath(route, action, action.stripQuery ? splitPath(request.path).path : request.path);
   const url = `${scheme}://${host}${port}${path.startsWith("/") ? "" : "/"}${path}`;
 
-  const headers: Headers = new Map([["location", [url]]]);
+  const headers: HeaderLines = new Map([["location", [url]]]);
   editHeaders(headers, route.responseHeadersToRemove, route.responseHeadersToAdd, (format) => {
     const [start, pattern, substitution = ""] = readsLocation.exec(format) ?? [];
     const rest = formatterOf(request)(format.slice(start?.length));

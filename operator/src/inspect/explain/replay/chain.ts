@@ -31,11 +31,18 @@ import {
   escapedDotsFilter,
   firstGates,
   knownFilters,
-  methodCaseFilter,
+  lowerCaseMethodFilter,
   unreadableAddress,
 } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
-import { CannotSay, type Event, type FilterReplay, holds, type Request, unpack } from "../../../core/replay/index.ts";
+import {
+  CannotSay,
+  type FilterReplay,
+  isAnyOfType,
+  type ReplayEvent,
+  type ReplayRequest,
+  unpack,
+} from "../../../core/replay/index.ts";
 import { evaluateMatcher, runMarkerFilter } from "./matching.ts";
 import { readFilter, type SentResources } from "./sent.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
@@ -47,8 +54,8 @@ export type ChainRun = {
   readonly sent: SentResources;
   /** The levels that can configure filters, the most specific first. */
   readonly levels: readonly FilterConfigLevel[];
-  readonly request: Request;
-  readonly events: Event[];
+  readonly request: ReplayRequest;
+  readonly events: ReplayEvent[];
   readonly isSecret: (filter: Any) => boolean;
   /** Whether the route forwards the request. The CORS filter ignores routes that redirect or respond. */
   readonly isForwarded: boolean;
@@ -60,7 +67,7 @@ export type ChainRun = {
 
 /** The name of one of our own scripts. Undefined for other filters and for users' scripts. */
 function scriptNameOf(config: Any): string | undefined {
-  const lua = holds(LuaSchema, config) ? unpack(LuaSchema, config) : undefined;
+  const lua = isAnyOfType(LuaSchema, config) ? unpack(LuaSchema, config) : undefined;
   return lua?.sharedVmId === "gatewright" ? lua.statPrefix : undefined;
 }
 
@@ -78,11 +85,11 @@ export const filterTypeName = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
 
 /** Gatewright's own filters that refuse ambiguous requests, each with the explanation of its refusal. */
-const ambiguities = new Map<string, Event>([
+const ambiguities = new Map<string, ReplayEvent>([
   [dotSegmentsFilter, { label: "path", text: "has a dot segment with parameters, which backends may resolve" }],
   [escapedDotsFilter, { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" }],
   [
-    methodCaseFilter,
+    lowerCaseMethodFilter,
     { label: "arrival", text: "the method has lower-case letters, which backends may treat as upper case" },
   ],
 ]);
@@ -168,27 +175,27 @@ function* filtersOf(
   around?: Matcher,
 ): Generator<NamedFilterConfig> {
   const all = perRouteConfigs(name, run);
-  const ownMatcher = all.find(({ config }) => holds(ExtensionWithMatcherPerRouteSchema, config));
+  const ownMatcher = all.find(({ config }) => isAnyOfType(ExtensionWithMatcherPerRouteSchema, config));
   const settings = all.filter((each) => each !== ownMatcher);
   if (own === undefined || isUnexplained(name)) return;
   // Skip per-route filter lists. A no-op filter that replaces a chain entry (`doNothing` in `xds`) has that entry's
   // name, so the entry's lists are found for it, but it does not run them.
   const perRoute = settings.find(
-    ({ config }) => config?.typeUrl && !holds(FilterChainConfigPerRouteSchema, config),
+    ({ config }) => config?.typeUrl && !isAnyOfType(FilterChainConfigPerRouteSchema, config),
   )?.config;
   const inner = contentsOf(
     own,
     settings.flatMap(({ config }) => (config?.typeUrl ? config : [])),
   );
   // The matcher of a container applies to each filter in it that has none of its own. Its only action is to skip.
-  const matcher = holds(ExtensionWithMatcherSchema, own)
+  const matcher = isAnyOfType(ExtensionWithMatcherSchema, own)
     ? unpack(ExtensionWithMatcherSchema, own).xdsMatcher
     : ownMatcher
       ? unpack(ExtensionWithMatcherPerRouteSchema, ownMatcher.config).xdsMatcher
       : around;
   if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run, matcher);
   else if (evaluateMatcher(matcher, run) !== undefined) return;
-  else if (holds(CompositeSchema, own))
+  else if (isAnyOfType(CompositeSchema, own))
     yield* filtersOfSlot(own, perRoute, run).filter((each) => !isUnexplained(each.name));
   else if (filterTypeName(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
   else if (perRoute !== undefined && finalScriptNames.includes(name))
@@ -200,9 +207,9 @@ function* filtersOf(
 
 /** The filters that a filter contains; undefined if it is not a container. */
 function contentsOf(own: Any, perRoute: readonly Any[]): readonly NamedFilterConfig[] | undefined {
-  if (holds(ExtensionWithMatcherSchema, own))
+  if (isAnyOfType(ExtensionWithMatcherSchema, own))
     return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();
-  if (!holds(FilterChainConfigSchema, own)) return undefined;
+  if (!isAnyOfType(FilterChainConfigSchema, own)) return undefined;
   const { defaultFilterChain } = unpack(FilterChainConfigSchema, own);
   const lists = [
     defaultFilterChain,
@@ -225,4 +232,4 @@ function filtersOfSlot(own: Any, perRoute: Any | undefined, run: ChainRun): read
 }
 
 const unwrap = (config: Any): { readonly disabled: boolean; readonly config?: Any | undefined } =>
-  holds(FilterConfigSchema, config) ? unpack(FilterConfigSchema, config) : { disabled: false, config };
+  isAnyOfType(FilterConfigSchema, config) ? unpack(FilterConfigSchema, config) : { disabled: false, config };

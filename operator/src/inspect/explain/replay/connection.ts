@@ -21,11 +21,11 @@ import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/ex
 import { callerFilter } from "../../../core/ir/index.ts";
 import {
   CannotSay,
-  type Event,
-  holds,
+  isAnyOfType,
   isInRanges,
   lookupNames,
   matchesPredicate,
+  type ReplayEvent,
   selectAction,
   unpack,
 } from "../../../core/replay/index.ts";
@@ -60,7 +60,7 @@ export type AcceptedConnection = {
   readonly isRefused?: boolean;
   /** Names of the secrets with which Envoy terminates TLS. */
   readonly certificates: readonly string[];
-  readonly events: readonly Event[];
+  readonly events: readonly ReplayEvent[];
 };
 
 const configOf = (filter: Filter | ListenerFilter | undefined): Any | undefined =>
@@ -75,15 +75,18 @@ export function acceptConnection(
   const filters = listener.listenerFilters.map(configOf);
   if (listener.udpListenerConfig !== undefined)
     return { chain: "", ...datagramHandler(filters[0], connection), certificates: [], events: [] };
-  const events: Event[] = [];
+  const events: ReplayEvent[] = [];
   for (const filter of filters)
-    if (!holds(TlsInspectorSchema, filter) && !unpack(ProxyProtocolSchema, filter).allowRequestsWithoutProxyProtocol)
+    if (
+      !isAnyOfType(TlsInspectorSchema, filter) &&
+      !unpack(ProxyProtocolSchema, filter).allowRequestsWithoutProxyProtocol
+    )
       events.push({
         label: "or",
         on: "client",
         text: "closed, if the connection does not start with a PROXY protocol header",
       });
-  const isInspected = filters.some((filter) => holds(TlsInspectorSchema, filter));
+  const isInspected = filters.some((filter) => isAnyOfType(TlsInspectorSchema, filter));
   const chain = selectChain(listener, isInspected ? connection : { ...connection, isTls: false, sni: "" }, events);
   if (chain === undefined) return undefined;
   const tls = chain.transportSocket && unpack(DownstreamTlsContextSchema, chain.transportSocket.configType.value);
@@ -105,9 +108,9 @@ export function acceptConnection(
 }
 
 /** Runs a network filter: a limit, a program, or the RBAC filter that stands in for one that cannot run. */
-function denies(sent: SentResources, entry: Filter, events: Event[]): boolean {
+function denies(sent: SentResources, entry: Filter, events: ReplayEvent[]): boolean {
   const filter = readFilter(sent, entry);
-  if (holds(ConnectionLimitSchema, filter)) {
+  if (isAnyOfType(ConnectionLimitSchema, filter)) {
     const { maxConnections } = unpack(ConnectionLimitSchema, filter);
     events.push({
       label: "or",
@@ -145,7 +148,7 @@ const sourceOf =
 function selectChain(
   { filterChains, filterChainMatcher }: Listener,
   connection: ClientConnection,
-  events: Event[],
+  events: ReplayEvent[],
 ): FilterChain | undefined {
   if (filterChainMatcher !== undefined) {
     const { value } = unpack(StringValueSchema, selectAction(filterChainMatcher, sourceOf(connection)));
@@ -181,7 +184,7 @@ function narrow(
 
 export function terminalFilterOf({ filters }: FilterChain): TerminalFilter {
   const config = configOf(filters.at(-1));
-  if (holds(HttpConnectionManagerSchema, config))
+  if (isAnyOfType(HttpConnectionManagerSchema, config))
     return { kind: "http", manager: unpack(HttpConnectionManagerSchema, config) };
   const { clusterSpecifier: to } = unpack(TcpProxySchema, config);
   return {

@@ -15,11 +15,11 @@ import {
   CannotSay,
   compareHeaders,
   describeChanges,
-  type Event,
   headerOf,
-  known,
   lookupNames,
-  type Request,
+  type ReplayEvent,
+  type ReplayRequest,
+  withKnownFields,
   withoutPort,
 } from "../../../core/replay/index.ts";
 import { prepareRequest } from "./prepare.ts";
@@ -33,18 +33,18 @@ export type HostSelection = {
   readonly manager: HttpConnectionManager;
   readonly table: RouteConfiguration;
   readonly host: VirtualHost | undefined;
-  readonly request: Request;
-  readonly events: readonly Event[];
+  readonly request: ReplayRequest;
+  readonly events: readonly ReplayEvent[];
   readonly response: LocalResponse | undefined;
 };
 
 export function selectVirtualHost(
   sent: SentResources,
   manager: HttpConnectionManager,
-  original: Request,
+  original: ReplayRequest,
 ): HostSelection {
   const request = structuredClone(original);
-  const events: Event[] = [];
+  const events: ReplayEvent[] = [];
   const response = prepareRequest(manager, request, events);
   const table = readRouteTable(sent, manager);
   const name = table.ignorePortInHostMatching ? withoutPort(request.authority) : request.authority;
@@ -106,8 +106,8 @@ export function selectRoute(selection: HostSelection, isSecret: IsSecret): Route
     // Skip the temporary routes, which match by metadata. They apply only until a request has passed the listener's
     // filters.
     if (route.match?.dynamicMetadata.length) continue;
-    const mismatch = route.match && findMismatch(known(RouteMatchSchema, route.match), request);
-    if (mismatch === undefined) return { ...routing, route: known(RouteSchema, route) };
+    const mismatch = route.match && findMismatch(withKnownFields(RouteMatchSchema, route.match), request);
+    if (mismatch === undefined) return { ...routing, route: withKnownFields(RouteSchema, route) };
     if (mismatch.isOpen) open.push({ route, mismatch });
   }
   // TrafficExtensions also see requests without a route.
@@ -119,8 +119,8 @@ export function selectRoute(selection: HostSelection, isSecret: IsSecret): Route
 export type ClusterOutcome = {
   readonly weight: number;
   readonly cluster: string | undefined;
-  readonly request: Request;
-  readonly events: readonly Event[];
+  readonly request: ReplayRequest;
+  readonly events: readonly ReplayEvent[];
   readonly response: LocalResponse | undefined;
 };
 

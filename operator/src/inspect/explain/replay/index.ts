@@ -10,8 +10,19 @@ export {
   terminalFilterOf,
   type WeightedClusterName,
 } from "./connection.ts";
-export { formatPercent, fractionOf } from "../../../core/replay/index.ts";
-export { addHeader, compareHeaders } from "../../../core/replay/index.ts";
+export {
+  addHeader,
+  CannotSay,
+  compareHeaders,
+  formatPercent,
+  fractionOf,
+  type HeaderLines,
+  isGrpc,
+  isUnsettled,
+  type ReplayEvent,
+  type ReplayRequest,
+  withoutPort,
+} from "../../../core/replay/index.ts";
 export {
   type ClusterOutcome,
   followRoute,
@@ -20,14 +31,5 @@ export {
   selectRoute,
   selectVirtualHost,
 } from "./http.ts";
-export { CannotSay } from "../../../core/replay/index.ts";
-export {
-  type Event,
-  type Headers,
-  isGrpc,
-  isUnsettled,
-  type Request,
-  withoutPort,
-} from "../../../core/replay/index.ts";
 export { findMismatch } from "./route-match.ts";
 export { readEndpoints, readListener, readRouteTable, readVirtualHost, type SentResources } from "./sent.ts";

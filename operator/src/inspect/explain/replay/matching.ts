@@ -6,13 +6,20 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import type { Matcher } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
-import { type Event, holds, matchesPredicate, type Request, selectAction, unpack } from "../../../core/replay/index.ts";
+import {
+  isAnyOfType,
+  matchesPredicate,
+  type ReplayEvent,
+  type ReplayRequest,
+  selectAction,
+  unpack,
+} from "../../../core/replay/index.ts";
 import { decisionKey } from "../../../filters/index.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
 
 type MatcherRun = {
-  readonly request: Request;
-  readonly events: Event[];
+  readonly request: ReplayRequest;
+  readonly events: ReplayEvent[];
   readonly reselect?: () => void;
   readonly flags?: JsonObject | undefined;
 };
@@ -22,7 +29,7 @@ export const evaluateMatcher = (matcher: Matcher | undefined, { request, events 
   selectAction(
     matcher,
     (input) =>
-      holds(HttpRequestHeaderMatchInputSchema, input)
+      isAnyOfType(HttpRequestHeaderMatchInputSchema, input)
         ? request.headers.get(unpack(HttpRequestHeaderMatchInputSchema, input).headerName)?.join()
         : request.filterState.get(unpack(FilterStateInputSchema, input).key),
     (predicate) => {
@@ -32,7 +39,7 @@ export const evaluateMatcher = (matcher: Matcher | undefined, { request, events 
     },
   );
 
-const openException: Event = {
+const openException: ReplayEvent = {
   label: "or",
   on: "client",
   text: "the next filter is skipped, if its except lists the client's address (see --from)",
@@ -44,7 +51,7 @@ const openException: Event = {
  */
 export function runMarkerFilter(name: string, filter: Any, run: MatcherRun): void {
   const { filterState } = run.request;
-  const isDecision = holds(RBACSchema, filter);
+  const isDecision = isAnyOfType(RBACSchema, filter);
   if (isDecision)
     filterState.set(
       decisionKey,

@@ -23,7 +23,6 @@ import {
   CannotSay,
   compareHeaders,
   describeChanges,
-  type Event,
   type Formatter,
   formatterOf,
   headerOf,
@@ -31,7 +30,8 @@ import {
   isInRanges,
   matchesString,
   mutateHeaders,
-  type Request,
+  type ReplayEvent,
+  type ReplayRequest,
   splitPath,
   unpack,
   withoutPort,
@@ -48,8 +48,8 @@ const methods = new Set(
 /** Replays what the connection manager does before routing. Returns a response if the request ends here. */
 export function prepareRequest(
   manager: HttpConnectionManager,
-  request: Request,
-  events: Event[],
+  request: ReplayRequest,
+  events: ReplayEvent[],
 ): LocalResponse | undefined {
   if (request.method === "CONNECT") throw new CannotSay("the method CONNECT");
   if (!methods.has(request.method) && !manager.httpProtocolOptions?.allowCustomMethods)
@@ -91,7 +91,7 @@ export function prepareRequest(
  * `x-forwarded-for` to its address, and a list to its first or last value.
  */
 const earlyFormatterOf =
-  (request: Request): Formatter =>
+  (request: ReplayRequest): Formatter =>
   (format) => {
     const list = headerOf(request, /request\.headers\["([\w-]+)"\]/.exec(format)?.[1] ?? "");
     if (format.includes(decoratedAddress)) return list.replace(new RegExp(decoratedAddress), "$1$2$3$4$5");
@@ -111,7 +111,7 @@ const sizeMarginBytes = 256;
 
 function parseHeaders(
   { commonHttpProtocolOptions, maxRequestHeadersKb = 60 }: HttpConnectionManager,
-  { headers, path, authority }: Request,
+  { headers, path, authority }: ReplayRequest,
 ): LocalResponse | undefined {
   if (Buffer.byteLength([path, authority, ...headers].join()) + sizeMarginBytes > maxRequestHeadersKb * 1024)
     throw new CannotSay(
@@ -125,7 +125,7 @@ function parseHeaders(
     : undefined;
 }
 
-function cleanPath(manager: HttpConnectionManager, request: Request): LocalResponse | undefined {
+function cleanPath(manager: HttpConnectionManager, request: ReplayRequest): LocalResponse | undefined {
   const action = manager.pathWithEscapedSlashesAction;
   if (
     ![EscapedSlashes.KEEP_UNCHANGED, EscapedSlashes.UNESCAPE_AND_REDIRECT, EscapedSlashes.REJECT_REQUEST].some(
@@ -174,13 +174,13 @@ const removedAtEdge = envoyHeaders(
   "decorator-operation downstream-service-cluster downstream-service-node original-path original-host",
 );
 
-function ignoreUpgrades({ httpProtocolOptions }: HttpConnectionManager, request: Request): void {
+function ignoreUpgrades({ httpProtocolOptions }: HttpConnectionManager, request: ReplayRequest): void {
   const isIgnored = (offer: string) =>
     httpProtocolOptions?.ignoreHttp11Upgrade.some((matcher) => matchesString(matcher, offer.trim()));
   if (headerOf(request, "upgrade").split(",").every(isIgnored)) request.headers.delete("upgrade");
 }
 
-function sanitize({ proxy100Continue }: HttpConnectionManager, request: Request): void {
+function sanitize({ proxy100Continue }: HttpConnectionManager, request: ReplayRequest): void {
   const { headers } = request;
   const connection = headerOf(request, "connection");
   if (connection.split(",").some((token) => !/^(|close|keep-alive|upgrade|te)$/i.test(token.trim())))
@@ -194,7 +194,7 @@ function sanitize({ proxy100Continue }: HttpConnectionManager, request: Request)
   if (/[#\s]|^\w+:\/\/[^/]*@/.test(headerOf(request, "referer"))) headers.delete("referer");
 }
 
-function setForwarding(manager: HttpConnectionManager, request: Request): void {
+function setForwarding(manager: HttpConnectionManager, request: ReplayRequest): void {
   const { headers, peer } = request;
   const isEdge = manager.useRemoteAddress === true;
   // For a client on loopback Envoy writes an address of its own machine.
@@ -209,7 +209,7 @@ function setForwarding(manager: HttpConnectionManager, request: Request): void {
   headers.set("x-envoy-external-address", [request.client]);
 }
 
-function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }: Request): void {
+function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }: ReplayRequest): void {
   const fixed = manager.schemeHeaderTransformation?.transformation.value;
   const isTrusted = manager.useRemoteAddress !== true || manager.xffNumTrustedHops > 0;
   if (fixed === undefined && isTrusted && headers.has("x-forwarded-proto")) return;
@@ -219,7 +219,7 @@ function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }
 
 function clientOf(
   { originalIpDetectionExtensions: [detection], xffNumTrustedHops, httpFilters }: HttpConnectionManager,
-  request: Request,
+  request: ReplayRequest,
 ) {
   const hops = headerOf(request, "x-forwarded-for")
     .split(",")

@@ -1,14 +1,14 @@
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import {
+  headerLinesOf,
   isUnsettled,
-  linesOf,
   matchesHeader,
   matchesRegex,
   matchesString,
   type Maybe,
   queryParameters,
-  type Request,
+  type ReplayRequest,
   splitPair,
   splitPath,
   unknownValue,
@@ -23,7 +23,7 @@ export type RouteMismatch = {
 };
 
 /** Why a request does not match a route; undefined if it does. */
-export function findMismatch(match: RouteMatch, request: Request): RouteMismatch | undefined {
+export function findMismatch(match: RouteMatch, request: ReplayRequest): RouteMismatch | undefined {
   const text = pathMismatch(match, splitPath(request.path).path);
   if (text !== undefined) return { by: "path", text, isOpen: false };
   const all = [
@@ -60,11 +60,11 @@ function describeMatcher(matcher: StringMatcher | undefined): string {
     : `must be ${JSON.stringify(pattern.value)}`;
 }
 
-const headerMismatches = ({ headers }: RouteMatch, request: Request): readonly RouteMismatch[] =>
+const headerMismatches = ({ headers }: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] =>
   headers.flatMap((matcher) => {
     const { headerMatchSpecifier: wanted } = matcher;
     const name = matcher.name.toLowerCase();
-    const lines = linesOf(request, name);
+    const lines = headerLinesOf(request, name);
     const matches = matchesHeader(matcher, lines);
     const must = describeMatcher(wanted.case === "stringMatch" ? wanted.value : undefined);
     if (name === ":method") return unless(matches, "method", `method ${must.replaceAll('"', "")}`);
@@ -72,7 +72,7 @@ const headerMismatches = ({ headers }: RouteMatch, request: Request): readonly R
     return unless(!matches && isUnsettled(request, name) ? undefined : matches, "header", text);
   });
 
-const queryMismatches = (match: RouteMatch, request: Request): readonly RouteMismatch[] =>
+const queryMismatches = (match: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] =>
   match.queryParameters.flatMap(({ name, queryParameterMatchSpecifier: wanted }) => {
     const matcher = wanted.case === "stringMatch" ? wanted.value : undefined;
     const text = `query parameter ${name} ${describeMatcher(matcher)}`;
@@ -88,8 +88,8 @@ const queryMismatches = (match: RouteMatch, request: Request): readonly RouteMis
  * Checks a match's cookies and filter state. Only the routes that Gatewright adds, as for sessions, have such
  * conditions.
  */
-function stateMismatches({ cookies, filterState }: RouteMatch, request: Request): readonly RouteMismatch[] {
-  const sent = linesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
+function stateMismatches({ cookies, filterState }: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] {
+  const sent = headerLinesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
   return [
     ...cookies.flatMap(({ name, stringMatch }) => {
       const value = sent.find(([key]) => key === name)?.[1];

@@ -19,13 +19,13 @@ import type {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { virtualHostName } from "../../../core/ir/index.ts";
 import type { ResourceType } from "../../../core/lib/index.ts";
-import { CannotSay, known } from "../../../core/replay/index.ts";
+import { CannotSay, withKnownFields } from "../../../core/replay/index.ts";
 
 /** The encoded resources that one Envoy is sent. The replay reads nothing else. */
 export type SentResources = (type: ResourceType, name: string) => Uint8Array | undefined;
 
 const decode = <Desc extends DescMessage>(schema: Desc, body: Uint8Array | undefined): MessageShape<Desc> | undefined =>
-  body && known(schema, fromBinary(schema, body));
+  body && withKnownFields(schema, fromBinary(schema, body));
 
 export const readListener = (sent: SentResources, name: string): Listener | undefined =>
   decode(ListenerSchema, sent("listener", name));
@@ -50,10 +50,11 @@ export function readVirtualHost(
   domain: string,
 ): VirtualHost | undefined {
   const inline = table.virtualHosts.find(({ domains }) => domains.includes(domain));
-  if (inline !== undefined) return known(VirtualHostSchema, inline);
+  if (inline !== undefined) return withKnownFields(VirtualHostSchema, inline);
   const body = table.vhds && sent("virtualHost", virtualHostName(table.name, domain));
   if (body === undefined) return undefined;
-  const host = decodedHosts.get(body)?.deref() ?? known(VirtualHostSchema, fromBinary(VirtualHostSchema, body));
+  const host =
+    decodedHosts.get(body)?.deref() ?? withKnownFields(VirtualHostSchema, fromBinary(VirtualHostSchema, body));
   decodedHosts.set(body, new WeakRef(host));
   return host;
 }

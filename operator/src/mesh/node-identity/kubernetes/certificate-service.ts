@@ -4,7 +4,7 @@ import { isProxyCertificate, type OperatorIdentity } from "../../../cluster/iden
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, messageOf, type Sensitive, textOf } from "../../../core/lib/index.ts";
-import { type Call, type CallHandlers, frameMessage, status } from "../../../serve/ads/index.ts";
+import { type CallHandlers, frameMessage, type GrpcCall, grpcStatus } from "../../../serve/ads/index.ts";
 import { certificateMethod, nodeCommonName, parseCertificateRequest } from "../protocol.ts";
 
 export type CertificateServiceOptions = {
@@ -29,32 +29,32 @@ const maxPending = 4;
 export function certificateMethods({ api, identity, namespace, logger }: CertificateServiceOptions) {
   const pending = new Map<string, number>();
 
-  async function respond(call: Call, message: Buffer): Promise<void> {
+  async function respond(call: GrpcCall, message: Buffer): Promise<void> {
     const { address: peer, certificate } = call.peer();
-    const refuse: Call["end"] = (code, reason) => {
+    const refuse: GrpcCall["end"] = (code, reason) => {
       logger.warn({ peer, reason }, "refused a node's request for a certificate");
       call.end(code, reason);
     };
     if (!isProxyCertificate(nodesConfiguration, certificate?.subjectaltname))
-      return refuse(status.permissionDenied, "its certificate was not issued for nodes");
+      return refuse(grpcStatus.permissionDenied, "its certificate was not issued for nodes");
     const request = parseCertificateRequest(message);
     const publicKey = request && parseKey(request.publicKey);
     if (request === undefined || publicKey === undefined)
-      return refuse(status.invalidArgument, "the request needs a token and a public key of the curve P-256");
+      return refuse(grpcStatus.invalidArgument, "the request needs a token and a public key of the curve P-256");
     const host = peer.replace(/:\d+$/, "");
     if ((pending.get(host) ?? 0) >= maxPending)
-      return call.end(status.resourceExhausted, "too many tokens from this address are being checked");
+      return call.end(grpcStatus.resourceExhausted, "too many tokens from this address are being checked");
     count(host, 1);
     try {
       const owner = await reviewToken(api, namespace, request.token);
-      if (owner.kind === "refused") return refuse(status.permissionDenied, owner.message);
+      if (owner.kind === "refused") return refuse(grpcStatus.permissionDenied, owner.message);
       const subject = { configuration: nodesConfiguration, commonName: nodeCommonName(owner.name), publicKey };
       const issued = await identity.certifyProxy(subject, certificateLifetimeMs);
       logger.info({ node: owner.name, peer }, "issued a node's certificate");
       call.send(frameMessage(Buffer.from(issued)), () => undefined);
-      call.end(status.ok, "");
+      call.end(grpcStatus.ok, "");
     } catch (error) {
-      refuse(status.internal, messageOf(error));
+      refuse(grpcStatus.internal, messageOf(error));
     } finally {
       count(host, -1);
     }
@@ -67,7 +67,7 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
   }
 
   return {
-    [certificateMethod]: (call: Call): CallHandlers => {
+    [certificateMethod]: (call: GrpcCall): CallHandlers => {
       let isAsked = false;
       return {
         onMessage: (message) => {

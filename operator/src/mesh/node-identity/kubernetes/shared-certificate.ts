@@ -11,7 +11,7 @@ import {
   type Logger,
   messageOf,
   systemClock,
-  type Term,
+  type TimePeriod,
 } from "../../../core/lib/index.ts";
 import { type Change, objectKey } from "../../../core/store/index.ts";
 
@@ -41,7 +41,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
   const secret = objectKey(namespace, nodeSecretName);
   let data: SecretData | undefined;
   /** Undefined until the certificate has been written, and while it is written again. */
-  let validity: Term | undefined;
+  let validity: TimePeriod | undefined;
   let work = Promise.resolve();
   let cancel: (() => void) | undefined;
   let isClosed = false;

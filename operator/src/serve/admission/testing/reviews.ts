@@ -14,10 +14,10 @@ export const filterWith = (spec: object, metadata: object = {}) => ({
   spec,
 });
 
-type Object = { readonly apiVersion: string; readonly kind: string };
+type ReviewedObject = { readonly apiVersion: string; readonly kind: string };
 
 /** The AdmissionReview for creating `object`, or for updating `oldObject` to it. */
-export const reviewOf = (object: Object, oldObject?: Object, more: object = {}) => ({
+export const reviewOf = (object: ReviewedObject, oldObject?: ReviewedObject, more: object = {}) => ({
   apiVersion: "admission.k8s.io/v1",
   kind: "AdmissionReview",
   request: {

@@ -2,10 +2,10 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "nod
 import { type PeerCertificate, TLSSocket } from "node:tls";
 import { Deframer } from "./framing.ts";
 import { silenceOf } from "./keepalive.ts";
-import { encodeDetails, type Status, status } from "./status.ts";
+import { encodeDetails, grpcStatus, type GrpcStatus } from "./status.ts";
 
 /** The other end of a connection. */
-export type Peer = {
+export type GrpcPeer = {
   /** `host:port`, or `unknown` for a Unix socket. */
   readonly address: string;
   /** The verified client certificate; undefined without TLS. */
@@ -13,8 +13,8 @@ export type Peer = {
 };
 
 /** A bidirectional streaming call. */
-export type Call = {
-  readonly peer: () => Peer;
+export type GrpcCall = {
+  readonly peer: () => GrpcPeer;
   /**
    * Queues a framed message. `onTaken` is called with the number of bytes each time the network accepts some of them.
    */
@@ -23,7 +23,7 @@ export type Call = {
   readonly pause: () => void;
   readonly resume: () => void;
   /** Ends the call after everything queued is sent. With `closesConnection`, the connection takes no further calls. */
-  readonly end: (code: Status, details: string, options?: { readonly closesConnection: boolean }) => void;
+  readonly end: (code: GrpcStatus, details: string, options?: { readonly closesConnection: boolean }) => void;
   /** Closes the connection without waiting for a client that does not read. */
   readonly cut: () => void;
   /** How long the client has left a ping unanswered; 0 if it has not. */
@@ -53,14 +53,14 @@ export function createCall(
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
   maxReceiveBytes: number,
-  open: (call: Call) => CallHandlers,
+  open: (call: GrpcCall) => CallHandlers,
 ): void {
   const outgoing: Outgoing[] = [];
   const deframer = new Deframer(maxReceiveBytes);
   let at = 0;
   let isWriting = false;
   let isOver = false;
-  let ending: { readonly code: Status; readonly details: string } | undefined;
+  let ending: { readonly code: GrpcStatus; readonly details: string } | undefined;
 
   function write(): void {
     const [next] = outgoing;
@@ -90,7 +90,7 @@ export function createCall(
     handlers.onEnd(reason);
   }
 
-  function end(code: Status, details: string, { closesConnection } = { closesConnection: false }): void {
+  function end(code: GrpcStatus, details: string, { closesConnection } = { closesConnection: false }): void {
     if (ending !== undefined || stream.destroyed) return;
     ending = { code, details };
     over(details);
@@ -104,15 +104,15 @@ export function createCall(
     const deframed = deframer.push(bytes);
     switch (deframed.kind) {
       case "compressed":
-        return end(status.unimplemented, "compressed messages are not supported");
+        return end(grpcStatus.unimplemented, "compressed messages are not supported");
       case "too large":
-        return end(status.resourceExhausted, `the message is larger than ${maxReceiveBytes} bytes`);
+        return end(grpcStatus.resourceExhausted, `the message is larger than ${maxReceiveBytes} bytes`);
       case "messages":
         for (const message of deframed.messages) if (!isOver) handlers.onMessage(message);
     }
   }
 
-  const call: Call = {
+  const call: GrpcCall = {
     peer: () => peerOf(stream),
     send: (bytes, onTaken) => {
       if (isOver) return;
@@ -129,7 +129,7 @@ export function createCall(
     silentMs: () => silenceOf(stream.session),
   };
   stream.on("wantTrailers", () => {
-    const { code, details } = ending ?? { code: status.ok, details: "" };
+    const { code, details } = ending ?? { code: grpcStatus.ok, details: "" };
     stream.sendTrailers({ "grpc-status": String(code), "grpc-message": encodeDetails(details) });
     // Discard whatever the client still sends.
     setImmediate(() => stream.close(constants.NGHTTP2_NO_ERROR));
@@ -143,7 +143,7 @@ export function createCall(
   );
   const handlers = open(call);
   if ((headers["grpc-encoding"] ?? "identity") !== "identity")
-    return end(status.unimplemented, "compressed messages are not supported");
+    return end(grpcStatus.unimplemented, "compressed messages are not supported");
   stream.on("data", receive);
   stream.on("end", () => {
     // Node also emits `end` for a stream that was reset, and destroys that stream by the next turn of the event loop.
@@ -151,14 +151,14 @@ export function createCall(
     setImmediate(() => {
       if (isOver || stream.destroyed || handlers.answersLater?.() === true) return;
       over("the client closed the stream");
-      ending ??= { code: status.ok, details: "" };
+      ending ??= { code: grpcStatus.ok, details: "" };
       outgoing.length = 0;
       write();
     });
   });
 }
 
-export function refuseCall(stream: ServerHttp2Stream, code: Status, details: string): void {
+export function refuseCall(stream: ServerHttp2Stream, code: GrpcStatus, details: string): void {
   stream.on("error", () => undefined);
   stream.respond(
     {
@@ -171,7 +171,7 @@ export function refuseCall(stream: ServerHttp2Stream, code: Status, details: str
   );
 }
 
-export function peerOf({ session }: ServerHttp2Stream): Peer {
+export function peerOf({ session }: ServerHttp2Stream): GrpcPeer {
   const socket = session?.socket;
   const { remoteAddress, remotePort } = socket ?? {};
   // A closed session has no socket. `authorized` is false for a certificate that no trusted CA has signed.

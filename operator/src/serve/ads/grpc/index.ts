@@ -1,6 +1,6 @@
-export type { Call, CallHandlers, Peer } from "./call.ts";
+export type { CallHandlers, GrpcCall, GrpcPeer } from "./call.ts";
 export type { TlsCredentials, TlsMaterial } from "./credentials.ts";
 export { allocateFrame, frameMessage, unframeMessage } from "./framing.ts";
 export type { FindFile } from "./send-file.ts";
 export { createGrpcServer, type GrpcServer } from "./server.ts";
-export { status } from "./status.ts";
+export { grpcStatus } from "./status.ts";

@@ -10,7 +10,7 @@ export function silenceOf(session: Http2Session | undefined): number {
 }
 
 /**
- * Pings the client, and destroys the connection if no answer comes in time. Returns a function that stops it. Pings are
+ * Pings the client, and destroys the connection if no reply comes in time. Returns a function that stops it. Pings are
  * more frequent than the timeout, so that `silenceOf` soon shows a dead connection, while an Envoy that is only busy
  * keeps its connection.
  */

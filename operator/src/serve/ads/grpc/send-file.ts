@@ -1,8 +1,8 @@
 import { createReadStream, type ReadStream } from "node:fs";
 import type { ServerHttp2Stream } from "node:http2";
-import { type Peer, peerOf } from "./call.ts";
+import { type GrpcPeer, peerOf } from "./call.ts";
 
-export type FindFile = (path: string, peer: Peer) => Promise<string | undefined>;
+export type FindFile = (path: string, peer: GrpcPeer) => Promise<string | undefined>;
 
 /**
  * Files are sent in pieces of this size, each only when the network has taken the previous one. Envoy's flow control
@@ -10,16 +10,16 @@ export type FindFile = (path: string, peer: Peer) => Promise<string | undefined>
  */
 const pieceBytes = 64 * 1024;
 
-/** Answers a GET request with a file. */
+/** Responds to a GET request with a file. */
 export function sendFile(stream: ServerHttp2Stream, path: string, findFile: FindFile): void {
   stream.on("error", () => undefined);
-  answer(stream, path, findFile).catch(() => {
+  serveFile(stream, path, findFile).catch(() => {
     if (stream.headersSent) stream.destroy();
     else respond(stream, 503);
   });
 }
 
-async function answer(stream: ServerHttp2Stream, path: string, findFile: FindFile): Promise<void> {
+async function serveFile(stream: ServerHttp2Stream, path: string, findFile: FindFile): Promise<void> {
   const file = await findFile(path, peerOf(stream));
   if (file === undefined) return respond(stream, 404);
   const source: ReadStream = createReadStream(file, { highWaterMark: pieceBytes });

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { connect as connectSocket, createServer, type Socket } from "node:net";
 import { until } from "../testing/until.ts";
-import type { Call } from "./call.ts";
-import { createGrpcServer, frameMessage, type GrpcServer, status } from "./index.ts";
+import type { GrpcCall } from "./call.ts";
+import { createGrpcServer, frameMessage, type GrpcServer, grpcStatus } from "./index.ts";
 
 const method = "/some.Service/Method";
 const asIs = (bytes: Buffer): Buffer => bytes;
@@ -13,7 +13,7 @@ const asIs = (bytes: Buffer): Buffer => bytes;
 describe("the gRPC server", () => {
   let server: GrpcServer;
   let port: number;
-  let calls: Call[];
+  let calls: GrpcCall[];
   let heard: string[];
   let ends: string[];
   const clients: Client[] = [];
@@ -61,7 +61,7 @@ describe("the gRPC server", () => {
     let taken = 0;
     for (const message of [Buffer.from("a"), big, Buffer.alloc(0)])
       calls[0]?.send(frameMessage(message), (bytes) => (taken += bytes));
-    calls[0]?.end(status.ok, "");
+    calls[0]?.end(grpcStatus.ok, "");
     assert.equal((await ended).code, codes.OK);
     assert.deepEqual(received, [Buffer.from("a"), big, Buffer.alloc(0)]);
     assert.equal(taken, 100_001 + 15);
@@ -74,8 +74,8 @@ describe("the gRPC server", () => {
     call.write(Buffer.from("x"));
     await until(() => heard.length === 1);
     calls[0]?.send(frameMessage(Buffer.alloc(50_000)), () => undefined);
-    calls[0]?.end(status.unavailable, "später, 100 %");
-    calls[0]?.end(status.ok, "");
+    calls[0]?.end(grpcStatus.unavailable, "später, 100 %");
+    calls[0]?.end(grpcStatus.ok, "");
     const { code, details } = await ended;
     assert.deepEqual([code, details, received.length], [codes.UNAVAILABLE, "später, 100 %", 1]);
   });
@@ -177,7 +177,7 @@ describe("the gRPC server", () => {
     call.write(Buffer.from("x"));
     await until(() => heard.length === 1);
     const closed = server.close(60_000);
-    calls[0]?.end(status.unavailable, "shutting down");
+    calls[0]?.end(grpcStatus.unavailable, "shutting down");
     assert.equal((await ended).code, codes.UNAVAILABLE);
     for (const client of clients) client.close();
     await closed;

@@ -11,21 +11,21 @@ import {
 } from "node:http2";
 import { createServer as createSocketServer, type Socket, type Server as SocketServer } from "node:net";
 import { fieldOf, fieldsOf, trustAnchorsOf } from "../../../core/lib/index.ts";
-import { type Call, type CallHandlers, createCall, refuseCall } from "./call.ts";
+import { type CallHandlers, createCall, type GrpcCall, refuseCall } from "./call.ts";
 import type { TlsCredentials } from "./credentials.ts";
 import { type HandshakeFailure, handshakeFailureOf } from "./handshake-failure.ts";
 import { keepAlive } from "./keepalive.ts";
 import { Pacer } from "./pacer.ts";
 import { type FindFile, sendFile } from "./send-file.ts";
-import { status } from "./status.ts";
+import { grpcStatus } from "./status.ts";
 
 export type GrpcServerOptions = {
   /** Handlers by path, as `/package.Service/Method`. All methods stream both ways. */
-  readonly methods: Readonly<Record<string, (call: Call) => CallHandlers>>;
+  readonly methods: Readonly<Record<string, (call: GrpcCall) => CallHandlers>>;
   /** Finds the file for an HTTP request, or returns undefined. By default no files are served. */
   readonly findFile?: FindFile;
   readonly maxReceiveBytes: number;
-  /** How long the answer to a ping may take before the connection is closed. */
+  /** How long the reply to a ping may take before the connection is closed. */
   readonly keepaliveMs: number;
   readonly onHandshakeFailure?: (failure: HandshakeFailure, address: string | undefined) => void;
 };
@@ -93,7 +93,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
       const path = headers[":path"] ?? "";
       if (findFile !== undefined && headers[":method"] === "GET") return sendFile(stream, path, findFile);
       const open = Object.hasOwn(methods, path) ? methods[path] : undefined;
-      if (open === undefined) refuseCall(stream, status.unimplemented, `unknown method ${path}`);
+      if (open === undefined) refuseCall(stream, grpcStatus.unimplemented, `unknown method ${path}`);
       else createCall(stream, headers, maxReceiveBytes, open);
     });
     // The errors of a session concern only its client.

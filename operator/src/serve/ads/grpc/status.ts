@@ -1,5 +1,5 @@
 /** How a call ended. https://grpc.github.io/grpc/core/md_doc_statuscodes.html */
-export const status = {
+export const grpcStatus = {
   ok: 0,
   invalidArgument: 3,
   deadlineExceeded: 4,
@@ -10,7 +10,7 @@ export const status = {
   unavailable: 14,
 } as const;
 
-export type Status = (typeof status)[keyof typeof status];
+export type GrpcStatus = (typeof grpcStatus)[keyof typeof grpcStatus];
 
 /**
  * Percent-encodes for trailers: `%` and everything outside printable ASCII.

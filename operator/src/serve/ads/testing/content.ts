@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import type { Resource } from "../resource.ts";
-import { type ResourceType, traits } from "../resource-types.ts";
+import type { XdsResource } from "../resource.ts";
+import { type ResourceType, typeTraits } from "../resource-types.ts";
 
 /** The content of test resources, in place of Envoy's messages: as much as the order of responses depends on. */
-export type Content = {
+export type TestContent = {
   /** Set if the client rejects this content. */
   readonly bad?: boolean;
   /** Clusters that a route table or virtual host routes to. */
@@ -20,13 +20,13 @@ export type Content = {
   readonly edition?: number;
 };
 
-export function makeResource(type: ResourceType, name: string, content: Content = {}): Resource {
+export function makeResource(type: ResourceType, name: string, content: TestContent = {}): XdsResource {
   const body = Buffer.from(JSON.stringify(content));
   const version = createHash("sha256").update(body).digest("base64url").slice(0, 8);
-  return { name, version, typeUrl: traits[type].typeUrl, body };
+  return { name, version, typeUrl: typeTraits[type].typeUrl, body };
 }
 
-export function readContent(body: Uint8Array): Content {
-  const content: Content = JSON.parse(Buffer.from(body).toString());
+export function readContent(body: Uint8Array): TestContent {
+  const content: TestContent = JSON.parse(Buffer.from(body).toString());
   return content;
 }

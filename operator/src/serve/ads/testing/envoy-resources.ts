@@ -14,7 +14,7 @@ import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { createHash } from "node:crypto";
 import type { ResourceChange } from "../resource.ts";
-import { type ResourceType, traits } from "../resource-types.ts";
+import { type ResourceType, typeTraits } from "../resource-types.ts";
 
 // A minimal set of resources for a real Envoy.
 
@@ -33,7 +33,7 @@ function change<Desc extends DescMessage>(
 ): ResourceChange {
   const body = toBinary(schema, create(schema, init));
   const version = createHash("sha256").update(body).digest("base64url").slice(0, 11);
-  return { type, name, resource: { name, version, typeUrl: traits[type].typeUrl, body } };
+  return { type, name, resource: { name, version, typeUrl: typeTraits[type].typeUrl, body } };
 }
 
 const pack = <Desc extends DescMessage>(schema: Desc, init: MessageInitShape<Desc>) => ({

@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import type { DeltaRequest, SotwRequest } from "../request.ts";
-import { perType, type ResourceType, traits } from "../resource-types.ts";
+import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
+import { perType, type ResourceType, typeTraits } from "../resource-types.ts";
 import { routeTableOf } from "../snapshot.ts";
-import type { Protocol } from "../stream.ts";
-import { type Content, readContent } from "./content.ts";
+import { readContent, type TestContent } from "./content.ts";
 
 export type WireResource = {
   readonly name: string;
@@ -21,7 +20,7 @@ export type WireResponse = {
   readonly removed: readonly string[];
 };
 
-type Held = { readonly version: string; readonly content: Content };
+type Held = { readonly version: string; readonly content: TestContent };
 
 type Interest = {
   /** Versions that the client has, which it would list on a new stream. */
@@ -43,7 +42,7 @@ type Interest = {
  * It also asserts that the server keeps to the protocol and never sends a route to a missing cluster.
  */
 export class FakeEnvoy {
-  readonly protocol: Protocol;
+  readonly protocol: XdsProtocol;
   /** The active configuration. */
   readonly config = perType(() => new Map<string, Held>());
   /** What the client has applied of rejected responses. It does not list these on a new stream. */
@@ -71,7 +70,7 @@ export class FakeEnvoy {
   readonly #warming = new Set<string>();
   /** The warming clusters that are new. For the others the previous version stays in use. */
   readonly #cold = new Set<string>();
-  #heldAnswers: (() => void)[] = [];
+  #heldAcks: (() => void)[] = [];
   /** How often a resource may be sent again although the client has it. */
   readonly #mayRepeat = perType(() => new Map<string, number>());
   /** Route tables that are kept until the connections of a removed listener have drained. */
@@ -82,7 +81,7 @@ export class FakeEnvoy {
   #fresh = true;
   #send: ((request: DeltaRequest | SotwRequest) => void) | undefined;
 
-  constructor(protocol: Protocol) {
+  constructor(protocol: XdsProtocol) {
     this.protocol = protocol;
   }
 
@@ -101,7 +100,7 @@ export class FakeEnvoy {
       if (!this.#interest.route.versions.has(table))
         for (const name of this.#interest.virtualHost.versions.keys())
           if (routeTableOf(name) === table) this.#allowRepeat("virtualHost", name);
-    this.#heldAnswers = [];
+    this.#heldAcks = [];
     const asked = (["cluster", "endpoint", "listener", "route", "virtualHost"] as const).filter(
       (type) => this.#interest[type].asked || type === "cluster",
     );
@@ -196,10 +195,10 @@ export class FakeEnvoy {
     }
     const error = bad.length === 0 ? undefined : `rejected ${type}: ${bad.map(({ name }) => hint(name)).join(", ")}`;
     this.#fresh = false;
-    const answer = () => this.#answer(type, nonce, error);
-    if (type === "cluster") this.#heldAnswers.push(answer);
+    const answer = () => this.#acknowledge(type, nonce, error);
+    if (type === "cluster") this.#heldAcks.push(answer);
     // Release cluster answers first: this response may be what they were waiting for.
-    this.#releaseAnswers();
+    this.#releaseAcks();
     if (type !== "cluster") answer();
   }
 
@@ -247,7 +246,7 @@ export class FakeEnvoy {
 
   #apply({ type, resources, removed }: WireResponse, bad: readonly WireResource[]): void {
     const config = this.config[type];
-    if (this.protocol === "sotw" && traits[type].wildcard) {
+    if (this.protocol === "sotw" && typeTraits[type].wildcard) {
       const present = new Set(resources.map(({ name }) => name));
       for (const name of config.keys()) if (!present.has(name)) this.#remove(type, name);
     }
@@ -261,7 +260,7 @@ export class FakeEnvoy {
     for (const name of [...resources.map((one) => one.name), ...removed]) this.strays.delete(`${type} ${name}`);
     for (const name of removed) {
       interest.versions.delete(name);
-      if (traits[type].goneEndsWaiting) interest.waiting.delete(name);
+      if (typeTraits[type].goneEndsWaiting) interest.waiting.delete(name);
     }
     for (const { name, version: has } of resources) {
       if (this.protocol === "delta") interest.versions.set(name, has);
@@ -306,7 +305,7 @@ export class FakeEnvoy {
     const before = this.config[type].get(name);
     if (type === "endpoint") this.#warmed(name);
     // Envoy ignores the removal of a route table or of endpoints.
-    if (!traits[type].wildcard) return;
+    if (!typeTraits[type].wildcard) return;
     this.config[type].delete(name);
     if (type === "cluster") {
       this.#warmed(name);
@@ -327,7 +326,7 @@ export class FakeEnvoy {
     return this.#draining.has(user) || this.#draining.has(routeTableOf(user));
   }
 
-  #checkClusters(user: string, content: Content): void {
+  #checkClusters(user: string, content: TestContent): void {
     if (!this.checksRoutes) return;
     for (const cluster of content.clusters ?? []) {
       assert.ok(this.config.cluster.has(cluster), `${user} routes to ${cluster}, which does not exist`);
@@ -373,10 +372,10 @@ export class FakeEnvoy {
     if (!interest.asked) this.#ask("virtualHost", [], []);
   }
 
-  #releaseAnswers(): void {
+  #releaseAcks(): void {
     if (this.#warming.size > 0) return;
-    const answers = this.#heldAnswers;
-    this.#heldAnswers = [];
+    const answers = this.#heldAcks;
+    this.#heldAcks = [];
     for (const answer of answers) answer();
     if (!this.#interest.cluster.asked) this.#ask("cluster", [], []);
     // Envoy subscribes to listeners after the first clusters have arrived.
@@ -388,7 +387,7 @@ export class FakeEnvoy {
   #ask(type: ResourceType, subscribe: readonly string[], unsubscribe: readonly string[]): void {
     const interest = this.#interest[type];
     const first = !interest.asked;
-    if (traits[type].wildcard && first) {
+    if (typeTraits[type].wildcard && first) {
       interest.all = true;
       if (interest.versions.size === 0 && interest.lastVersion === "" && type !== "virtualHost")
         interest.waiting.add("*");
@@ -408,7 +407,7 @@ export class FakeEnvoy {
     }
     if (this.#send === undefined) return;
     interest.asked = true;
-    const typeUrl = traits[type].typeUrl;
+    const typeUrl = typeTraits[type].typeUrl;
     this.log.push(`-> ${type} +${subscribe.join(" ")} -${unsubscribe.join(" ")}`);
     this.#send(
       this.protocol === "delta"
@@ -424,12 +423,19 @@ export class FakeEnvoy {
     );
   }
 
-  #answer(type: ResourceType, nonce: string, error: string | undefined): void {
+  #acknowledge(type: ResourceType, nonce: string, error: string | undefined): void {
     if (this.#send === undefined) return;
     this.log.push(`-> ${type} ${error ?? "ok"}`);
     this.#send(
       this.protocol === "delta"
-        ? { typeUrl: traits[type].typeUrl, subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce, error }
+        ? {
+            typeUrl: typeTraits[type].typeUrl,
+            subscribe: [],
+            unsubscribe: [],
+            initialVersions: new Map(),
+            nonce,
+            error,
+          }
         : this.#sotwRequest(type, error),
     );
   }
@@ -437,7 +443,7 @@ export class FakeEnvoy {
   #sotwRequest(type: ResourceType, error: string | undefined): SotwRequest {
     const interest = this.#interest[type];
     return {
-      typeUrl: traits[type].typeUrl,
+      typeUrl: typeTraits[type].typeUrl,
       names: [...interest.names],
       nonce: interest.lastNonce,
       error,

@@ -1,2 +1,2 @@
 export { createManualClock } from "./manual-clock.ts";
-export { ScriptedProxy, Scripted, set } from "./scripted.ts";
+export { ScriptedProxy, ScriptedStream, set } from "./scripted.ts";

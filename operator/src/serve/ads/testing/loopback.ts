@@ -1,43 +1,43 @@
 import assert from "node:assert/strict";
 import { silentLogger } from "../../../core/lib/index.ts";
-import { Publications } from "../publications.ts";
-import { Rejections } from "../rejections.ts";
-import type { DeltaRequest, SotwRequest } from "../request.ts";
-import type { Resource, ResourceChange } from "../resource.ts";
-import { type ResourceType, traits } from "../resource-types.ts";
+import { PublicationQueue } from "../publications.ts";
+import { RejectedResources } from "../rejections.ts";
+import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
+import type { ResourceChange, XdsResource } from "../resource.ts";
+import { type ResourceType, typeTraits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
-import { type Protocol, Stream } from "../stream.ts";
+import { AdsStream } from "../stream.ts";
 import type { ResponseContent } from "../type-session.ts";
-import { versionOf } from "../version.ts";
+import { versionOfResources } from "../response-encoding.ts";
 import { FakeEnvoy, type WireResponse } from "./fake-envoy.ts";
 import { createManualClock } from "./manual-clock.ts";
 
-export const graceMs = 5_000;
+export const loopbackGraceMs = 5_000;
 
 /** A snapshot, a stream and a fake Envoy; the test delivers their messages one by one. */
 export class Loopback {
   readonly snapshot = new Snapshot();
-  readonly rejections = new Rejections();
+  readonly rejections = new RejectedResources();
   readonly clock = createManualClock();
   readonly envoy: FakeEnvoy;
   readonly accepted: string[] = [];
   readonly rejected: string[] = [];
   readonly toClient: WireResponse[] = [];
   readonly toServer: (DeltaRequest | SotwRequest)[] = [];
-  #stream: Stream | undefined;
+  #stream: AdsStream | undefined;
   /** How often the client subscribed to a name. */
   readonly #asked = new Map<string, number>();
   /** Whether the client has connected without listeners, and the rejected ones that it has got since. */
   #lacksListeners = false;
-  readonly #tried = new Set<Resource>();
+  readonly #tried = new Set<XdsResource>();
   #serial = 0;
 
   readonly #stepTimeoutMs: number;
-  readonly #publications = new Publications();
+  readonly #publications = new PublicationQueue();
 
   /** Steps have no practical timeout unless one is given. */
-  constructor(protocol: Protocol = "delta", stepTimeoutMs = 1e9) {
+  constructor(protocol: XdsProtocol = "delta", stepTimeoutMs = 1e9) {
     this.envoy = new FakeEnvoy(protocol);
     this.#stepTimeoutMs = stepTimeoutMs;
   }
@@ -54,7 +54,7 @@ export class Loopback {
   connect(): void {
     this.disconnect();
     const { snapshot, rejections, clock } = this;
-    this.#stream = new Stream({
+    this.#stream = new AdsStream({
       protocol: this.envoy.protocol,
       snapshot,
       rejections,
@@ -62,7 +62,7 @@ export class Loopback {
       publications: this.#publications.open(),
       clock,
       logger: silentLogger,
-      graceMs,
+      graceMs: loopbackGraceMs,
       stepTimeoutMs: this.#stepTimeoutMs,
       deliver: (content) => this.#deliver(content),
       onAccepted: (type, resources) => this.accepted.push(...resources.map((one) => spell(type, one))),
@@ -91,7 +91,7 @@ export class Loopback {
     if (request === undefined) return false;
     for (const name of "subscribe" in request ? request.subscribe : request.names)
       this.#asked.set(name, (this.#asked.get(name) ?? 0) + 1);
-    if (request.typeUrl === traits.listener.typeUrl && request.nonce === "" && "subscribe" in request) {
+    if (request.typeUrl === typeTraits.listener.typeUrl && request.nonce === "" && "subscribe" in request) {
       this.#lacksListeners = request.initialVersions.size === 0;
       this.#tried.clear();
     }
@@ -119,7 +119,7 @@ export class Loopback {
     for (let quiet = 0; quiet < 3; quiet++) {
       this.settle();
       if (this.clock.waiting() === 0) return;
-      this.clock.advance(graceMs);
+      this.clock.advance(loopbackGraceMs);
       if (this.toClient.length > 0) quiet = 0;
     }
   }
@@ -152,7 +152,7 @@ export class Loopback {
     this.toClient.push({
       type,
       nonce,
-      version: delta ? "" : versionOf(resources),
+      version: delta ? "" : versionOfResources(resources),
       resources: resources.map(({ name, version, body }) => ({ name, version: delta ? version : "", body })),
       removed,
     });
@@ -160,4 +160,4 @@ export class Loopback {
   }
 }
 
-const spell = (type: ResourceType, { name, version }: Resource): string => `${type} ${name} ${version}`;
+const spell = (type: ResourceType, { name, version }: XdsResource): string => `${type} ${name} ${version}`;

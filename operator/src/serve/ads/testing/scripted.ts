@@ -1,13 +1,14 @@
 import type { Logger } from "../../../core/lib/index.ts";
-import { Publications } from "../publications.ts";
-import { Rejections } from "../rejections.ts";
-import type { Resource, ResourceChange } from "../resource.ts";
-import { type ResourceType, traits } from "../resource-types.ts";
+import { PublicationQueue } from "../publications.ts";
+import { RejectedResources } from "../rejections.ts";
+import type { ResourceChange, XdsResource } from "../resource.ts";
+import { type ResourceType, typeTraits } from "../resource-types.ts";
 import { Searches } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
-import { type Protocol, Stream, type StreamOptions } from "../stream.ts";
+import { AdsStream, type AdsStreamOptions } from "../stream.ts";
+import { type XdsProtocol } from "../request.ts";
 import type { ResponseContent } from "../type-session.ts";
-import { type Content, makeResource } from "./content.ts";
+import { makeResource, type TestContent } from "./content.ts";
 import { createManualClock } from "./manual-clock.ts";
 
 export const graceMs = 5_000;
@@ -18,10 +19,10 @@ type Asking = { readonly subscribe?: string[]; readonly unsubscribe?: string[]; 
 /** The state that the streams of one proxy share. */
 export class ScriptedProxy {
   readonly snapshot = new Snapshot();
-  readonly rejections = new Rejections();
+  readonly rejections = new RejectedResources();
   readonly clock = createManualClock();
-  readonly publications = new Publications();
-  readonly streams: Scripted[] = [];
+  readonly publications = new PublicationQueue();
+  readonly streams: ScriptedStream[] = [];
   readonly searches = new Searches(this.clock, stepTimeoutMs, () => this.run());
 
   publish(...changes: readonly ResourceChange[]): void {
@@ -33,7 +34,7 @@ export class ScriptedProxy {
     for (const { stream } of this.streams) stream.run();
   }
 
-  reject(type: ResourceType, resource: Resource, message: string): boolean {
+  reject(type: ResourceType, resource: XdsResource, message: string): boolean {
     if (this.rejections.has(type, resource)) return false;
     for (const { stream } of this.streams) stream.reconsider(type, resource.name);
     this.rejections.add(type, resource, message);
@@ -50,22 +51,26 @@ export class ScriptedProxy {
 }
 
 /** A stream whose client is played by the test. */
-export class Scripted {
+export class ScriptedStream {
   /** Responses since the last `take`, in short form: `cluster a b -c`. */
   #sent: string[] = [];
   readonly reasons: string[] = [];
   readonly rejected: string[] = [];
   readonly proxy: ScriptedProxy;
-  readonly stream: Stream;
-  readonly #protocol: Protocol;
+  readonly stream: AdsStream;
+  readonly #protocol: XdsProtocol;
   readonly #nonces = new Map<ResourceType, string>();
   #serial = 0;
 
-  constructor(protocol: Protocol = "delta", proxy = new ScriptedProxy(), openPolicy?: StreamOptions["openPolicy"]) {
+  constructor(
+    protocol: XdsProtocol = "delta",
+    proxy = new ScriptedProxy(),
+    openPolicy?: AdsStreamOptions["openPolicy"],
+  ) {
     this.proxy = proxy;
     this.#protocol = protocol;
     const { snapshot, rejections, searches, publications, clock } = proxy;
-    this.stream = new Stream({
+    this.stream = new AdsStream({
       protocol,
       snapshot,
       rejections,
@@ -99,7 +104,7 @@ export class Scripted {
 
   ask(type: ResourceType, { subscribe = [], unsubscribe = [], has = {} }: Asking = {}): string {
     return this.#say({
-      typeUrl: traits[type].typeUrl,
+      typeUrl: typeTraits[type].typeUrl,
       subscribe,
       unsubscribe,
       initialVersions: new Map(Object.entries(has)),
@@ -109,24 +114,24 @@ export class Scripted {
   }
 
   askSotw(type: ResourceType, names: string[], nonce = this.#nonces.get(type) ?? ""): string {
-    return this.#say({ typeUrl: traits[type].typeUrl, names, nonce, error: undefined });
+    return this.#say({ typeUrl: typeTraits[type].typeUrl, names, nonce, error: undefined });
   }
 
   ack(type: ResourceType, nonce = this.#nonces.get(type) ?? "", names: string[] = []): void {
-    this.#answer(type, nonce, undefined, names);
+    this.#acknowledge(type, nonce, undefined, names);
   }
 
   nack(type: ResourceType, error = "no", names: string[] = []): void {
-    this.#answer(type, this.#nonces.get(type) ?? "", error, names);
+    this.#acknowledge(type, this.#nonces.get(type) ?? "", error, names);
   }
 
-  #answer(type: ResourceType, nonce: string, error: string | undefined, names: string[]): void {
-    const { typeUrl } = traits[type];
+  #acknowledge(type: ResourceType, nonce: string, error: string | undefined, names: string[]): void {
+    const { typeUrl } = typeTraits[type];
     if (this.#protocol === "sotw") this.#say({ typeUrl, names, nonce, error });
     else this.#say({ typeUrl, subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce, error });
   }
 
-  #say(request: Parameters<Stream["receive"]>[0]): string {
+  #say(request: Parameters<AdsStream["receive"]>[0]): string {
     const outcome = this.stream.receive(request);
     this.stream.run();
     return outcome;
@@ -151,7 +156,7 @@ export class Scripted {
   }
 }
 
-export const set = (type: ResourceType, name: string, content: Content = {}): ResourceChange => ({
+export const set = (type: ResourceType, name: string, content: TestContent = {}): ResourceChange => ({
   type,
   name,
   resource: makeResource(type, name, content),
@@ -159,5 +164,5 @@ export const set = (type: ResourceType, name: string, content: Content = {}): Re
 
 export const drop = (type: ResourceType, name: string): ResourceChange => ({ type, name, resource: undefined });
 
-export const versionOf = (type: ResourceType, name: string, content: Content = {}): string =>
+export const versionOfContent = (type: ResourceType, name: string, content: TestContent = {}): string =>
   makeResource(type, name, content).version;

@@ -7,13 +7,11 @@ import {
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { type ClientDuplexStream, Client, credentials, type StatusObject } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
-import type { DeltaRequest, SotwRequest } from "../request.ts";
+import { type DeltaRequest, methodPaths, type SotwRequest, type XdsProtocol } from "../request.ts";
 import { typeOfUrl } from "../resource-types.ts";
-import { methodPaths } from "../service.ts";
-import type { Protocol } from "../stream.ts";
 import type { FakeEnvoy, WireResponse } from "./fake-envoy.ts";
 
-export type Node = {
+export type WireNode = {
   readonly id: string;
   readonly cluster: string;
   readonly version?: { readonly majorNumber: number; readonly minorNumber: number; readonly patch: number };
@@ -29,7 +27,7 @@ export class Wire {
 
   constructor(
     address: string,
-    protocol: Protocol,
+    protocol: XdsProtocol,
     onData: (bytes: Buffer) => void,
     security = credentials.createInsecure(),
   ) {
@@ -49,8 +47,8 @@ export class Wire {
 }
 
 /** Connects a fake Envoy to a server over gRPC. */
-export function connectEnvoy(address: string, envoy: FakeEnvoy, node: Node): Wire {
-  const wire = new Wire(address, envoy.protocol, (bytes) => envoy.receive(decodeResponse(envoy.protocol, bytes)));
+export function connectEnvoy(address: string, envoy: FakeEnvoy, node: WireNode): Wire {
+  const wire = new Wire(address, envoy.protocol, (bytes) => envoy.receive(decodeWireResponse(envoy.protocol, bytes)));
   let first = true;
   envoy.connect((request) => {
     wire.call.write(encodeRequest(request, first ? node : undefined));
@@ -59,7 +57,7 @@ export function connectEnvoy(address: string, envoy: FakeEnvoy, node: Node): Wir
   return wire;
 }
 
-export function encodeRequest(request: DeltaRequest | SotwRequest, node: Node | undefined): Buffer {
+export function encodeRequest(request: DeltaRequest | SotwRequest, node: WireNode | undefined): Buffer {
   const agent = node?.version && {
     userAgentVersionType: { case: "userAgentBuildVersion", value: { version: node.version } } as const,
   };
@@ -86,7 +84,7 @@ export function encodeRequest(request: DeltaRequest | SotwRequest, node: Node | 
 }
 
 /** Decodes a response and asserts that all type URLs match. */
-export function decodeResponse(protocol: Protocol, bytes: Uint8Array): WireResponse {
+export function decodeWireResponse(protocol: XdsProtocol, bytes: Uint8Array): WireResponse {
   if (protocol === "delta") {
     const { typeUrl, nonce, resources, removedResources } = fromBinary(DeltaDiscoveryResponseSchema, bytes);
     for (const { resource } of resources) assert.equal(resource?.typeUrl, typeUrl);

@@ -7,7 +7,7 @@ import {
   type FetchJob,
   type Logger,
   messageOf,
-  pause,
+  sleep,
   systemClock,
 } from "../../../core/lib/index.ts";
 import type { DatabaseOffer } from "../../../modules/index.ts";
@@ -30,7 +30,7 @@ export type LocalDatabases = EnvoyDatabases & { readonly close: () => Promise<vo
 
 /** How long routes wait for the first download. */
 const lateMs = 10_000;
-const impatientMs = 250;
+const firstPollMs = 250;
 
 /**
  * Keeps databases in a folder where an Envoy reads them. A newer one is moved onto the same path, which Envoy watches,
@@ -84,7 +84,7 @@ export function createLocalDatabases(options: {
           logger.warn({ database: kind, problem }, "the database cannot be delivered to Envoy");
         failure = problem;
       }
-      return { withinMs: waits.has(kind) ? impatientMs : pollMs };
+      return { withinMs: waits.has(kind) ? firstPollMs : pollMs };
     };
     return { attempt };
   }
@@ -94,7 +94,7 @@ export function createLocalDatabases(options: {
     if (wanted.has(kind) || signal.aborted) return path;
     if (path === undefined) {
       const arrived = new AbortController();
-      const over = pause(lateMs, AbortSignal.any([signal, arrived.signal])).then(() => waits.delete(kind));
+      const over = sleep(lateMs, AbortSignal.any([signal, arrived.signal])).then(() => waits.delete(kind));
       waits.set(kind, { end: () => arrived.abort(), over });
     }
     store.want(wanted.set(kind, kind), createJob);

@@ -10,11 +10,11 @@ import {
   readLimitedBody,
   type RunningDatabaseStore,
 } from "../../../modules/index.ts";
-import type { Authorization, AuthorizeRequest, Peer } from "../../ads/index.ts";
+import type { Authorization, AuthorizeRequest, GrpcPeer } from "../../ads/index.ts";
 import { getFromMirror, type OperatorAccess } from "../mirror-client.ts";
 import type { DatabaseSupply } from "./local-databases.ts";
 
-export type Access = {
+export type MirrorAccess = {
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
   readonly isReplica?: (subjectAltName: string | undefined) => boolean;
 };
@@ -25,9 +25,9 @@ export type Access = {
  */
 export async function findDatabase(
   path: string,
-  peer: Peer,
+  peer: GrpcPeer,
   store: RunningDatabaseStore,
-  { authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }), isReplica }: Access,
+  { authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }), isReplica }: MirrorAccess,
 ): Promise<string | undefined> {
   const [, key, part] = /^\/cache\/([a-f0-9]{64})\/(record|file)$/.exec(path) ?? [];
   if (key !== undefined && isReplica?.(peer.certificate?.subjectaltname)) {

@@ -7,7 +7,7 @@ import { createDatabaseStore, type DatabaseStore, type ModuleStoreOptions } from
 import type { AdsServerOptions } from "../../ads/index.ts";
 import type { EnvoyDatabases } from "../../relay/index.ts";
 import { createLocalDatabases, type DatabaseSupply, type LocalDatabases } from "./local-databases.ts";
-import { type Access, findDatabase } from "./mirror.ts";
+import { findDatabase, type MirrorAccess } from "./mirror.ts";
 
 type Base = {
   readonly serving: Required<Pick<AdsServerOptions, "findFile">>;
@@ -20,7 +20,7 @@ type Base = {
  */
 export function servingDatabases<D extends Base>(
   deliver: (databasesOf?: (proxy: string) => EnvoyDatabases) => D,
-  options: ModuleStoreOptions & Access & { readonly sharesDisk?: boolean },
+  options: ModuleStoreOptions & MirrorAccess & { readonly sharesDisk?: boolean },
 ): D & { readonly databases: DatabaseStore } {
   const store = createDatabaseStore(options);
   const folder = join(options.cacheFolder, `in-use-${randomUUID()}`);

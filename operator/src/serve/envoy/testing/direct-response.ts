@@ -1,7 +1,7 @@
 // An Envoy bootstrap without a control plane, for tests of processes.
 
-/** Answers every request on `port` with `body`, and `/slow` only after `slowMs`. */
-export function directResponse(adminSocketPath: string, port: number, body: string, slowMs = 1_000): string {
+/** Responds to every request on `port` with `body`, and `/slow` only after `slowMs`. */
+export function directResponseBootstrap(adminSocketPath: string, port: number, body: string, slowMs = 1_000): string {
   const manager = {
     "@type": "type.googleapis.com/envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
     stat_prefix: "test",

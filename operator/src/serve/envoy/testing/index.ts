@@ -1,1 +1,1 @@
-export { directResponse } from "./direct-response.ts";
+export { directResponseBootstrap } from "./direct-response.ts";

@@ -5,14 +5,14 @@ import { join } from "node:path";
 import { silentLogger } from "../../../core/lib/index.ts";
 import { startEnvoyProcess } from "../envoy-process.ts";
 import { createWatchdog } from "../watchdog.ts";
-import { directResponse } from "./direct-response.ts";
+import { directResponseBootstrap } from "./direct-response.ts";
 
 const [binary = "", folder = "", port = ""] = process.argv.slice(2);
 mkdirSync(folder, { recursive: true });
 const envoy = startEnvoyProcess({
   binary,
   folder: join(folder, "one"),
-  bootstrap: (socket) => directResponse(socket, Number(port), "hello"),
+  bootstrap: (socket) => directResponseBootstrap(socket, Number(port), "hello"),
   concurrency: 1,
   verbose: false,
   logger: silentLogger,

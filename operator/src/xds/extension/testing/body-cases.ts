@@ -1,4 +1,4 @@
-import { type Cases, good, refused } from "./case.ts";
+import { type FilterCases, goodCasesOf, refusedCasesOf } from "./case.ts";
 
 const library = (name: string, type: string, config: object = {}) => ({
   name,
@@ -38,22 +38,22 @@ const customResponse = (input: string, exact: string, policy: object) => ({
   },
 });
 
-export const bodyCases: Cases = {
+export const bodyCases: FilterCases = {
   good: [
-    ...good("bandwidth_limit", "bandwidth_limit.v3.BandwidthLimit", {
+    ...goodCasesOf("bandwidth_limit", "bandwidth_limit.v3.BandwidthLimit", {
       "both ways": limit,
       responses: { ...limit, enableMode: "RESPONSE", fillInterval: "0.1s", enableResponseTrailers: true },
     }),
-    ...good("body_size_limit", "body_size_limit.v3.BodySizeLimit", { "a size": { maxRequestBytes: "1024" } }),
-    ...good("cors", "cors.v3.CorsPolicy", {
+    ...goodCasesOf("body_size_limit", "body_size_limit.v3.BodySizeLimit", { "a size": { maxRequestBytes: "1024" } }),
+    ...goodCasesOf("cors", "cors.v3.CorsPolicy", {
       "an origin": { allowOriginStringMatch: [{ exact: "https://shop.example.com" }], allowMethods: "GET, PUT" },
     }),
-    ...good("cdn_loop", "cdn_loop.v3.CdnLoopConfig", {
+    ...goodCasesOf("cdn_loop", "cdn_loop.v3.CdnLoopConfig", {
       "a name": { cdnId: "edge" },
       "a host": { cdnId: "edge.example.com:8080", maxAllowedOccurrences: 2 },
       "an IPv6 address": { cdnId: "[::1]:80" },
     }),
-    ...good("compressor", "compressor.v3.Compressor", {
+    ...goodCasesOf("compressor", "compressor.v3.Compressor", {
       gzip: compressor("gzip", "Gzip", { memoryLevel: 3, compressionLevel: "BEST_SPEED", windowBits: 10 }),
       brotli: {
         ...compressor("brotli", "Brotli"),
@@ -64,12 +64,12 @@ export const bodyCases: Cases = {
         requestDirectionConfig: { commonConfig: { enabled: { defaultValue: true, runtimeKey: "a" } } },
       },
     }),
-    ...good("decompressor", "decompressor.v3.Decompressor", {
+    ...goodCasesOf("decompressor", "decompressor.v3.Decompressor", {
       gzip: { ...decompressor("gzip", "Gzip"), requestDirectionConfig: { advertiseAcceptEncoding: true } },
       brotli: decompressor("brotli", "Brotli"),
       zstd: decompressor("zstd", "Zstd"),
     }),
-    ...good("custom_response", "custom_response.v3.CustomResponse", {
+    ...goodCasesOf("custom_response", "custom_response.v3.CustomResponse", {
       "a page for a class of errors": customResponse("HttpResponseStatusCodeClassMatchInput", "5xx", {
         body: { inlineString: "sorry" },
         responseHeadersToAdd: [{ header: { key: "x-a", value: "b" } }],
@@ -82,20 +82,20 @@ export const bodyCases: Cases = {
         bodyFormat: { textFormatSource: { inlineString: "%RESPONSE_CODE%" }, contentType: "text/plain" },
       }),
     }),
-    ...good("health_check", "health_check.v3.HealthCheck", {
+    ...goodCasesOf("health_check", "health_check.v3.HealthCheck", {
       "by itself": { passThroughMode: false, headers: [{ name: ":path", stringMatch: { exact: "/healthz" } }] },
       "by the backend": { passThroughMode: true, cacheTime: "5s" },
     }),
   ],
   refused: [
-    ...refused("cdn_loop", "cdn_loop.v3.CdnLoopConfig", { "no name": [{ cdnId: "a b" }, ".cdnId"] }),
-    ...refused("compressor", "compressor.v3.Compressor", {
+    ...refusedCasesOf("cdn_loop", "cdn_loop.v3.CdnLoopConfig", { "no name": [{ cdnId: "a b" }, ".cdnId"] }),
+    ...refusedCasesOf("compressor", "compressor.v3.Compressor", {
       "a dictionary": [
         compressor("zstd", "Zstd", { dictionary: { inlineString: "a" } }),
         ".compressorLibrary.typedConfig.dictionary",
       ],
     }),
-    ...refused("custom_response", "custom_response.v3.CustomResponse", {
+    ...refusedCasesOf("custom_response", "custom_response.v3.CustomResponse", {
       "a bad command": [
         customResponse("HttpResponseStatusCodeMatchInput", "404", {
           bodyFormat: { textFormatSource: { inlineString: "%NOPE%" } },
@@ -103,7 +103,7 @@ export const bodyCases: Cases = {
         ".customResponseMatcher.matcherList.matchers[0].onMatch.action.typedConfig.bodyFormat.textFormatSource",
       ],
     }),
-    ...refused("health_check", "health_check.v3.HealthCheck", {
+    ...refusedCasesOf("health_check", "health_check.v3.HealthCheck", {
       "a negative time": [{ passThroughMode: true, cacheTime: "-1s" }, ".cacheTime"],
       "a time for nothing": [{ passThroughMode: false, cacheTime: "5s" }, ".cacheTime"],
     }),

@@ -7,10 +7,10 @@ export type ExtensionCase = ExtensionSpec & { readonly title: string };
 export type RefusedCase = ExtensionCase & { readonly path: string };
 
 /** The cases for a group of filters. */
-export type Cases = { readonly good: readonly ExtensionCase[]; readonly refused: readonly RefusedCase[] };
+export type FilterCases = { readonly good: readonly ExtensionCase[]; readonly refused: readonly RefusedCase[] };
 
 /** `type`: the name of the message after `envoy.extensions.filters.http.`. */
-export const good = (
+export const goodCasesOf = (
   filter: string,
   type: string,
   configs: { readonly [title: string]: object },
@@ -21,12 +21,12 @@ export const good = (
     typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${type}`, ...config },
   }));
 
-export function refused(
+export function refusedCasesOf(
   filter: string,
   type: string,
   table: { readonly [title: string]: readonly [config: object, path: string] },
 ): readonly RefusedCase[] {
   const configs = Object.fromEntries(Object.entries(table).map(([title, [config]]) => [title, config]));
   const paths = Object.values(table).map(([, path]) => path);
-  return good(filter, type, configs).map((one, index) => ({ ...one, path: `typedConfig${paths[index] ?? ""}` }));
+  return goodCasesOf(filter, type, configs).map((one, index) => ({ ...one, path: `typedConfig${paths[index] ?? ""}` }));
 }

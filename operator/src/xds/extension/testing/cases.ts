@@ -1,6 +1,6 @@
 import { authenticationCases } from "./authentication-cases.ts";
 import { bodyCases } from "./body-cases.ts";
-import { type ExtensionCase, good as cases, type RefusedCase, refused } from "./case.ts";
+import { type ExtensionCase, goodCasesOf as cases, type RefusedCase, refusedCasesOf } from "./case.ts";
 import { grpcCases } from "./grpc-cases.ts";
 import { jwtCases } from "./jwt-cases.ts";
 import { metadataCases } from "./metadata-cases.ts";
@@ -137,7 +137,7 @@ const inTree = ".rbac.matcher.matcherList.matchers[0]";
 /** Configurations that pass the field rules but that Envoy's code rejects. */
 export const refusedCases: readonly RefusedCase[] = [
   ...others.flatMap((other) => other.refused),
-  ...refused("header_to_metadata", "header_to_metadata.v3.Config", {
+  ...refusedCasesOf("header_to_metadata", "header_to_metadata.v3.Config", {
     "no rules": [{}, ""],
     "neither present nor missing": [headerToMetadata({ header: "x" }), ".requestRules[0]"],
     "neither header nor cookie": [headerToMetadata({ onHeaderPresent: pair }), ".requestRules[0]"],
@@ -172,7 +172,7 @@ export const refusedCases: readonly RefusedCase[] = [
       ".request_rules[0].on_header_present.regex_value_rewrite.pattern.regex",
     ],
   }),
-  ...refused("header_mutation", "header_mutation.v3.HeaderMutationPerRoute", {
+  ...refusedCasesOf("header_mutation", "header_mutation.v3.HeaderMutationPerRoute", {
     "a pseudo header": [append({ key: ":path", value: "/" }), ".mutations.requestMutations[0].append.header.key"],
     "the host": [append({ key: "Host", value: "a" }), ".mutations.requestMutations[0].append.header.key"],
     "both ways of saying how": [
@@ -225,7 +225,7 @@ export const refusedCases: readonly RefusedCase[] = [
       ".mutations.queryParameterMutations[0].append.record.value",
     ],
   }),
-  ...refused("rbac", "rbac.v3.RBACPerRoute", {
+  ...refusedCasesOf("rbac", "rbac.v3.RBACPerRoute", {
     "a bad expression": [
       header({ stringMatch: { safeRegex: { regex: "(?=a)" } } }),
       permission(".header.stringMatch.safeRegex.regex"),
@@ -255,7 +255,7 @@ export const refusedCases: readonly RefusedCase[] = [
       permission(".destinationPortRange"),
     ],
   }),
-  ...refused("rbac", "rbac.v3.RBACPerRoute", {
+  ...refusedCasesOf("rbac", "rbac.v3.RBACPerRoute", {
     "a bad expression in a matcher": [
       matching(headerInput, { safeRegex: { googleRe2: {}, regex: "a(" } }),
       `${inTree}.predicate.singlePredicate.valueMatch.safeRegex.regex`,
@@ -273,13 +273,13 @@ export const refusedCases: readonly RefusedCase[] = [
       `${inTree}.onMatch.keepMatching`,
     ],
   }),
-  ...refused("csrf", "csrf.v3.CsrfPolicy", {
+  ...refusedCasesOf("csrf", "csrf.v3.CsrfPolicy", {
     "a bad expression": [
       { filterEnabled: percent, additionalOrigins: [{ safeRegex: { regex: "(" } }] },
       ".additionalOrigins[0].safeRegex.regex",
     ],
   }),
-  ...refused("fault", "fault.v3.HTTPFault", {
+  ...refusedCasesOf("fault", "fault.v3.HTTPFault", {
     "a delay of three hundred years": [
       { delay: { fixedDelay: "9223372036s", percentage: { numerator: 10 } } },
       ".delay.fixedDelay",

@@ -1,7 +1,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { WireType } from "@bufbuild/protobuf/wire";
 import { FieldDescriptorProto_Type, FileDescriptorSetSchema } from "@bufbuild/protobuf/wkt";
-import { type Cases, good, refused } from "./case.ts";
+import { type FilterCases, goodCasesOf, refusedCasesOf } from "./case.ts";
 
 /** `greet.Greeter`, as `protoc --descriptor_set_out` describes it. Its method `Hello` is also mapped to `GET /hello/{name}`. */
 export function greeterDescriptors(pattern = "/hello/{name}"): string {
@@ -40,18 +40,18 @@ export function greeterDescriptors(pattern = "/hello/{name}"): string {
 const greeter = { protoDescriptorBin: greeterDescriptors(), matchIncomingRequestRoute: true };
 const transcoder = "grpc_json_transcoder.v3.GrpcJsonTranscoder";
 
-export const grpcCases: Cases = {
+export const grpcCases: FilterCases = {
   good: [
-    ...good("connect_grpc_bridge", "connect_grpc_bridge.v3.FilterConfig", { nothing: {} }),
-    ...good("grpc_http1_bridge", "grpc_http1_bridge.v3.Config", {
+    ...goodCasesOf("connect_grpc_bridge", "connect_grpc_bridge.v3.FilterConfig", { nothing: {} }),
+    ...goodCasesOf("grpc_http1_bridge", "grpc_http1_bridge.v3.Config", {
       nothing: {},
       "plain protobuf": { upgradeProtobufToGrpc: true },
     }),
-    ...good("grpc_http1_reverse_bridge", "grpc_http1_reverse_bridge.v3.FilterConfig", {
+    ...goodCasesOf("grpc_http1_reverse_bridge", "grpc_http1_reverse_bridge.v3.FilterConfig", {
       "a backend that takes frames": { contentType: "application/grpc+proto" },
       "a backend that takes messages": { contentType: "application/x-protobuf", withholdGrpcFrames: true },
     }),
-    ...good("grpc_json_transcoder", transcoder, {
+    ...goodCasesOf("grpc_json_transcoder", transcoder, {
       "a service": { ...greeter, services: ["greet.Greeter"], autoMapping: true },
       options: {
         ...greeter,
@@ -61,16 +61,16 @@ export const grpcCases: Cases = {
         requestValidationOptions: { rejectUnknownMethod: true },
       },
     }),
-    ...good("grpc_stats", "grpc_stats.v3.FilterConfig", {
+    ...goodCasesOf("grpc_stats", "grpc_stats.v3.FilterConfig", {
       "all together": {},
       "some by themselves": {
         individualMethodStatsAllowlist: { services: [{ name: "greet.Greeter", methodNames: ["Hello"] }] },
         emitFilterState: true,
       },
     }),
-    ...good("grpc_web", "grpc_web.v3.GrpcWeb", { nothing: {} }),
+    ...goodCasesOf("grpc_web", "grpc_web.v3.GrpcWeb", { nothing: {} }),
   ],
-  refused: refused("grpc_json_transcoder", transcoder, {
+  refused: refusedCasesOf("grpc_json_transcoder", transcoder, {
     "no description": [
       { ...greeter, protoDescriptorBin: Buffer.from("nonsense").toString("base64"), services: ["greet.Greeter"] },
       ".protoDescriptorBin",

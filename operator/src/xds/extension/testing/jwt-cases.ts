@@ -1,4 +1,4 @@
-import { type Cases, good, refused } from "./case.ts";
+import { type FilterCases, goodCasesOf, refusedCasesOf } from "./case.ts";
 
 const key = {
   kty: "EC",
@@ -15,8 +15,8 @@ const requires = (requirement: object) => ({
 const main = requires({ providerName: "main" });
 const of = (more: object) => ({ ...main, providers: { main: { ...provider, ...more } } });
 
-export const jwtCases: Cases = {
-  good: good("jwt_authn", "jwt_authn.v3.JwtAuthentication", {
+export const jwtCases: FilterCases = {
+  good: goodCasesOf("jwt_authn", "jwt_authn.v3.JwtAuthentication", {
     "a provider": main,
     "claims in headers": of({
       audiences: ["shop"],
@@ -34,7 +34,7 @@ export const jwtCases: Cases = {
       rules: [{ match: { prefix: "/" }, requirementName: "all" }],
     },
   }),
-  refused: refused("jwt_authn", "jwt_authn.v3.JwtAuthentication", {
+  refused: refusedCasesOf("jwt_authn", "jwt_authn.v3.JwtAuthentication", {
     "a provider that is not there": [requires({ providerName: "other" }), ".rules[0].requires.providerName"],
     "a provider that is not there among others": [
       requires({ requiresAny: { requirements: [{ providerName: "main" }, { providerName: "other" }] } }),

@@ -1,4 +1,4 @@
-import { type Cases, good, refused } from "./case.ts";
+import { type FilterCases, goodCasesOf, refusedCasesOf } from "./case.ts";
 
 const always = { defaultValue: { numerator: 100 } };
 const tokenBucket = { maxTokens: 10, tokensPerFill: 10, fillInterval: "60s" };
@@ -14,8 +14,8 @@ const byAddress = (addressPrefix: string) => [
 ];
 const quick = { ...tokenBucket, fillInterval: "0.01s" };
 
-export const rateLimitCases: Cases = {
-  good: good("local_ratelimit", "local_ratelimit.v3.LocalRateLimit", {
+export const rateLimitCases: FilterCases = {
+  good: goodCasesOf("local_ratelimit", "local_ratelimit.v3.LocalRateLimit", {
     "a number": limit,
     "not enforced": { ...limit, filterEnforced: { defaultValue: { numerator: 0 } } },
     "a number for each user": { ...limit, rateLimits: byHeader, descriptors, maxDynamicDescriptors: 1000 },
@@ -28,7 +28,7 @@ export const rateLimitCases: Cases = {
       enableRetryAfterHeader: true,
     },
   }),
-  refused: refused("local_ratelimit", "local_ratelimit.v3.LocalRateLimit", {
+  refused: refusedCasesOf("local_ratelimit", "local_ratelimit.v3.LocalRateLimit", {
     "a time that is too short": [{ ...limit, tokenBucket: quick }, ".tokenBucket.fillInterval"],
     "a time that is too short for a user": [
       { ...limit, rateLimits: byHeader, descriptors: [{ entries: [{ key: "user" }], tokenBucket: quick }] },

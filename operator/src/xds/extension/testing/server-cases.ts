@@ -1,4 +1,4 @@
-import { type Cases, good } from "./case.ts";
+import { type FilterCases, goodCasesOf } from "./case.ts";
 
 const grpcService = { timeout: "1s", initialMetadata: [{ key: "x-tenant", value: "%REQ(x-tenant)%" }] };
 const names = (exact: string) => ({ patterns: [{ exact }] });
@@ -8,9 +8,9 @@ const byUser = { actions: [{ requestHeaders: { headerName: "x-user", descriptorK
  * The cases for filters that call a server. None is refused, because Envoy rejects each of these messages anyway until
  * it names its server.
  */
-export const serverCases: Cases = {
+export const serverCases: FilterCases = {
   good: [
-    ...good("ext_authz", "ext_authz.v3.ExtAuthz", {
+    ...goodCasesOf("ext_authz", "ext_authz.v3.ExtAuthz", {
       nothing: {},
       gRPC: { grpcService, withRequestBody: { maxRequestBytes: 1024 }, allowedHeaders: names("cookie") },
       HTTP: {
@@ -22,7 +22,7 @@ export const serverCases: Cases = {
         },
       },
     }),
-    ...good("ext_proc", "ext_proc.v3.ExternalProcessor", {
+    ...goodCasesOf("ext_proc", "ext_proc.v3.ExternalProcessor", {
       nothing: {},
       "bodies and attributes": {
         grpcService: { ...grpcService, envoyGrpc: { authority: "processor" } },
@@ -32,7 +32,7 @@ export const serverCases: Cases = {
         disableClearRouteCache: true,
       },
     }),
-    ...good("ratelimit", "ratelimit.v3.RateLimit", {
+    ...goodCasesOf("ratelimit", "ratelimit.v3.RateLimit", {
       "a limit in the service's files": { domain: "shop", rateLimits: [byUser], rateLimitService: { grpcService } },
       "a limit and a cost in the call": {
         domain: "gatewright",

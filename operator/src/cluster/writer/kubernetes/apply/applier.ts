@@ -12,7 +12,7 @@ import {
 } from "../../../kubernetes/index.ts";
 import {
   type Clock,
-  createRivals,
+  createRevertBackoff,
   deepEqual,
   type DesiredObject,
   type Logger,
@@ -169,7 +169,7 @@ export function createApplier(options: ApplierOptions): Applier {
    */
   const troubled = new Map<string, string>();
   const withSecret = new Set<string>();
-  const nameConflicts = createRivals(now);
+  const nameConflicts = createRevertBackoff(now);
   const writes: Record<string, number> = {};
   let corrections = 0;
   let isSynced = false;

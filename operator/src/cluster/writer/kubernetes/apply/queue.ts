@@ -1,4 +1,4 @@
-import { type Clock, growingPause } from "../../../../core/lib/index.ts";
+import { backoffDelay, type Clock } from "../../../../core/lib/index.ts";
 
 export type ApplyQueueOptions = {
   readonly clock: Clock;
@@ -101,7 +101,7 @@ export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
   function nextRetryMs(key: string, needsHelp: boolean): number {
     const count = failures.get(key) ?? 0;
     failures.set(key, count + 1);
-    return growingPause(count, needsHelp ? userErrorBackoff : retryBackoff);
+    return backoffDelay(count, needsHelp ? userErrorBackoff : retryBackoff);
   }
 
   return {

@@ -1,7 +1,7 @@
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
 import { isOlderVersion, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
-import { compareText, deepEqual, whyUnselected } from "../../../../core/lib/index.ts";
+import { compareText, deepEqual, selectorMismatch } from "../../../../core/lib/index.ts";
 import {
   creatingController,
   gatewayLabel,
@@ -182,7 +182,7 @@ export function createObservedProxies(
     return {
       services,
       strayServices: services.flatMap(({ metadata, spec }) => {
-        const why = whyUnselected(spec?.selector, readyLabels);
+        const why = selectorMismatch(spec?.selector, readyLabels);
         return why === undefined ? [] : `Service ${metadata.name} selects no Envoy, so no client can connect: ${why}`;
       }),
       workloads: [...deployments.map(deploymentState), ...daemonSets.map(daemonSetState)].toSorted((left, right) =>

@@ -1,4 +1,4 @@
-import { type Clock, growingPause } from "../../../../core/lib/index.ts";
+import { backoffDelay, type Clock } from "../../../../core/lib/index.ts";
 
 /** Pauses all requests while the server is unavailable. */
 export type BackoffGate = {
@@ -28,7 +28,7 @@ export function createBackoffGate(
     failed: (beganMs, retryAfterMs = 0) => {
       // Concurrent requests that fail together count once.
       if (cancel !== undefined || beganMs < openedMs) return;
-      const delayMs = Math.max(retryAfterMs, growingPause(failures, backoff)) * (1 + random() / 2);
+      const delayMs = Math.max(retryAfterMs, backoffDelay(failures, backoff)) * (1 + random() / 2);
       failures++;
       cancel = clock.after(delayMs, () => {
         cancel = undefined;

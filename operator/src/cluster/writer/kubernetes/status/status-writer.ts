@@ -7,7 +7,7 @@ import {
   parseSkippingManagedFields,
   resourcePath,
 } from "../../../kubernetes/index.ts";
-import { type Clock, growingPause, type Logger, type Table } from "../../../../core/lib/index.ts";
+import { backoffDelay, type Clock, type Logger, type Table } from "../../../../core/lib/index.ts";
 import { isStoredKind, type Store, type StoredKind, storedKinds } from "../../../../core/store/index.ts";
 import { entriesWithoutRoom, type StoredStatus } from "../../merge.ts";
 import { formatTime } from "../../time.ts";
@@ -450,7 +450,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const state = states.ensure(key);
     state.conflicts++;
     state.stale = resourceVersion;
-    const growing = growingPause(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
+    const growing = backoffDelay(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
     states.wait(state, state.conflicts <= conflictsBeforeRead ? watchWaitMs : growing, () => requeueWithRead(key));
     // Compare the object again right after this request, since the watch may already have the new version.
     if (state.conflicts <= conflictsBeforeRead) busy.set(key, true);
@@ -464,7 +464,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     if (outcome.kind === "unavailable") return queue.add(key, true);
     const state = states.ensure(key);
     state.failed = desired;
-    const delayMs = growingPause(state.failures, failureBackoff) * (0.75 + random() / 2);
+    const delayMs = backoffDelay(state.failures, failureBackoff) * (0.75 + random() / 2);
     state.failures++;
     states.wait(state, delayMs, () => requeue(key));
   }

@@ -1,4 +1,4 @@
-import { growingPause } from "../../../../core/lib/index.ts";
+import { backoffDelay } from "../../../../core/lib/index.ts";
 
 /**
  * Limits how often one status is written, so that two controllers that revert each other's writes do not flood the API
@@ -55,7 +55,7 @@ export function createWriteThrottle(nowMs: () => number, random: () => number): 
       tokens = Math.max(0, tokens - 1);
       const undone = revertCount(effect);
       // The first revert may be an accident and is repaired at once.
-      const backoffMs = undone === 0 ? 0 : growingPause(undone - 1, revertBackoff) * (0.75 + random() / 2);
+      const backoffMs = undone === 0 ? 0 : backoffDelay(undone - 1, revertBackoff) * (0.75 + random() / 2);
       last = { effect, atMs: nowMs(), undone, backoffMs: backoffMs };
       return undone;
     },

@@ -8,7 +8,7 @@ import {
   type JsonObject,
   type ManualTime,
 } from "../../../kubernetes/testing/index.ts";
-import { createGraph, deepEqual, type Logger, type Source } from "../../../../core/lib/index.ts";
+import { createGraph, deepEqual, type Logger, type SourceTable } from "../../../../core/lib/index.ts";
 import { type Change, createStore, type Store } from "../../../../core/store/index.ts";
 import type { StoredStatus } from "../../merge.ts";
 import {
@@ -63,7 +63,7 @@ export function createStatusWorld(
   const time = createManualTime();
   const graph = createGraph();
   const store = createStore(graph);
-  const statuses: Source<DesiredStatus> = graph.source<DesiredStatus>("statuses", deepEqual);
+  const statuses: SourceTable<DesiredStatus> = graph.source<DesiredStatus>("statuses", deepEqual);
   const changedStatuses = statuses.watch();
   const translations = new Map<string, { kind: StatusKind; key: string; translate: Translate | undefined }>();
   const log: LogLine[] = [];

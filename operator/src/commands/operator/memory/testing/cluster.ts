@@ -11,7 +11,7 @@ export const marked = (change: Change, more: object): Change =>
   Object.assign({}, change, { object: { ...change.object, ...more } });
 
 /** A cluster whose newest replica leads. */
-export function openCluster(initial: readonly Change[], overrides: Partial<SavedMemoryOptions> = {}) {
+export function createFakeCluster(initial: readonly Change[], overrides: Partial<SavedMemoryOptions> = {}) {
   const clock = createManualTime();
   const objects = new Map(initial.map((each) => [each.key, each]));
   const replicas = new Map<Reconciler, (changes: readonly Change[]) => void>();
@@ -30,8 +30,8 @@ export function openCluster(initial: readonly Change[], overrides: Partial<Saved
       const kind = path.includes("/secrets/") ? "Secret" : "ConfigMap";
       const key = `${rootNamespace}/${path.split("/").at(-1)}`;
       const written = { ...fieldsOf(body), metadata: { ...fieldsOf(fieldOf(body, "metadata")), resourceVersion: "1" } };
-      const reading = isRawObject(written) ? readClusterObject(kind, written) : undefined;
-      store(reading?.kind === "change" ? reading.change : { kind, key, object: undefined });
+      const parsed = isRawObject(written) ? readClusterObject(kind, written) : undefined;
+      store(parsed?.kind === "change" ? parsed.change : { kind, key, object: undefined });
       return { status: 200, body: {} };
     },
   };

@@ -3,7 +3,7 @@
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { InferencePool } from "@gatewright/crd-types/inference/v1";
 import { onlyPort } from "../../backend-id.ts";
-import { type BackendView, invalid, missingBackend } from "../../backend.ts";
+import { type BackendView, invalidBackend, missingBackend } from "../../backend.ts";
 import { podSelectorOf } from "../../selectors.ts";
 import { type BackendDefinition, type KindContext, noTlsRefs, type UsedBackend } from "../definition.ts";
 import { pickerRefOf } from "./picker.ts";
@@ -63,7 +63,7 @@ function translatePoolUse(
   if (pool === undefined || view === undefined || selector === undefined) return missingBackend(backend);
   const failed = [view.accepted, view.resolvedRefs].find(({ status }) => status !== "True");
   if (failed !== undefined || view.picker === undefined)
-    return invalid("InvalidBackend", `InferencePool ${key} cannot be used: ${failed?.message}`, {
+    return invalidBackend("InvalidBackend", `InferencePool ${key} cannot be used: ${failed?.message}`, {
       kind,
       key,
       trouble: "invalid",

@@ -5,7 +5,7 @@ import {
   InferencePoolReasonEndpointPickerRefMissing,
 } from "@gatewright/crd-types/inference/v1";
 import type { Table } from "../../../../core/lib/index.ts";
-import { verdict } from "../../../conditions.ts";
+import { conditionFor } from "../../../conditions.ts";
 import type { Problem } from "../../../problem.ts";
 import { unreadProblem } from "../../../unread.ts";
 import type { DesiredCondition } from "../../../views.ts";
@@ -33,8 +33,8 @@ function translatePool(key: string, pool: InferencePool, context: KindContext): 
   const picker = translatePicker(pool, context);
   const problem = unreadProblem(pool) ?? (picker === undefined ? noPicker : bypassOf(key, pool, context));
   return {
-    accepted: verdict(InferencePoolConditionAccepted, problem),
-    resolvedRefs: verdict(InferencePoolConditionResolvedRefs, picker && "reason" in picker ? picker : undefined),
+    accepted: conditionFor(InferencePoolConditionAccepted, problem),
+    resolvedRefs: conditionFor(InferencePoolConditionResolvedRefs, picker && "reason" in picker ? picker : undefined),
     ...(picker && "filter" in picker && { picker }),
   };
 }

@@ -2,7 +2,7 @@ import type { Service } from "@gatewright/crd-types/core/v1";
 import { LabelServiceName } from "@gatewright/crd-types/discovery/v1";
 import { type BackendDefinition, noTlsRefs } from "../definition.ts";
 
-export const service: BackendDefinition<Service> = {
+export const serviceBackend: BackendDefinition<Service> = {
   asService: (object) => object,
   portOf: (stated) => stated,
   refusalOf: () => undefined,

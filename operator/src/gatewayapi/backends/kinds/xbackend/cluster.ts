@@ -2,16 +2,16 @@ import { clusterSettings, type ServicePolicies } from "../../../policies/index.t
 import { formatBackendName } from "../../../backend-objects.ts";
 import type { BackendProtocol } from "../../app-protocol.ts";
 import {
+  backendOriginOf,
   type BackendView,
   connectTimeoutMs,
-  invalid,
-  isRaw,
+  invalidBackend,
+  isRawTransport,
   missingBackend,
-  originOf,
   protocolOf,
 } from "../../backend.ts";
 import { type BackendId, type BackendTransport, onlyPort } from "../../backend-id.ts";
-import { clusterName } from "../../cluster-name.ts";
+import { backendClusterName } from "../../cluster-name.ts";
 import { portSource } from "../../endpoint-port.ts";
 import type { XBackendView } from "./view.ts";
 
@@ -25,24 +25,24 @@ export function translateXBackendUse(
   const { kind, key, transport } = backend;
   const { accepted, port, selector, session } = view;
   if (accepted.status !== "True")
-    return invalid("InvalidBackend", `XBackend ${key} cannot be used: ${accepted.message}`, {
+    return invalidBackend("InvalidBackend", `XBackend ${key} cannot be used: ${accepted.message}`, {
       kind,
       key,
       trouble: "invalid",
     });
   if (backend.port !== onlyPort && backend.port !== port)
-    return invalid("BackendNotFound", `XBackend ${key} has the port ${port}, not ${backend.port}`);
+    return invalidBackend("BackendNotFound", `XBackend ${key} has the port ${port}, not ${backend.port}`);
   const speaks = protocolFor(view, transport);
   if (speaks === undefined)
-    return invalid(
+    return invalidBackend(
       "UnsupportedProtocol",
       `XBackend ${key} has ${view.protocol ? `the protocol ${view.protocol}` : "TLS"}, which cannot carry ${carried[transport]}`,
     );
   const spec = transport === "udp" ? undefined : settingsFor(formatBackendName(backend), "");
-  const tls = isRaw(transport) ? undefined : view.tls;
+  const tls = isRawTransport(transport) ? undefined : view.tls;
   const cluster = {
-    name: clusterName(backend, speaks.mark, tls !== undefined && (tls.clientCertificate ? "mutual" : "server")),
-    origin: originOf(backend),
+    name: backendClusterName(backend, speaks.mark, tls !== undefined && (tls.clientCertificate ? "mutual" : "server")),
+    origin: backendOriginOf(backend),
     endpoints: spec === "unread" ? ({ kind: "none" } as const) : view.endpoints,
     protocol: speaks.protocol,
     connectTimeoutMs,

@@ -1,6 +1,6 @@
 import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Table } from "../../../../core/lib/index.ts";
-import { isFalse } from "../../../conditions.ts";
+import { falseCondition } from "../../../conditions.ts";
 import type { DesiredCondition } from "../../../views.ts";
 import { onlyPort } from "../../backend-id.ts";
 import type { BackendDefinition, BackendReport } from "../definition.ts";
@@ -54,5 +54,5 @@ export const reportOf = (views: Table<XBackendView>): BackendReport => ({
 function acceptedWhere({ accepted, endpoints }: XBackendView, deniedNames: () => string | undefined): DesiredCondition {
   const message = accepted.status === "True" && endpoints.kind === "dns" ? deniedNames() : undefined;
   if (message === undefined) return accepted;
-  return isFalse(BackendConditionAccepted, { reason: "NotAllowed", field: "spec.externalHostname", message });
+  return falseCondition(BackendConditionAccepted, { reason: "NotAllowed", field: "spec.externalHostname", message });
 }

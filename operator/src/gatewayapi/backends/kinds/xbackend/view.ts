@@ -3,13 +3,13 @@ import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/g
 import type { Cluster, SessionPersistence, UpstreamTls } from "../../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../../core/lib/index.ts";
 import type { Store } from "../../../../core/store/index.ts";
-import { verdict } from "../../../conditions.ts";
+import { conditionFor } from "../../../conditions.ts";
 import { authorityRefsIn, parseSession, resolvedRefs, translateValidation } from "../../../policies/index.ts";
 import { joinProblems, type Problem } from "../../../problem.ts";
 import { unreadProblem } from "../../../unread.ts";
 import type { DesiredCondition } from "../../../views.ts";
 import { externalProblem } from "../../hostname.ts";
-import { podSelectorOf, type Selector } from "../../selectors.ts";
+import { type PodSelector, podSelectorOf } from "../../selectors.ts";
 import type { KindContext } from "../definition.ts";
 
 /** A translated XBackend, by its key. */
@@ -20,7 +20,7 @@ export type XBackendView = {
   readonly port: number;
   readonly protocol: XBackend["spec"]["protocol"];
   readonly endpoints: Cluster["endpoints"];
-  readonly selector?: Selector;
+  readonly selector?: PodSelector;
   readonly tls?: UpstreamTls;
   readonly session?: SessionPersistence;
 };
@@ -51,7 +51,7 @@ function translateXBackend(key: string, backend: XBackend, sources: XBackendSour
   const problem =
     unreadProblem(backend) ?? joinProblems([ofDestination, ofTls, ofSession].filter((each) => each !== undefined));
   return {
-    accepted: verdict(BackendConditionAccepted, problem),
+    accepted: conditionFor(BackendConditionAccepted, problem),
     protocol,
     ...destination,
     ...secured,
@@ -59,13 +59,15 @@ function translateXBackend(key: string, backend: XBackend, sources: XBackendSour
   };
 }
 
-type Part<Fields extends keyof XBackendView> = Pick<XBackendView, Fields> & { readonly problem: Problem | undefined };
+type PartialView<Fields extends keyof XBackendView> = Pick<XBackendView, Fields> & {
+  readonly problem: Problem | undefined;
+};
 
 function translateDestination(
   key: string,
   backend: XBackend,
   { bypasses, clusterNames }: XBackendSources,
-): Part<"port" | "endpoints" | "selector"> {
+): PartialView<"port" | "endpoints" | "selector"> {
   const port = backend.spec.port.number ?? 0;
   const hostname = backend.spec.externalHostname?.hostname ?? "";
   const selector = podSelectorOf(backend);
@@ -87,7 +89,7 @@ function translateDestination(
 function translateTls(
   backend: XBackend,
   { authorities, certificateOf, certificateWarningsOf }: XBackendSources,
-): Part<"tls" | "resolvedRefs"> {
+): PartialView<"tls" | "resolvedRefs"> {
   const { mode = "None", validation, clientCertificateRef } = backend.spec.tls ?? {};
   const trust = authorities.resolve(xbackendAuthorityRefs(backend));
   if (mode === "None") return { resolvedRefs: resolvedRefs(trust), problem: undefined };

@@ -1,0 +1,71 @@
+import { type Clock, deepEqual } from "../../../core/lib/index.ts";
+import { lastKnownGoodKey, type LastKnownGoodName, supersedes } from "../../../gatewayapi/index.ts";
+import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import type { ConfigMapData, SavedData } from "../saved-data.ts";
+import { type CopyTopic, formatCopy, parseCopy, splitCopyName } from "./copies.ts";
+
+export type CopyConflictsOptions = {
+  readonly memory: Reconciler["memory"];
+  readonly shelves: Readonly<Record<CopyTopic, Pick<SavedData, "stored" | "offer">>>;
+  readonly isLeader: () => boolean;
+  readonly clock: Clock;
+};
+
+export type CopyConflicts = {
+  /** Call it when an entry or its copy has changed, with the data of both. */
+  readonly note: (name: LastKnownGoodName, own: ConfigMapData | undefined, saved: ConfigMapData | undefined) => void;
+  readonly close: () => void;
+};
+
+/** The leader has at least this long to save an entry. */
+const leaderGraceMs = 5_000;
+
+/**
+ * Resolves conflicts between the last known good entries of a non-leader replica and the saved copies. A new leader
+ * lacks whatever was lost before it started, and any replica can miss the last good version. So the replica with the
+ * later version passes it on.
+ */
+export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyConflictsOptions): CopyConflicts {
+  const conflicting = new Map<string, LastKnownGoodName>();
+  let isRunning = false;
+  let isClosed = false;
+
+  async function run(): Promise<void> {
+    isRunning = true;
+    while (conflicting.size > 0) {
+      const waiting = [...conflicting];
+      await new Promise<void>((resolve) => clock.after(leaderGraceMs, resolve));
+      for (const [key, name] of waiting) {
+        if (conflicting.get(key) !== name) continue;
+        conflicting.delete(key);
+        if (isClosed || isLeader() || (await resolveConflict(name))) continue;
+        conflicting.set(key, name);
+        break;
+      }
+    }
+    isRunning = false;
+  }
+
+  /** Returns false if a write has failed. */
+  async function resolveConflict(name: LastKnownGoodName): Promise<boolean> {
+    const { topic, id } = splitCopyName(name);
+    const { stored, offer } = shelves[topic];
+    const [own, saved] = [memory?.get(lastKnownGoodKey(name)), stored.get(id)];
+    const [data, copy] = [own && formatCopy(own), saved && parseCopy(topic, saved)];
+    // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
+    if (own && data && (copy === undefined || supersedes(own, copy))) return await offer(id, data);
+    // The source decides whether to keep a guard or spec, and it has already received the saved copy.
+    if (copy && (own ? supersedes(copy, own) : !("change" in copy))) memory?.restore(copy);
+    return true;
+  }
+
+  return {
+    note: (name, own, saved) => {
+      if (isLeader() || deepEqual(own, saved)) return void conflicting.delete(lastKnownGoodKey(name));
+      // A new object tells `run` that the entry has changed during the delay, so the leader gets more time.
+      conflicting.set(lastKnownGoodKey(name), { ...name });
+      if (!isRunning) void run();
+    },
+    close: () => void (isClosed = true),
+  };
+}

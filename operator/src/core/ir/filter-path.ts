@@ -1,0 +1,162 @@
+// The filters that a request passes. Only this file knows where hosts, routes and backends store their lists, and in which
+// sequence these run: docs/reference/filter-laws.md
+import { type BackendFilters, type RequestFilter, withRuleExceptions } from "./request-filter.ts";
+import type { WeightedBackend } from "./route-action.ts";
+import type { Route, VirtualHost } from "./route.ts";
+
+export type FilterList = readonly RequestFilter[];
+type RuleFilterLists = Pick<Route, "filters" | "extensions">;
+type HostFilterList = Pick<VirtualHost, "filters">;
+
+/**
+ * The lists of filters that a request passes before it reaches one backend, by their owners. Each list is in its
+ * running order.
+ */
+export type FilterPath = {
+  /** The filters of the Gateway, the ListenerSet and the listener. */
+  readonly listener: FilterList;
+  /** The Service's filters that check requests. They run before the rule's, so the rule cannot change their input. */
+  readonly serviceChecks: FilterList;
+  readonly rule: FilterList;
+  readonly backendRef: FilterList;
+  /** The Service's filters that change messages. They run last, so no route can undo their changes. */
+  readonly serviceChanges: FilterList;
+};
+
+export type BackendLists = Omit<FilterPath, "listener" | "rule">;
+
+/** The owners of the lists, in the sequence in which a request passes them. */
+export const listOwners = ["listener", "serviceChecks", "rule", "backendRef", "serviceChanges"] as const;
+
+/** All filters of a filter path, in the order in which they run. */
+export const filtersInOrder = (path: Partial<FilterPath>): FilterList =>
+  listOwners.flatMap((owner) => path[owner] ?? []);
+
+/** The filters that a request has passed when it gets to the list of this owner. */
+export const filtersBefore = (path: FilterPath, owner: keyof FilterPath): FilterList =>
+  listOwners.slice(0, listOwners.indexOf(owner)).flatMap((each) => path[each]);
+
+/** The filters that a request passes after the list of this owner. */
+export const filtersAfter = (path: FilterPath, owner: keyof FilterPath): FilterList =>
+  listOwners.slice(listOwners.indexOf(owner) + 1).flatMap((each) => path[each]);
+
+/** The filters of the route's rule, in the order in which they run. */
+export const filtersOfRule = ({ filters = [], extensions }: RuleFilterLists): FilterList => [...filters, ...extensions];
+
+/** A route that has only this action and, if given, filters of its own. */
+export const bareRoute = (
+  { name, origin, match }: Pick<Route, "name" | "origin" | "match">,
+  action: Route["action"],
+  filters?: FilterList,
+): Route => ({ name, origin, match, action, ...(filters && { filters }), extensions: [] });
+
+export const listsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
+  serviceChecks: first,
+  backendRef: last.filter(({ isOfService }) => !isOfService),
+  serviceChanges: last.filter(({ isOfService }) => isOfService),
+});
+
+/** The filters by which a backend's Service checks requests. */
+export const serviceChecksOf = ({ filters }: Pick<WeightedBackend, "filters">): FilterList => filters?.first ?? [];
+
+/** Replaces some lists of a backend. */
+export function withLists<Backend extends Pick<WeightedBackend, "filters">>(
+  backend: Backend,
+  lists: Partial<BackendLists>,
+): Backend {
+  const { serviceChecks, backendRef, serviceChanges } = { ...listsOfBackend(backend.filters), ...lists };
+  const marked = serviceChanges.map(
+    (filter): RequestFilter => (filter.isOfService ? filter : { ...filter, isOfService: true }),
+  );
+  const filters = { first: serviceChecks, last: [...backendRef, ...marked] };
+  return backend.filters === undefined && filters.first.length + filters.last.length === 0
+    ? backend
+    : { ...backend, filters };
+}
+
+/** The filters of a backendRef and of its Service. */
+export const filtersOfBackend = (filters: BackendFilters | undefined): FilterList =>
+  filters === undefined ? [] : [...filters.first, ...filters.last];
+
+export const routeBackendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
+  action.kind === "forward" ? action.backends : [];
+
+/** The backend and its port. The names of all clusters for that port start with this. */
+export const destinationOf = ({ cluster }: Pick<WeightedBackend, "cluster">): string => cluster.split("|", 2).join("|");
+
+/** The backends to which a rule forwards, or would if it worked. Undefined if it names none. */
+export const destinationsOf = ({ action }: Pick<Route, "action">): readonly string[] | undefined =>
+  action.kind === "forward"
+    ? action.backends.flatMap((backend) => backend.merges ?? destinationOf(backend))
+    : action.kind === "respond"
+      ? action.standsFor
+      : undefined;
+
+export const namespaceOfDestination = (destination: string): string =>
+  destination.slice(destination.indexOf(":") + 1, destination.indexOf("/"));
+
+export const filterPathOf = (host: HostFilterList, route: Route, backend?: BackendFilters): FilterPath => ({
+  listener: (host.filters ?? []).map((filter) => withRuleExceptions(route.origin, filter)),
+  rule: filtersOfRule(route),
+  ...listsOfBackend(backend),
+});
+
+/**
+ * The filter lists that a route's requests can pass: one `FilterPath` for each backend, or a single one if the rule
+ * responds itself.
+ */
+export const filterPathsOf = (host: HostFilterList, route: Route): readonly FilterPath[] =>
+  route.action.kind === "forward"
+    ? route.action.backends.map(({ filters }) => filterPathOf(host, route, filters))
+    : [filterPathOf(host, route)];
+
+/** The filters that the requests to one backend pass, in order. */
+export const filtersToBackend = (host: VirtualHost, route: Route, { filters }: WeightedBackend): FilterList =>
+  filtersInOrder(filterPathOf(host, route, filters));
+
+/** The filters of a rule and of all its backends. */
+export const filtersOfRoute = (route: Route): FilterList => [
+  ...filtersOfRule(route),
+  ...routeBackendsOf(route).flatMap(({ filters }) => filtersOfBackend(filters)),
+];
+
+/** The filters of a host's listener, and of all its rules and backends. */
+export const filtersOfHost = ({ filters = [], routes }: Pick<VirtualHost, "filters" | "routes">): FilterList => [
+  ...filters,
+  ...routes.flatMap(filtersOfRoute),
+];
+
+/** Changes or drops single filters of a list. */
+export type FilterListMap = <F extends RequestFilter>(list: readonly F[]) => readonly F[];
+
+/** Maps the filters of a rule. */
+export function mapRuleFilters<R extends RuleFilterLists>(rule: R, map: FilterListMap): R {
+  const filters = map(rule.filters ?? []);
+  const copy: R & { filters?: FilterList } = { ...rule, filters, extensions: map(rule.extensions) };
+  if (filters.length === 0) delete copy.filters;
+  return copy;
+}
+
+/** Maps the filters of a backendRef and of its Service. The result is empty if no filter remains. */
+export function mapBackendFilters(
+  { first, last }: BackendFilters,
+  map: FilterListMap,
+): Pick<WeightedBackend, "filters"> {
+  const filters = { first: map(first), last: map(last) };
+  return filters.first.length + filters.last.length === 0 ? {} : { filters };
+}
+
+export const mapBackends = <R extends Pick<Route, "action">>(
+  route: R,
+  map: (backend: WeightedBackend, index: number) => WeightedBackend,
+): R =>
+  route.action.kind === "forward"
+    ? { ...route, action: { ...route.action, backends: route.action.backends.map(map) } }
+    : route;
+
+/** Maps the filters of a rule and of all its backends. */
+export const mapRouteFilters = (route: Route, map: FilterListMap): Route =>
+  mapBackends(mapRuleFilters(route, map), ({ filters, ...backend }) => ({
+    ...backend,
+    ...(filters && mapBackendFilters(filters, map)),
+  }));

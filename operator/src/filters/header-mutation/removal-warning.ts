@@ -1,0 +1,51 @@
+import { fromBinary } from "@bufbuild/protobuf";
+import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
+import { type ExtensionConfig, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
+import { memoize } from "../../core/lib/index.ts";
+import { matchesString } from "../../core/replay/index.ts";
+import { type FilterPassage, type FilterWarning, type OtherFilters, vouchesForHeaders } from "../kit/index.ts";
+
+const actionsOf = memoize((bytes: Uint8Array) =>
+  (fromBinary(HeaderMutationPerRouteSchema, bytes).mutations?.requestMutations ?? []).map(({ action }) => action),
+);
+
+/** Whether the filter removes a header, and neither copies nor replaces it. */
+function discards({ value: bytes }: ExtensionConfig, header: string): boolean {
+  const actions = actionsOf(bytes);
+  const written = actions.flatMap((each) => (each.case === "append" ? (each.value.header ?? []) : []));
+  return (
+    !written.some(({ key, value }) => key.toLowerCase() === header || value.toLowerCase().includes(header)) &&
+    actions.some((each) =>
+      each.case === "removeOnMatch"
+        ? each.value.keyMatcher && matchesString(each.value.keyMatcher, header)
+        : each.case === "remove" && each.value.toLowerCase() === header,
+    )
+  );
+}
+
+/**
+ * Warns about a filter that was probably meant to remove a client's copy of a header that authentication sets. If both
+ * filters have the same target, their author has not chosen their order, and the removal runs last.
+ */
+export function warnOfRemoval(
+  filter: RequestFilter<ExtensionConfig>,
+  { lists }: FilterPassage,
+  { headersOf, traitsOf }: OtherFilters,
+): FilterWarning | undefined {
+  if (!filter.isTargeting && !filter.isOfService) return undefined;
+  const all = lists.flat();
+  const earlier = all.slice(0, all.indexOf(filter));
+  for (const [index, login] of earlier.entries()) {
+    if (!vouchesForHeaders(traitsOf(login)) || login.origin?.namespace !== filter.origin?.namespace) continue;
+    const isUsed = (name: string) => earlier.slice(index + 1).some((each) => headersOf(each)?.reads(name));
+    const header = headersOf(login)?.writes.find(
+      (name) => name !== "authorization" && name !== "cookie" && discards(filter.config, name) && !isUsed(name),
+    );
+    if (header !== undefined)
+      return [
+        "removed-identity",
+        `this filter runs after HTTPFilter ${keyOfOrigin(login.origin)} and removes its header ${header}, so no backend gets the header; delete the removal, since that filter already removes a client's copy`,
+      ];
+  }
+  return undefined;
+}

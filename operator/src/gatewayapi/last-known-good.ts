@@ -1,0 +1,177 @@
+// The last known good inputs, which stay in effect when the cluster loses an object or it becomes invalid:
+// docs/adr/0116-a-class-keeps-its-settings.md
+import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
+import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
+import type { DefaultsName } from "@gatewright/crd-types/internal";
+import type { TlsCertificate } from "../core/ir/index.ts";
+import type { Table } from "../core/lib/index.ts";
+import { type Change, type Store, storedKinds, storeKeyOf } from "../core/store/index.ts";
+import { formatList } from "./messages.ts";
+
+export type UsableCertificate = {
+  readonly kind: "usable";
+  readonly certificate: TlsCertificate;
+  readonly notBeforeMs: number;
+  /** When the certificate expires, or the intermediate CA `endingIssuer` in its chain, if that expires sooner. */
+  readonly notAfterMs: number;
+  readonly endingIssuer?: string;
+  /** The `uid` of the Secret. */
+  readonly uid?: string;
+  /** A resourceVersion at which the Secret had this certificate. */
+  readonly revision?: number;
+  /** Why the Secret's present content is unusable. `certificate` is then the last one that was usable. */
+  readonly fault?: string;
+  /** Why only backends can get the certificate: Envoy would reject it in a listener. */
+  readonly listenerFault?: string;
+};
+
+type KeptSettings = {
+  readonly key: string;
+  /** The owner's resourceVersion when it last moved to another MeshConfig, class or name of defaults. */
+  readonly revision?: number;
+} & (
+  | {
+      readonly kind: "GatewayClass" | "XMesh";
+      /** The settings, without the named defaults. */
+      readonly config: MeshConfig;
+      readonly defaults?: DefaultsName;
+      readonly isNew?: true;
+    }
+  /** A Gateway that has been served. */
+  | {
+      readonly kind: "Gateway";
+      readonly uid: string;
+      readonly className: string;
+      /**
+       * The settings, including those inherited from the class. Undefined if the Gateway was only served by a release
+       * that did not save them.
+       */
+      readonly config?: MeshConfig;
+      /** The settings that the Gateway's MeshConfig itself had, if they differ from `config`. */
+      readonly stated?: MeshConfigSpec;
+    }
+);
+
+/** The last known good input of the object with this `key`. */
+export type LastKnownGood = { readonly key: string } & (
+  | KeptSettings
+  | {
+      readonly kind: "Secret";
+      readonly certificate: UsableCertificate;
+      /** The certificates before it, newest first, in case Envoy rejects it. They are not saved. */
+      readonly earlier?: readonly UsableCertificate[];
+    }
+  /** A `Guard` was deleted with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
+  | { readonly kind: "Guard" | "Spec"; readonly change: Change }
+);
+
+export type LastKnownGoodName = Pick<LastKnownGood, "kind" | "key">;
+
+export const lastKnownGoodKey = ({ kind, key }: LastKnownGoodName): string => `${kind} ${key}`;
+
+type WithLastKnownGood = { readonly memory?: Pick<Table<LastKnownGood>, "get"> };
+
+export function lastKnownGood<K extends LastKnownGood["kind"]>(
+  { memory }: WithLastKnownGood,
+  kind: K,
+  key: string,
+): (LastKnownGood & { readonly kind: K }) | undefined {
+  const isWanted = (kept: LastKnownGood | undefined): kept is LastKnownGood & { readonly kind: K } =>
+    kept?.kind === kind;
+  const found = memory?.get(lastKnownGoodKey({ kind, key }));
+  return isWanted(found) ? found : undefined;
+}
+
+/** The last known good certificates of a Secret, newest first. A recreated Secret inherits none. */
+export const lastGoodCertificates = (
+  kept: LastKnownGood | undefined,
+  uid: string | undefined,
+): readonly UsableCertificate[] =>
+  kept?.kind === "Secret" ? [kept.certificate, ...(kept.earlier ?? [])].filter((each) => each.uid === uid) : [];
+
+/** Enough for two bad renewals that come before Envoy has judged the first. */
+const maxEarlier = 2;
+
+/**
+ * Adds the earlier certificates to the entry that replaces `before`. An ACK cannot say when they are no longer needed:
+ * a replica may have no Envoy, and Envoy accepts a certificate unchecked while its listener lacks another secret.
+ */
+export function withEarlierCertificates(next: LastKnownGood, before: LastKnownGood | undefined): LastKnownGood {
+  if (next.kind !== "Secret") return next;
+  const { uid, certificate } = next.certificate;
+  const known = lastGoodCertificates(before, uid);
+  const start = known.findIndex((each) => each.certificate.certificateChain === certificate.certificateChain) + 1;
+  const earlier = known.slice(start, start + maxEarlier);
+  return earlier.length === 0 ? next : { ...next, earlier };
+}
+
+/** A recreated Gateway inherits nothing from its predecessor. */
+export function lastGoodGateway(inputs: WithLastKnownGood, gateway: Gateway) {
+  const kept = lastKnownGood(inputs, "Gateway", storeKeyOf(gateway));
+  return kept?.uid === (gateway.metadata.uid ?? "") ? kept : undefined;
+}
+
+/** The reference to the last settings of a class. Undefined if those were the defaults. */
+export function lastGoodReference(inputs: WithLastKnownGood, className: string): GatewayClass["spec"]["parametersRef"] {
+  const { metadata: { name = "", namespace = "" } = {}, spec = {} } =
+    lastKnownGood(inputs, "GatewayClass", className)?.config ?? {};
+  if (name === "" || Object.keys(spec).length === 0) return undefined;
+  return { group: storedKinds.MeshConfig.group, kind: "MeshConfig", name, namespace };
+}
+
+/** What is kept of a MeshConfig: its spec and its version. One without a name stands for the defaults. */
+export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {}): MeshConfig {
+  const { name = "", namespace = "", creationTimestamp, generation } = metadata;
+  const version = creationTimestamp && generation ? { creationTimestamp, generation } : {};
+  return { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: { name, namespace, ...version }, spec };
+}
+
+/**
+ * Whether `one` is known to hold a later version of the same input. Replicas can remember different versions, because
+ * one that lists a kind again, or has just started, never sees the intermediate versions.
+ */
+export function supersedes(one: LastKnownGood, other: LastKnownGood): boolean {
+  if ("change" in one || "change" in other) return false;
+  if (one.kind !== "Secret") return other.kind !== "Secret" && hasLaterSettings(one, other);
+  return other.kind === "Secret" && wasWrittenLater(one.certificate, other.certificate);
+}
+
+/** Certificate dates are ignored, since an owner may withdraw a certificate by restoring an older one. */
+function wasWrittenLater(one: UsableCertificate, other: UsableCertificate): boolean {
+  if (one.uid !== other.uid || !one.revision || !other.revision) return false;
+  if (one.revision !== other.revision) return one.revision > other.revision;
+  // After a restore of etcd, a revision can belong to two different certificates. All replicas must then choose the
+  // same one.
+  return one.certificate.certificateChain > other.certificate.certificateChain;
+}
+
+function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
+  if (one.kind === "Gateway" && other.kind === "Gateway" && one.uid !== other.uid) return false;
+  if (referencesOf(one) !== referencesOf(other)) return (one.revision ?? 0) > (other.revision ?? 0);
+  const [a, b] = [one.config?.metadata, other.config?.metadata];
+  if (!a?.creationTimestamp || !a.generation || !b?.creationTimestamp || !b.generation) return false;
+  return (Date.parse(a.creationTimestamp) - Date.parse(b.creationTimestamp) || a.generation - b.generation) > 0;
+}
+
+const referencesOf = (kept: KeptSettings): string =>
+  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
+
+/**
+ * Records when the owner switched to these settings. Its other edits keep the revision, so they cause no write of the
+ * saved copy.
+ */
+export function withRevision(next: KeptSettings, inputs: WithLastKnownGood & { readonly store: Store }): KeptSettings {
+  const before = lastKnownGood(inputs, next.kind, next.key);
+  const owner = inputs.store.objects[next.kind].get(next.key);
+  const hasMoved = before !== undefined && referencesOf(before) !== referencesOf(next);
+  return { ...next, ...parseRevision(hasMoved ? owner?.metadata.resourceVersion : before?.revision) };
+}
+
+/** A resourceVersion as a field of an entry. A non-numeric one cannot be compared, and is left out. */
+export const parseRevision = (version: unknown): { readonly revision?: number } =>
+  Number(version) > 0 ? { revision: Number(version) } : {};
+
+export const describePruned = (fields: readonly string[]): string =>
+  `its CRD has pruned ${formatList(fields)}; the previous spec stays in effect until you edit it`;
+
+export const prunedAdvice = "apply a CRD that has these fields, and then apply the object again";

@@ -1,0 +1,90 @@
+// Guards are cumulative, and run in an order that their authors may not expect. These warnings say where the result is
+// surely not what an author meant, and how to fix it: docs/reference/filter-laws.md
+import {
+  describeRoute,
+  type FilterList,
+  isAlwaysSkipped,
+  keyOfOrigin,
+  type RequestFilter,
+  type Route,
+} from "../../core/ir/index.ts";
+import {
+  type FilterWarning,
+  headerUseOf,
+  isRateLimit,
+  rateOf,
+  restrictsAccess,
+  traitsOf,
+} from "../../filters/index.ts";
+import { coversPaths } from "../../access/index.ts";
+
+const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${keyOfOrigin(origin)}`;
+const describeOrigin = ({ origin }: Route): string => describeRoute(origin.kind, keyOfOrigin(origin));
+
+/** Whether an exception may be meant for all of the rule's requests. */
+const isLeft = ({ except = [] }: RequestFilter, { match }: Route): boolean =>
+  except.some(({ path, methods, clients }) => !methods && !clients && (!path || coversPaths(path, match.path)));
+
+const remedyFor = (other: RequestFilter, { origin }: Route): string =>
+  `to replace ${titleOf(other)} there, add {routes: [{name: ${origin.name}, namespace: ${origin.namespace}}]} to its except`;
+
+/** Warns about a guard that was probably meant to replace one of the `earlier` ones. */
+export function* warnOfEarlierGuards(
+  filter: RequestFilter,
+  earlier: FilterList,
+  route: Route,
+): Generator<FilterWarning> {
+  const { authenticates, limit } = traitsOf(filter);
+  if ((authenticates ?? limit) === undefined || isLeft(filter, route)) return;
+  const others = earlier.filter((each) => each.origin && titleOf(each) !== titleOf(filter) && !isLeft(each, route));
+  for (const other of others) {
+    const header = sharedHeaderOf(filter, other);
+    if (header !== undefined)
+      yield [
+        "two-logins",
+        `this filter runs in addition to ${titleOf(other)} for ${describeOrigin(route)}, and both read the one header ${header}, so only credentials that both accept can pass; ${remedyFor(other, route)}`,
+      ];
+    if (isLooser(filter, other))
+      yield [
+        "looser-limit",
+        `this filter has no effect for ${describeOrigin(route)}: limits add up, and ${titleOf(other)} allows fewer requests; ${remedyFor(other, route)}`,
+      ];
+  }
+}
+
+/** The header in which one authentication filter expects a password, and the other expects its own credentials. */
+function sharedHeaderOf(one: RequestFilter, other: RequestFilter): string | undefined {
+  const [own = [], others = []] = [one, other].map((login) => headerUseOf(login)?.schemes);
+  const all = [...own, ...others];
+  const header = all.find(({ scheme }) => scheme === "Basic")?.header;
+  return own.length > 0 && others.length > 0 && all.every((each) => each.header === header) ? header : undefined;
+}
+
+/** Whether a limit can refuse no request that the `other` one has let through. */
+function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
+  const [own, outer] = [limit, other].map(rateOf);
+  if (own === undefined || outer === undefined || traitsOf(limit).limit !== traitsOf(other).limit) return false;
+  return [own.keys, ""].includes(outer.keys) && own.perSecond > outer.perSecond && own.burst >= outer.burst;
+}
+
+/**
+ * Warns about a filter that checks the client's address, if the fixed order puts it after an authentication filter with
+ * the same target.
+ */
+export function* warnOfEarlierLogins(
+  filter: RequestFilter,
+  ofItsList: FilterList,
+  route: Route,
+): Generator<FilterWarning> {
+  const traits = traitsOf(filter);
+  if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;
+  const login = ofItsList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
+  if (login === undefined) return;
+  const effect = traits.limit
+    ? "it does not count failed authentication attempts"
+    : "the clients that it refuses can still try passwords";
+  yield [
+    "behind-login",
+    `this filter runs after ${titleOf(login)} for ${describeOrigin(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
+  ];
+}

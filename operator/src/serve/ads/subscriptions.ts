@@ -1,0 +1,104 @@
+import { absent, awaiting } from "./client-version.ts";
+import type { DeltaRequest, SotwRequest } from "./request.ts";
+import { type ResourceType, typeTraits } from "./resource-types.ts";
+import type { XdsResource } from "./resource.ts";
+import type { StreamParts } from "./stream-parts.ts";
+
+const everything = "*";
+
+const noClaims: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Applies a delta request to the client's subscriptions. The first request of a type also lists the resources that the
+ * client already has; returns those that are still current.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#incremental-xds
+ */
+export function subscribeDelta(
+  parts: StreamParts,
+  type: ResourceType,
+  request: DeltaRequest,
+  first: boolean,
+): readonly XdsResource[] {
+  const session = parts.sessions[type];
+  const claims = first ? request.initialVersions : noClaims;
+  for (const name of request.unsubscribe) {
+    if (name === everything) session.unsubscribeAll();
+    else unsubscribeFromName(parts, type, name);
+  }
+  // For wildcard types, an empty first request subscribes to everything.
+  const legacy = first && request.subscribe.length === 0 && typeTraits[type].wildcard;
+  if (legacy || request.subscribe.includes(everything)) subscribeAll(parts, type, claims);
+  // After a reconnect, Envoy subscribes to clusters first, unless some are still waiting for endpoints. In that case it
+  // subscribes to endpoints first, and wrongly claims to have those that it waits for. So we ignore its claims then.
+  const needy = first && type === "endpoint" && !parts.sessions.cluster.asked;
+  for (const name of request.subscribe)
+    if (name !== everything) subscribeToName(parts, type, name, needy ? undefined : claims.get(name));
+  if (first && type === "route") parts.hosts.claimed([...claims.keys()].filter((name) => session.names.has(name)));
+  return held(parts, type, claims);
+}
+
+export function subscribeToName(parts: StreamParts, type: ResourceType, name: string, claim?: string): void {
+  // A client that subscribes to a route table without stating a version has dropped it, with its virtual hosts.
+  if (type === "route" && claim === undefined) parts.hosts.forgotten(name);
+  const forced = type === "endpoint" && parts.warming.has(name);
+  // Store the snapshot's copy of the name, so that all streams share one string and save memory.
+  const shared = parts.snapshot.get(type, name)?.name ?? name;
+  parts.sessions[type].subscribe(shared, forced ? awaiting : (claim ?? awaiting));
+}
+
+export function unsubscribeFromName(parts: StreamParts, type: ResourceType, name: string): void {
+  parts.sessions[type].unsubscribe(name);
+  if (type === "route") parts.hosts.released(name);
+  if (type === "endpoint") parts.warming.done(name);
+}
+
+function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMap<string, string>): void {
+  const session = parts.sessions[type];
+  if (type === "virtualHost") {
+    session.subscribeAll(false);
+    parts.hosts.asked(claims);
+    return;
+  }
+  // A client that has nothing waits for a first response, even an empty one.
+  session.subscribeAll(claims.size === 0);
+  if (type === "listener" && claims.size === 0) parts.view.giveSecondChances();
+  for (const name of parts.view.names(type)) session.know(name, claims.get(name) ?? absent);
+  for (const [name, version] of claims) {
+    if (parts.view.shown(type, name) !== "nothing") continue;
+    if (type === "cluster") {
+      // The client has a cluster that is no longer published. Remove it only after updating the routes that may use it.
+      parts.view.hide(type, name, undefined);
+      parts.rollouts.retire(name);
+    }
+    session.know(name, version);
+  }
+}
+
+function held(parts: StreamParts, type: ResourceType, claims: ReadonlyMap<string, string>): readonly XdsResource[] {
+  const resources: XdsResource[] = [];
+  for (const [name, version] of claims) {
+    const resource = parts.snapshot.get(type, name);
+    if (resource?.version === version && parts.sessions[type].wants(name)) resources.push(resource);
+  }
+  return resources;
+}
+
+/**
+ * Applies a state-of-the-world request to the client's subscriptions. We ignore the version in the request. It does not
+ * tell which resources the client has, since Envoy applies part of a response that it rejects.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#how-the-client-specifies-what-resources-to-return
+ */
+export function subscribeSotw(parts: StreamParts, type: ResourceType, request: SotwRequest, first: boolean): void {
+  const session = parts.sessions[type];
+  const names = new Set(request.names);
+  // An empty request subscribes to everything, unless the client has named resources before.
+  const legacy = names.size === 0 && typeTraits[type].wildcard && (first || session.wildcard);
+  const all = names.delete(everything) || legacy;
+  if (all && !session.wildcard) {
+    session.subscribeAll(true);
+    for (const name of parts.view.names(type)) session.know(name, absent);
+  }
+  if (!all && session.wildcard) session.unsubscribeAll();
+  for (const name of session.names) if (!names.has(name)) unsubscribeFromName(parts, type, name);
+  for (const name of names) if (!session.names.has(name)) subscribeToName(parts, type, name);
+}

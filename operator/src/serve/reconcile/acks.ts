@@ -1,0 +1,209 @@
+import { parseQuarantineKey } from "../../gatewayapi/index.ts";
+import { type ConfigurationKey, configurationTraits, useKey } from "../../core/ir/index.ts";
+import {
+  type Clock,
+  type Graph,
+  isScriptOverLimit,
+  type Logger,
+  type ResourceType,
+  type XdsAck,
+} from "../../core/lib/index.ts";
+import type { Change } from "../../core/store/index.ts";
+import { searchChains } from "./chain-search.ts";
+import { createDryRuns, type DrySearch } from "./dry-runs.ts";
+import { createListenerAckHandler } from "./listener-acks.ts";
+import type { Publisher } from "./publisher.ts";
+import { createQuarantine } from "./quarantine.ts";
+import type { SharedRejection } from "./rejections.ts";
+import { createSecretAckHandler } from "./secret-acks.ts";
+import { contextsOfListener, type SearchContext, searchSecrets } from "./secret-search.ts";
+import type { ReconcilerSources } from "./sources.ts";
+import { type SentResource, suspectsOf } from "./suspects.ts";
+import type { ReconcilerTables } from "./tables.ts";
+import { createUnexplainedRejections } from "./unexplained.ts";
+
+export type AckHandler = {
+  /** Call it between rounds, because it reads tables. Returns whether another round is needed. */
+  readonly handle: (ack: XdsAck) => boolean;
+  /** Call it after each publication. Returns whether another round is needed. */
+  readonly published: () => boolean;
+  /** Gives these TrafficExtensions and all overrides another chance, because the builds of their modules have changed. */
+  readonly retryModules: (extensions: readonly string[]) => void;
+  /** Gives the objects that have changed another chance, and the HTTPFilters whose values may have. */
+  readonly forget: (changes: readonly Change[]) => void;
+  readonly refusals: () => readonly SharedRejection[];
+  readonly close: () => void;
+};
+
+type AckHandlerOptions = {
+  readonly publisher: Publisher | undefined;
+  readonly isPublished: (proxy: ConfigurationKey) => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+};
+
+/** Turns the ACKs and NACKs of Envoys into rejections of the listeners, clusters and objects that caused them. */
+export function createAckHandler(
+  graph: Graph,
+  { store, rejections, contentOfSuspect }: ReconcilerSources,
+  { ir, xds, translation }: ReconcilerTables,
+  { publisher, isPublished, clock, logger }: AckHandlerOptions,
+): AckHandler {
+  const rejected = rejections.own;
+  const isCurrent = ({ proxy, type, name, version }: SentResource) => publishedVersion(proxy, type, name) === version;
+  const unexplained = createUnexplainedRejections(ir, {
+    rejected: rejected.listeners,
+    isCurrent,
+    contentOf: contentOfSuspect,
+  });
+  const quarantine = createQuarantine(
+    rejected.objects,
+    {
+      suspectsOf: (sent) => suspectsOf(ir, xds, sent),
+      isCurrent,
+      onUnexplained: unexplained.add,
+      publish: (proxy, change) => publisher?.publish(proxy, [change]),
+      contentOf: contentOfSuspect,
+      isRejectedElsewhere: rejections.isRejectedElsewhere,
+    },
+    logger,
+  );
+
+  const retry: Publisher["retry"] = (proxy, type, name) => publisher?.retry(proxy, type, name);
+  const dryRuns = createDryRuns((proxy, changes) => publisher?.publish(proxy, changes), isPublished);
+  const contextOf = (proxy: ConfigurationKey): SearchContext => ({
+    ir,
+    xds,
+    translation,
+    store,
+    proxy,
+    accuse: (suspect) => quarantine.accuse(suspect, proxy),
+    isHeld: (suspect) => rejections.all.objects.get(suspect) !== undefined,
+  });
+  const secretAcks = createSecretAckHandler({
+    dryRuns,
+    contextOf,
+    retry,
+    clock,
+    onUnexplained: (listener, error) => listenerAcks.reportUnexplained(listener, error),
+  });
+
+  function* searchListener(key: string, onNone: () => void): DrySearch {
+    const listener = ir.listeners.get(key);
+    if (listener === undefined) return;
+    const context = contextOf(listener.proxy);
+    if (yield* searchSecrets(contextsOfListener(listener), context)) return;
+    if ((yield* searchChains(listener, listener.filterChains, context)).kind !== "found") onNone();
+  }
+
+  const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [useKey(proxy, name)]);
+  const listenerAcks = createListenerAckHandler({
+    rejected: rejected.listeners,
+    quarantine: rejected.objects,
+    find: (proxy, name) => {
+      const [key] = listenersByName.get(useKey(proxy, name)) ?? [];
+      const listener = key === undefined ? undefined : ir.listeners.get(key);
+      return key === undefined || listener === undefined ? undefined : { key, listener };
+    },
+    contentOf: contentOfSuspect,
+    retry,
+    search: ({ proxy, name, quic }, onNone) => {
+      // Clients do without QUIC, and no team has a filter chain of its own in a listener of the mesh.
+      if (quic !== undefined || configurationTraits(proxy).parentKind !== "Gateway") return;
+      const [key = ""] = listenersByName.get(useKey(proxy, name)) ?? [];
+      dryRuns.add(proxy, key, searchListener(key, onNone));
+    },
+    clock,
+  });
+
+  /**
+   * Whether a suspect, an object that may have caused a rejection, overrides a module's configuration. Envoy may accept
+   * such an object with one build of the module, and reject it with another.
+   */
+  function isOverride(suspect: string): boolean {
+    const { kind, key } = parseQuarantineKey(suspect);
+    if (kind !== "HTTPFilter") return kind === "EnvoyFilter";
+    return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
+  }
+
+  /** Whether a suspect is a listener. Its filter chain also has settings of its class, and extensions. */
+  const isListener = (suspect: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(suspect).kind);
+
+  /** Whether a suspect is an HTTPFilter or a listener whose object has the name of this Secret or ConfigMap in some reference. */
+  function mayRead(suspect: string, source: string): boolean {
+    const { kind, key } = parseQuarantineKey(suspect);
+    if (kind !== "HTTPFilter" && kind !== "Gateway" && kind !== "ListenerSet") return false;
+    const text = JSON.stringify(store.objects[kind].get(key)?.spec ?? {});
+    const name = source.split("/").at(-1);
+    // An option of TLS refers to `ConfigMap/name`.
+    return text.includes(`"name":"${name}"`) || (kind !== "HTTPFilter" && text.includes(`/${name}`));
+  }
+
+  const isOverLimit = (suspect: string) => isScriptOverLimit(rejected.objects.get(suspect)?.message ?? "");
+
+  function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
+    return xds[type].get(useKey(proxy, name))?.version;
+  }
+
+  function handlerOf(type: ResourceType): (ack: XdsAck) => boolean {
+    if (type === "listener") return listenerAcks.handle;
+    if (type === "cluster" || type === "endpoint") return (ack) => handleClusters(type, ack);
+    return type === "secret" ? secretAcks.handle : handleOthers;
+  }
+
+  function handleOthers(ack: XdsAck): boolean {
+    const { kind, proxy, type, resources } = ack;
+    if (kind === "accepted") for (const resource of resources) unexplained.accepted({ proxy, type, ...resource });
+    return [quarantine.handle(ack), unexplained.sync()].includes(true);
+  }
+
+  /**
+   * Records Envoy's ACK or NACK for clusters or their endpoints. Clusters of the same name are equal in all
+   * configurations, so it applies to all of those, until a later one replaces it.
+   */
+  function handleClusters(type: "cluster" | "endpoint", { kind, proxy, resources, message }: XdsAck): boolean {
+    let changed = false;
+    for (const { name, version } of resources) {
+      const errorText = kind === "refused" ? message : undefined;
+      const before = rejected.clusters.get(name);
+      if (errorText === undefined && before?.type !== type) continue;
+      changed ||= before?.message !== errorText;
+      rejected.clusters.set(
+        name,
+        errorText === undefined ? undefined : { message: errorText, content: version, proxy, type },
+      );
+    }
+    return changed;
+  }
+
+  return {
+    handle: (ack) => {
+      const { kind, type, proxy } = ack;
+      if (dryRuns.handle(ack)) return true;
+      if ((type === "extension" || type === "secret") && kind === "accepted") listenerAcks.retryAll(proxy);
+      return handlerOf(type)(ack);
+    },
+    published: () => {
+      dryRuns.published();
+      return [quarantine.published(), unexplained.sync()].includes(true);
+    },
+    retryModules: (extensions) => {
+      quarantine.forget(extensions.map((key) => `TrafficExtension ${key}`));
+      quarantine.release(isOverride);
+    },
+    refusals: () =>
+      rejections.ofOwn((name, { proxy, content, type = "cluster" }) => content === publishedVersion(proxy, type, name)),
+    forget: (changes) => {
+      quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
+      // A class may have raised the limits at which a script failed to load.
+      if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass")) quarantine.release(isOverLimit);
+      if (changes.some(({ kind }) => kind === "MeshConfig")) quarantine.release(isListener);
+      const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
+      if (values.length > 0) quarantine.release((suspect) => values.some(({ key }) => mayRead(suspect, key)));
+    },
+    close: () => {
+      listenerAcks.close();
+      secretAcks.close();
+    },
+  };
+}

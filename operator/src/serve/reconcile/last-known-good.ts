@@ -1,0 +1,170 @@
+// docs/adr/0116-a-class-keeps-its-settings.md
+import {
+  keptConfig,
+  lastKnownGood,
+  type LastKnownGood,
+  lastKnownGoodKey,
+  type LastKnownGoodName,
+  statedConfigOf,
+  supersedes,
+  type Translation,
+  withEarlierCertificates,
+  withRevision,
+} from "../../gatewayapi/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import {
+  type Change,
+  changeOf,
+  findPrunedFields,
+  guardingKinds,
+  keptCauseOf,
+  prunedFieldsOf,
+  type Store,
+} from "../../core/store/index.ts";
+
+/** The table of last known good inputs. */
+export type LastKnownGoodStore = {
+  readonly table: Table<LastKnownGood>;
+  /** Takes an entry that another replica has saved, unless this replica has seen the same version or a later one. */
+  readonly restore: (kept: LastKnownGood) => void;
+  /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
+  readonly watch: () => () => readonly LastKnownGoodName[];
+  /**
+   * Returns a function that brings the entries up to date, and says whether the graph must settle again. Call that when
+   * all objects are read.
+   */
+  readonly follow: (store: Store, translation: Translation) => () => boolean;
+};
+
+export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
+  const table = graph.source<LastKnownGood>("memory", deepEqual);
+  /** The keys of the entries that were restored from another replica's copy, and have not changed since. */
+  const fromOtherReplica = new Set<string>();
+  const restored: LastKnownGoodName[] = [];
+  const watchers: LastKnownGoodName[][] = [];
+  let hasStarted = false;
+
+  function restore(kept: LastKnownGood): void {
+    const name = lastKnownGoodKey(kept);
+    for (const changed of watchers) changed.push(kept);
+    const own = table.get(name);
+    if (own !== undefined && (fromOtherReplica.has(name) ? supersedes(own, kept) : !supersedes(kept, own))) return;
+    fromOtherReplica.add(name);
+    table.set(name, withEarlierCertificates(kept, own));
+    // In a cluster that is being restored from a backup, settings may arrive before their class or XMesh.
+    if (hasStarted || (kept.kind !== "GatewayClass" && kept.kind !== "XMesh")) restored.push(kept);
+  }
+
+  function follow(store: Store, translation: Translation): () => boolean {
+    const { classes, xmeshes, gateways, parameters, certificates } = translation;
+    const watches = [
+      watch(classes, ["GatewayClass"]),
+      watch(xmeshes, ["XMesh"]),
+      ...[store.objects.Gateway, gateways, parameters].map((each) => watch(each, ["Gateway"])),
+      watch(certificates, ["Secret"]),
+      ...guardingKinds.map((kind) => watch(store.objects[kind], ["Guard", "Spec"], `${kind} `)),
+    ];
+    const tables = { store, translation, memory: table, secondHand: fromOtherReplica };
+    return () => {
+      hasStarted = true;
+      let hasChanged = false;
+      for (const due of [...restored.splice(0), ...watches.flatMap((take) => take())]) {
+        const [name, next] = [lastKnownGoodKey(due), rules[due.kind](due.key, tables)];
+        if (deepEqual(next, table.get(name))) continue;
+        table.set(name, next);
+        fromOtherReplica.delete(name);
+        for (const changed of watchers) changed.push(due);
+        hasChanged = true;
+      }
+      return hasChanged;
+    };
+  }
+
+  return {
+    table,
+    restore,
+    follow,
+    watch: () => {
+      const changed: LastKnownGoodName[] = [];
+      watchers.push(changed);
+      return () => changed.splice(0);
+    },
+  };
+}
+
+function watch(
+  table: Table<unknown> | undefined,
+  kinds: readonly LastKnownGood["kind"][],
+  prefix = "",
+): () => LastKnownGoodName[] {
+  const changed = table?.watch();
+  return () => [...(changed?.take() ?? [])].flatMap((key) => kinds.map((kind) => ({ kind, key: prefix + key })));
+}
+
+type LastKnownGoodSources = {
+  readonly store: Store;
+  readonly translation: Translation;
+  readonly memory: Table<LastKnownGood>;
+  readonly secondHand: ReadonlySet<string>;
+};
+
+/**
+ * What the table must hold for each kind and key. Mostly that is what translation uses, whether it comes from the
+ * cluster or from this table.
+ */
+const rules: Readonly<
+  Record<LastKnownGood["kind"], (key: string, tables: LastKnownGoodSources) => LastKnownGood | undefined>
+> = {
+  GatewayClass: (key, tables) => {
+    const view = tables.translation.classes.get(key);
+    if (!view?.isInEffect) return undefined;
+    const { defaults, isNew } = view;
+    const more = { ...(defaults && { defaults }), ...(isNew && { isNew }) };
+    return withRevision({ kind: "GatewayClass", key, config: keptConfig(statedConfigOf(view)), ...more }, tables);
+  },
+  XMesh: (key, tables) => {
+    const config = tables.translation.xmeshes.get(key)?.config;
+    return config && withRevision({ kind: "XMesh", key, config: keptConfig(config) }, tables);
+  },
+  Gateway: (key, tables) => {
+    const { gateways, parameters, ir } = tables.translation;
+    const [proxy, stated] = [ir.proxies.get(key), parameters?.get(key)];
+    if (proxy === undefined || stated?.kind === "invalid")
+      return gateways.get(key) && lastKnownGood(tables, "Gateway", key);
+    const { uid, className } = proxy;
+    const settings = { config: keptConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
+    return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
+  },
+  Secret: (key, tables) => {
+    const certificate = tables.translation.certificates?.get(key);
+    if (certificate?.kind !== "usable") return undefined;
+    return withEarlierCertificates({ kind: "Secret", key, certificate }, lastKnownGood(tables, "Secret", key));
+  },
+  // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.
+  Guard: (key, tables) => {
+    const change = storedAs(key, tables);
+    if (change?.object) return keptCauseOf(change.object) === "CRD" ? { kind: "Guard", key, change } : undefined;
+    return tables.secondHand.has(lastKnownGoodKey({ kind: "Guard", key }))
+      ? lastKnownGood(tables, "Guard", key)
+      : undefined;
+  },
+  Spec: (key, tables) => {
+    const [change, before] = [storedAs(key, tables), lastKnownGood(tables, "Spec", key)];
+    if (change?.object === undefined || keptCauseOf(change.object) !== undefined) return undefined;
+    const { object } = change;
+    if (before?.change.object && findPrunedFields(before.change.object, object).length > 0) return before;
+    if (object.kind === "Gateway" && tables.translation.gateways.get(change.key) === undefined) return undefined;
+    // Istio's CRD lacks these fields, and may replace ours while no replica runs.
+    const isAtRisk =
+      object.kind === "TrafficExtension" &&
+      (object.spec.atGateways || object.spec.dynamicModule || object.spec.valuesFrom || object.spec.lua?.filterContext);
+    return isAtRisk || prunedFieldsOf(object).length > 0 ? { kind: "Spec", key, change } : undefined;
+  },
+};
+
+/** The object with a name such as `HTTPFilter shop/login`. */
+function storedAs(name: string, { store }: LastKnownGoodSources): Change | undefined {
+  const [stated, key = ""] = name.split(" ");
+  const kind = guardingKinds.find((each) => each === stated);
+  return kind && changeOf(store, kind, key);
+}

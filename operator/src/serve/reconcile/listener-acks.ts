@@ -1,0 +1,135 @@
+import { ownerQuarantineKey, quarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
+import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
+import {
+  backoffDelay,
+  type Clock,
+  isAboutFile,
+  isBindFailure,
+  type SourceTable,
+  type XdsAck,
+} from "../../core/lib/index.ts";
+import type { Publisher } from "./publisher.ts";
+import { withoutCulprit } from "./unexplained.ts";
+
+export type ListenerAckOptions = {
+  /** Listeners that Envoy rejected, by `listenerKey`. */
+  readonly rejected: SourceTable<RejectedConfig>;
+  readonly quarantine: SourceTable<RejectedConfig>;
+  /** Finds a listener by its name in Envoy. */
+  readonly find: (
+    proxy: ConfigurationKey,
+    name: string,
+  ) => { readonly key: string; readonly listener: Listener } | undefined;
+  /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
+  readonly contentOf: (object: string) => string | undefined;
+  readonly retry: Publisher["retry"];
+  /** Searches for the objects that make Envoy reject a listener, and calls `onNone` if there are none. Default: no search. */
+  readonly search?: (listener: Listener, onNone: () => void) => void;
+  readonly clock: Clock;
+};
+
+export type ListenerAckHandler = {
+  /**
+   * Processes Envoy's ACK or NACK for listeners. Returns true if something has changed, so that the loop must run
+   * again.
+   */
+  readonly handle: (ack: XdsAck) => boolean;
+  /**
+   * Sends the rejected listeners of a configuration again. Call it when Envoy accepts a filter (ECDS) or a secret: it
+   * rejects a new filter chain for as long as the last version of one of these is rejected.
+   */
+  readonly retryAll: (proxy: ConfigurationKey) => void;
+  /** Reports a fault of a listener that Envoy has accepted, until it accepts another version. */
+  readonly reportUnexplained: (listener: Listener, error: string) => void;
+  readonly close: () => void;
+};
+
+const retryDelays = { firstMs: 1_000, maxMs: 30_000 };
+
+/**
+ * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, retries when
+ * a port is in use, and otherwise searches for the cause.
+ */
+export function createListenerAckHandler(options: ListenerAckOptions): ListenerAckHandler {
+  const { rejected, quarantine, find, contentOf, retry, search, clock } = options;
+  /** Listeners that wait for their port, by `proxy name`. */
+  const waiting = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
+  /** Names of rejected listeners, by proxy. */
+  const namesByProxy = new Map<ConfigurationKey, Set<string>>();
+  /** The versions of the listeners in which a search has found no culprit, by `proxy name`. */
+  const unexplained = new Map<string, string>();
+
+  const report = (proxy: ConfigurationKey, key: string, message: string) =>
+    rejected.set(key, { message, content: contentOf(ownerQuarantineKey(proxy)) ?? "" });
+
+  function accept(proxy: ConfigurationKey, name: string): boolean {
+    const at = `${proxy} ${name}`;
+    waiting.get(at)?.cancel();
+    waiting.delete(at);
+    unexplained.delete(at);
+    const key = find(proxy, name)?.key;
+    if (key === undefined || rejected.get(key) === undefined) return false;
+    rejected.set(key, undefined);
+    return true;
+  }
+
+  function reject(proxy: ConfigurationKey, { name, version }: XdsAck["resources"][number], error: string): boolean {
+    if (isBindFailure(error)) tryLater(proxy, name);
+    const found = find(proxy, name);
+    if (found === undefined) return false;
+    namesByProxy.set(proxy, (namesByProxy.get(proxy) ?? new Set<string>()).add(name));
+    const isUnexplained = unexplained.get(`${proxy} ${name}`) === version;
+    report(proxy, found.key, isUnexplained ? withoutCulprit(error) : error);
+    if (holdLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
+    search?.(found.listener, () => {
+      // The cause may have passed. If not, Envoy's next NACK brings the result of the search into the status.
+      unexplained.set(`${proxy} ${name}`, version);
+      retry(proxy, "listener", name);
+    });
+    return true;
+  }
+
+  /**
+   * Quarantines the MeshConfig whose log file cannot be opened, until it changes. That file would otherwise block all
+   * listeners of the class. Returns whether that file is the cause.
+   */
+  function holdLog({ accessLog }: Listener, message: string): boolean {
+    if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return false;
+    const { kind, namespace, name } = accessLog.origin;
+    const mesh = quarantineKey(kind, namespace, name);
+    const content = contentOf(mesh);
+    if (content !== undefined) quarantine.set(mesh, { message, content });
+    return true;
+  }
+
+  function tryLater(proxy: ConfigurationKey, name: string): void {
+    const at = `${proxy} ${name}`;
+    const before = waiting.get(at);
+    before?.cancel();
+    const tries = before === undefined ? 0 : before.tries + 1;
+    waiting.set(at, {
+      tries,
+      cancel: clock.after(backoffDelay(tries, retryDelays), () => retry(proxy, "listener", name)),
+    });
+  }
+
+  return {
+    handle: ({ kind, proxy, resources, message }) =>
+      resources
+        .map((sent) => (kind === "accepted" ? accept(proxy, sent.name) : reject(proxy, sent, message)))
+        .includes(true),
+    retryAll: (proxy) => {
+      const names = namesByProxy.get(proxy) ?? [];
+      namesByProxy.delete(proxy);
+      for (const name of names) retry(proxy, "listener", name);
+    },
+    reportUnexplained: ({ proxy, name }, error) => {
+      const key = find(proxy, name)?.key;
+      if (key !== undefined) report(proxy, key, withoutCulprit(error));
+    },
+    close: () => {
+      for (const { cancel } of waiting.values()) cancel();
+      waiting.clear();
+    },
+  };
+}

@@ -1,0 +1,102 @@
+import { quarantineKey } from "../../gatewayapi/index.ts";
+import { type ConfigurationKey, filtersOfHost, type Ir, type Listener } from "../../core/ir/index.ts";
+import { backoffDelay, type Clock, type Table, type XdsAck } from "../../core/lib/index.ts";
+import { filterSecretsOf } from "../../filters/index.ts";
+import { credentialsOfCollectors } from "../../xds/index.ts";
+import { searchChains } from "./chain-search.ts";
+import type { DryRuns, DrySearch } from "./dry-runs.ts";
+import type { Publisher } from "./publisher.ts";
+import { contextsWith, type SearchContext, searchSecrets } from "./secret-search.ts";
+
+type SecretAckOptions = {
+  readonly dryRuns: DryRuns;
+  readonly contextOf: (proxy: ConfigurationKey) => SearchContext;
+  readonly retry: Publisher["retry"];
+  /** Called for a listener that Envoy has accepted, but whose chains fail once they have their secrets. */
+  readonly onUnexplained: (listener: Listener, error: string) => void;
+  readonly clock: Clock;
+};
+
+export type SecretAckHandler = {
+  /** Processes Envoy's ACK or NACK for secrets. Returns true if the loop must run again. */
+  readonly handle: (ack: XdsAck) => boolean;
+  readonly close: () => void;
+};
+
+const retryDelays = { firstMs: 10, maxMs: 30_000 };
+
+/**
+ * Traces rejected secrets to their objects. A NACK only says where to look: Envoy also rejects a valid secret whose TLS
+ * context has a bad one. So each is sent again after the search, unless it has been replaced by then.
+ */
+export function createSecretAckHandler({
+  dryRuns,
+  contextOf,
+  retry,
+  onUnexplained,
+  clock,
+}: SecretAckOptions): SecretAckHandler {
+  /** The secrets of rejected responses that no search has taken yet. */
+  const suspected = new Map<ConfigurationKey, Set<string>>();
+  /** The number of searches since a secret was last accepted. */
+  const tries = new Map<ConfigurationKey, number>();
+  const timers = new Set<() => void>();
+
+  function* search(proxy: ConfigurationKey): DrySearch {
+    const names = suspected.get(proxy) ?? new Set<string>();
+    suspected.delete(proxy);
+    const context = contextOf(proxy);
+    const contexts = contextsWith(context.ir, proxy, names);
+    if (!(yield* searchSecrets(contexts, context))) {
+      // Each secret is valid, but not with the other settings of its chain.
+      const chains = contexts.flatMap((each) => ("listener" in each && !each.listener.quic ? [each] : []));
+      for (const [listener, own] of Map.groupBy(chains, (each) => each.listener)) {
+        const result = yield* searchChains(
+          listener,
+          own.map(({ chain }) => chain),
+          context,
+        );
+        if (result.kind === "unexplained") onUnexplained(listener, result.error);
+      }
+    }
+    const count = tries.get(proxy) ?? 0;
+    tries.set(proxy, count + 1);
+    const cancel = clock.after(backoffDelay(count, retryDelays), () => {
+      timers.delete(cancel);
+      for (const name of names) retry(proxy, "secret", name);
+    });
+    timers.add(cancel);
+  }
+
+  function reject({ proxy, resources, message }: XdsAck): void {
+    const [only, other] = resources;
+    const { ir, accuse } = contextOf(proxy);
+    // A filter's password shares no context with other secrets, so it is the cause if it was rejected on its own.
+    const filter = only && !other && !ir.secrets.get(only.name) ? filterWith(ir, proxy, only.name) : undefined;
+    if (filter !== undefined) return accuse(filter)(message);
+    const names = suspected.get(proxy) ?? new Set<string>();
+    for (const { name } of resources) names.add(name);
+    suspected.set(proxy, names);
+    dryRuns.add(proxy, "secrets", search(proxy));
+  }
+
+  return {
+    handle: (ack) => {
+      if (ack.kind === "refused") reject(ack);
+      else tries.delete(ack.proxy);
+      return ack.kind === "refused";
+    },
+    close: () => {
+      for (const cancel of timers) cancel();
+    },
+  };
+}
+
+/** The `quarantineKey` of the HTTPFilter that has this secret, for a route or for a collector of telemetry. */
+function filterWith({ virtualHosts, listeners }: Ir, proxy: ConfigurationKey, secret: string): string | undefined {
+  const own = <User extends Pick<Listener, "proxy">>(users: Table<User>): readonly User[] =>
+    [...users.keys()].flatMap((key) => users.get(key) ?? []).filter((user) => user.proxy === proxy);
+  const filters = [...own(virtualHosts).flatMap(filtersOfHost), ...own(listeners).flatMap(credentialsOfCollectors)];
+  const { origin } = filters.find((filter) => filterSecretsOf(filter).some(({ name }) => name === secret)) ?? {};
+  return origin && quarantineKey(origin.kind, origin.namespace, origin.name);
+}

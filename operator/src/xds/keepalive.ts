@@ -1,9 +1,0 @@
-/**
- * The idle time before the first keepalive probe. It stays below the shortest idle timeout of the large clouds' load
- * balancers, Azure's 4 minutes, even if one probe is lost.
- */
-const defaultMs = 180_000;
-
-/** TCP keepalive after this much silence; undefined for 0. A connection ends when its peer has not answered for 4.5 minutes. */
-export const tcpKeepalive = (silenceMs = defaultMs) =>
-  silenceMs === 0 ? undefined : { keepaliveTime: silenceMs / 1000, keepaliveInterval: 30, keepaliveProbes: 9 };
