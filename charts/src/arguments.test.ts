@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { savedForms } from "../../test/support/saved-forms.ts";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { parseArguments } from "./arguments.ts";
 import { optionsOf } from "./install-options.ts";
 import { defaultAffinity } from "./operator.ts";
@@ -107,7 +107,7 @@ describe("parseArguments()", () => {
   });
 
   it("finds the image in values that are JSON or in another encoding", () => {
-    const file = path.join(mkdtempSync(path.join(tmpdir(), "gatewright-charts-")), "values.yaml");
+    const file = path.join(temporaryFolder("charts"), "values.yaml");
     for (const text of ['{"image": "a:1"}', "image: a:1\n"])
       for (const save of Object.values(savedForms)) {
         writeFileSync(file, save(text));
@@ -116,7 +116,7 @@ describe("parseArguments()", () => {
   });
 
   it("reads Helm values from a file, and lets options override them", () => {
-    const file = path.join(mkdtempSync(path.join(tmpdir(), "gatewright-charts-")), "values.yaml");
+    const file = path.join(temporaryFolder("charts"), "values.yaml");
     writeFileSync(file, "image: i\nreplicas: 3\nalerts: true\ntolerations: [{key: edge, operator: Exists}]\n");
     assert.deepEqual(parse(`install --values ${file} --replicas 5 --no-crds`), {
       kind: "install",

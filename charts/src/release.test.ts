@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { release, writeRelease } from "./release.ts";
 
 const chartWith = (template: string) =>
@@ -34,8 +34,7 @@ describe("release()", () => {
 
 describe("writeRelease()", () => {
   let folder: string;
-  beforeEach(() => (folder = mkdtempSync(join(tmpdir(), "gw-release-"))));
-  afterEach(() => rmSync(folder, { recursive: true }));
+  beforeEach(() => (folder = temporaryFolder("release")));
   const files = () => readdirSync(join(folder, "gatewright"), { recursive: true, encoding: "utf8" }).toSorted();
 
   it("replaces the templates of an earlier release, and keeps the user's values", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { Testing } from "cdk8s";
 import { stringify } from "yaml";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import * as gw from "./index.ts";
 import { chartIn } from "./testing/apps.ts";
 
@@ -19,7 +19,7 @@ const pushed = {
 describe("PushedModule", () => {
   let file: string;
   beforeEach(() => {
-    file = path.join(mkdtempSync(path.join(tmpdir(), "gw-pushed-")), "hello.yaml");
+    file = path.join(temporaryFolder("pushed"), "hello.yaml");
     writeFileSync(file, stringify(pushed, { version: "1.1" }));
   });
   afterEach(() => rmSync(path.dirname(file), { recursive: true }));

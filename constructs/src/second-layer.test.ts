@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type App, Chart, Lazy, Testing } from "cdk8s";
 import * as kplus28 from "cdk8s-plus-28";
 import * as kplus33 from "cdk8s-plus-33";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import * as gw from "./index.ts";
 
 const specOf = (chart: Chart, kind: string) => {
@@ -262,15 +262,11 @@ describe("the example of a shop", () => {
   it("is synthesized, in less than 60 lines", () => {
     const example = fileURLToPath(new URL("../examples/shop.ts", import.meta.url));
     assert.ok(readFileSync(example, "utf8").split("\n").length < 60);
-    const outdir = mkdtempSync(join(tmpdir(), "gatewright-shop-"));
-    try {
-      execFileSync(process.execPath, ["--conditions=source", example], {
-        env: { ...process.env, CDK8S_OUTDIR: outdir },
-      });
-      const kinds = readFileSync(join(outdir, "shop.k8s.yaml"), "utf8").match(/(?<=^kind: ).*$/gm);
-      assert.deepEqual([...new Set(kinds)], ["Deployment", "Service", "HTTPFilter", "HTTPRoute", "BackendTLSPolicy"]);
-    } finally {
-      rmSync(outdir, { recursive: true });
-    }
+    const outdir = temporaryFolder("shop");
+    execFileSync(process.execPath, ["--conditions=source", example], {
+      env: { ...process.env, CDK8S_OUTDIR: outdir },
+    });
+    const kinds = readFileSync(join(outdir, "shop.k8s.yaml"), "utf8").match(/(?<=^kind: ).*$/gm);
+    assert.deepEqual([...new Set(kinds)], ["Deployment", "Service", "HTTPFilter", "HTTPRoute", "BackendTLSPolicy"]);
   });
 });

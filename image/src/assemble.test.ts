@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, readdir, readFile, readlink, rm, stat, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { type AssembleOptions, assembleImage, type BuiltImage, type Contents } from "./assemble.ts";
 import { readPins } from "./debian/pins.ts";
 import { sha256 } from "./download.ts";
@@ -26,9 +26,7 @@ const contents: Contents = {
 };
 
 describe("an image", () => {
-  let work: string;
-  before(async () => (work = await mkdtemp(path.join(tmpdir(), "image-"))));
-  after(() => rm(work, { recursive: true }));
+  const work = temporaryFolder("image");
 
   let count = 0;
   /** Assembles an image in a new folder with a cache of its own. */

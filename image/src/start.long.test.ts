@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { generateKeyPairSync, hash, sign } from "node:crypto";
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
 import { channels } from "../../operator/src/inspect/check/index.ts";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { compileCacheEntries } from "./compile-cache.ts";
 import { dependencyEntries, filesIn } from "./dependencies.ts";
 import { complete } from "./entry.ts";
@@ -21,7 +21,7 @@ describe("Gatewright in the image", function () {
   this.timeout(180_000);
   let root: string;
   before(async () => {
-    root = await realpath(await mkdtemp(path.join(tmpdir(), "image-start-")));
+    root = await realpath(temporaryFolder("image-start"));
     await buildOwnPackages();
     const bundle = await readBundleContents();
     const dependencies = await dependencyEntries(bundle.imports, await readLock());

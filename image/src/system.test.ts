@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, readdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { pushImage } from "../../operator/src/modules/oci/index.ts";
 import { type Registry, startRegistry } from "../../test/support/registry.ts";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { type Entry, file } from "./entry.ts";
 import { createLayout, makeLayer, mediaTypes, readBlob } from "./layout.ts";
 import { findSystem, type SystemOptions } from "./system.ts";
@@ -16,7 +16,7 @@ describe("a base image in a real registry", () => {
   const ownPath = process.env["PATH"];
   let registry: Registry | undefined;
   let host: string;
-  let work: string;
+  const work = temporaryFolder("base");
 
   async function push(name: string, ...contents: readonly (readonly Entry[])[]): Promise<void> {
     const layout = path.join(work, name);
@@ -37,7 +37,6 @@ describe("a base image in a real registry", () => {
   }
 
   before(async () => {
-    work = await mkdtemp(path.join(tmpdir(), "base-"));
     registry = await startRegistry();
     host = `127.0.0.1:${await registry.serveOpenly({})}`;
     const files = libraries.map((name) => file(`lib/${name}`, name));
@@ -54,7 +53,6 @@ describe("a base image in a real registry", () => {
   after(async () => {
     process.env["PATH"] = ownPath;
     await registry?.remove();
-    await rm(work, { recursive: true });
   });
 
   const pin = { name: "libc6", version: "1", archive: "debian", path: "pool/libc6.deb", sha256: "0" } as const;

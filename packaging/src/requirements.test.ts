@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 
@@ -10,14 +10,13 @@ describe("the requirements of the README's commands", () => {
   /** A checkout without generated code or an Envoy. It is also the only folder in PATH. */
   let clone: string;
   beforeEach(() => {
-    clone = mkdtempSync(path.join(tmpdir(), "requirements-"));
+    clone = temporaryFolder("requirements");
     for (const name of ["package.json", "packaging/requirements.js", "test/support/envoy.ts"])
       cpSync(path.join(root, name), path.join(clone, name));
     symlinkSync(path.join(root, "operator"), path.join(clone, "operator"));
     mkdirSync(path.join(clone, "node_modules/mocha"), { recursive: true });
     install("go", "echo go version go1.21.0 linux/amd64");
   });
-  afterEach(() => rmSync(clone, { recursive: true }));
 
   function install(name: string, script: string): void {
     writeFileSync(path.join(clone, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });

@@ -8,6 +8,7 @@ import { asYaml } from "../support/backend-objects.ts";
 import { freePort } from "../support/free-port.ts";
 import { parseDocuments } from "../support/golden.ts";
 import { eventually } from "../support/http-client.ts";
+import { manifest } from "../support/manifest.ts";
 import { authorization } from "./application.ts";
 
 const objectsOf = (files: string) =>
@@ -44,7 +45,7 @@ export async function openGateway(
   );
   const listIn = (key: string, field: string) => listOf(fieldAt(objects.get(key), "spec", field));
   const patch = (key: string, spec: object) => {
-    const added = { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata: { name: path.basename(key) } };
+    const added = manifest("HTTPFilter", { name: path.basename(key) });
     objects.set(key, mergePatch(objects.get(key) ?? added, { spec }));
   };
   for (const [key, spec] of Object.entries(patches)) patch(key, spec);

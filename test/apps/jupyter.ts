@@ -1,7 +1,7 @@
 import { hash, randomUUID } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { findChromium } from "../dashboard/support/browser.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import type { Application } from "./application.ts";
 import { inChromium } from "./browser.ts";
 import { python } from "./programs.ts";
@@ -49,7 +49,7 @@ export const jupyter: Application = {
       await page.keyboard.press("Shift+Enter");
       await page.getByText("12345654321").waitFor();
       await page.keyboard.press("Control+s");
-      await until(
+      await poll(
         "the saved result",
         async () => (await readFile(`${root}/${file}`, "utf8")).includes("12345654321") || undefined,
       );

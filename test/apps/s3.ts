@@ -1,5 +1,5 @@
 import { writeFile } from "node:fs/promises";
-import { until } from "../../operator/src/serve/ads/testing/until.ts";
+import { until } from "../support/wait.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Application, type Check, withoutLogin } from "./application.ts";
 import { condaProgram, python, script, shell } from "./programs.ts";

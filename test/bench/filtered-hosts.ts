@@ -2,6 +2,7 @@
 import { hash, type JsonWebKey } from "node:crypto";
 import { allowingClass, filterRef, rules, typedFilter } from "../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { manifestText } from "../support/manifest.ts";
 
 const backendRef = { name: "app", port: 80 };
 const secret = { name: "values", key: "key" };
@@ -44,8 +45,7 @@ export const providerDocument = (issuer: string, keys: readonly JsonWebKey[]) =>
   keys,
 });
 
-const secretOf = (name: string, data: object) =>
-  JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name, namespace: "team-a" }, data });
+const secretOf = (name: string, data: object) => manifestText("Secret", { name, namespace: "team-a" }, { data });
 
 /** The Gateway, and all that the filters refer to. */
 export const surroundings = (port: number, backendPort: number): string =>

@@ -6,8 +6,9 @@ import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { type AskedProgram, startAskedProgram } from "./support/asked-program.ts";
 import type { MoverOptions, MoverCommand, MoverReport } from "./support/endpoint-mover.ts";
 import type { WriterOptions, WriterCommand, WriterReport } from "./support/filter-writer.ts";
@@ -45,11 +46,11 @@ function describeAdmission(): void {
       await lab.kubectl(["get", configuration, "--output=jsonpath={.webhooks[0].clientConfig.caBundle}"]),
       "base64",
     ).toString();
-  const isRegistered = () => until("API servers ask", async () => ((await caBundle()) === "" ? undefined : true));
+  const isRegistered = () => poll("API servers ask", async () => ((await caBundle()) === "" ? undefined : true));
   const scale = async (replicas: number) => {
     await lab.kubectl(["scale", "deployment/gatewright", `--namespace=${systemNamespace}`, `--replicas=${replicas}`]);
     if (replicas > 0) return await rollout();
-    await until("no operator", async () => ((await operators()).length === 0 ? true : undefined));
+    await poll("no operator", async () => ((await operators()).length === 0 ? true : undefined));
   };
   const rollout = async () => {
     await lab.kubectl([
@@ -104,14 +105,7 @@ function describeAdmission(): void {
 
   it("refuses invalid TrafficExtensions, leaves Istio's alone, and reports on its own", async () => {
     const store = (namespace: string, spec: object) =>
-      apply([
-        {
-          apiVersion: "extensions.istio.io/v1alpha1",
-          kind: "TrafficExtension",
-          metadata: { name: "x", namespace },
-          spec,
-        },
-      ]);
+      apply([manifest("TrafficExtension", { name: "x", namespace }, { spec })]);
     const dynamicModule = { url: "file:///absent.so", sha256: "a".repeat(64), filterName: "f" };
     assert.match(
       await refusalOf(store("default", { dynamicModule })),
@@ -123,7 +117,7 @@ function describeAdmission(): void {
     assert.match(await refusalOf(store(systemNamespace, broken)), /syntax error in line 1/);
     await store("default", broken);
     await store(systemNamespace, { targetRefs, dynamicModule });
-    await until("an event", async () => {
+    await poll("an event", async () => {
       const events = await lab.kubectl(["get", "events", `--namespace=${systemNamespace}`]);
       return /TargetNotFound +trafficextension\/x/.test(events) ? true : undefined;
     });
@@ -146,7 +140,7 @@ function describeAdmission(): void {
 
   it("reports a stored filter that is invalid in its status, an event and a metric", async () => {
     const shows = (args: readonly string[], pattern: RegExp) =>
-      until(String(pattern), async () => (pattern.test(await lab.kubectl(args)) ? true : undefined));
+      poll(String(pattern), async () => (pattern.test(await lab.kubectl(args)) ? true : undefined));
     await shows(["get", "htf"], /early-and-bad +envoy\.filters\.http\.header_mutation +False/);
     await shows(["get", "events"], /Warning +Invalid +httpfilter\/early-and-bad/);
     const [pod = ""] = await operators();
@@ -195,7 +189,7 @@ function describeAdmission(): void {
         .stdout;
     };
     const passes = (key: string) =>
-      until(`the key ${key} passes`, async () => ((await statusWith(key)) === "200" ? true : undefined));
+      poll(`the key ${key} passes`, async () => ((await statusWith(key)) === "200" ? true : undefined));
     await passes("first");
     await scale(0);
     await lab.kubectl(["patch", "secret/keys", '--patch={"stringData":{"billing":"second"}}']);
@@ -211,7 +205,7 @@ function describeAdmission(): void {
       const data = { ...secret("gatewright-ca", authority).data, "ca.crt": null };
       const patch = [`--patch=${JSON.stringify({ data })}`, "--type=merge", `--namespace=${systemNamespace}`];
       await lab.kubectl(["patch", "secret/gatewright-ca", ...patch]);
-      await until("API servers know the new CA", async () =>
+      await poll("API servers know the new CA", async () =>
         (await caBundle()).startsWith(authority.certificate) ? true : undefined,
       );
       // Replicas present certificates of the new CA to new connections only.
@@ -240,7 +234,7 @@ function describeAdmission(): void {
     await lab.kubectl(["label", "httpfilter/good", "team=b"]);
     await lab.kubectl(["delete", "httpfilter/good"]);
     await lab.kubectl(["delete", "namespace", "ending", "--wait=false"]);
-    await until("the filter is being deleted", async () => {
+    await poll("the filter is being deleted", async () => {
       const since = "--output=jsonpath={.metadata.deletionTimestamp}";
       return (await lab.kubectl(["get", "httpfilter/held", "--namespace=ending", since])) === "" ? undefined : true;
     });
@@ -248,27 +242,19 @@ function describeAdmission(): void {
     await lab.kubectl(["patch", "httpfilter/held", "--namespace=ending", "--type=merge", `--patch=${release_}`]);
     await lab.kubectl(["wait", "--for=delete", "namespace/ending", "--timeout=60s"]);
     await scale(2);
-    await until("filters are admitted again", () => apply([filter("late", good)]));
+    await poll("filters are admitted again", () => apply([filter("late", good)]));
   });
 
   slow.it("admits 1,000 filters without delaying endpoint changes", async () => {
     assert.ok(writer);
     const namespace = "moving";
     await lab.kubectl(["create", "namespace", namespace]);
-    const service = {
-      apiVersion: "v1",
-      kind: "Service",
-      metadata: { name: "moving" },
-      spec: { ports: [{ port: 8080 }] },
-    };
-    const slice = {
-      apiVersion: "discovery.k8s.io/v1",
-      kind: "EndpointSlice",
-      metadata: { name: "moving-1", labels: { "kubernetes.io/service-name": "moving" } },
-      addressType: "IPv4",
-      ports: [{ port: 3000 }],
-      endpoints: [],
-    };
+    const service = bareManifest("Service", "moving", { ports: [{ port: 8080 }] });
+    const slice = manifest(
+      "EndpointSlice",
+      { name: "moving-1", labels: { "kubernetes.io/service-name": "moving" } },
+      { addressType: "IPv4", ports: [{ port: 3000 }], endpoints: [] },
+    );
     const proxies = meshConfig({ replicas: 1, drainSeconds: 1 });
     const items = [
       ...backend("echo"),
@@ -327,10 +313,10 @@ function describeAdmission(): void {
   slow.it("is removed by hand for good, and comes back with the release's file", async () => {
     await lab.kubectl(["delete", configuration]);
     // The API server learns of changes to webhooks by a watch.
-    await until("the webhook is not called", () => apply([filter("bad", bad)]));
+    await poll("the webhook is not called", () => apply([filter("bad", bad)]));
     await lab.kubectl(["apply", "--server-side", `--filename=${path.join(folder, "install.yaml")}`]);
     await isRegistered();
-    await until("the webhook is called", () => refusalOf(apply([filter("worse", bad)], "--dry-run=server")));
+    await poll("the webhook is called", () => refusalOf(apply([filter("worse", bad)], "--dry-run=server")));
     await refusalOf(apply([filter("worse", bad)]));
     // The stored object is unchanged.
     assert.match(await lab.kubectl(["get", "httpfilter/bad", "--output=jsonpath={.spec.filter}"]), /header_mutation/);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 import { assignUser } from "./support/assigned-user.ts";
@@ -71,13 +71,13 @@ function describeAnyUser(): void {
     await place.kubectl("rollout", "status", "deployment/echo");
     // Envoy and kube-proxy learn of ready pods a moment after the rollouts end.
     const curl = ["curl", "--silent", "--fail", "--max-time", "10", "--header", `host: ${host}`, `http://${address}/`];
-    await until("the Gateway serves", async () => (await lab.run(curl)).code === 0 || undefined, patienceMs);
+    await poll("the Gateway serves", async () => (await lab.run(curl)).code === 0 || undefined, patienceMs);
     load = await startSteadyLoad(lab, { address, host, certificate, folder });
     const agents = "--output=jsonpath={.items[*].spec.initContainers[*].image}";
     await load.steadily(async () => {
       await install("0.2.0");
       const isNew = async () => /^\S+:0\.2\.0\S+$/.test(await place.kubectl("get", "pods", agents)) || undefined;
-      await until("only the new Envoy is left", isNew, patienceMs);
+      await poll("only the new Envoy is left", isNew, patienceMs);
     });
     const users = await lab.kubectl(["get", "pods", "--all-namespaces", "--output=jsonpath={..runAsUser}"]);
     assert.deepEqual(new Set(users.split(" ")), new Set([String(user)]));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { multiclusterCrds } from "../lab/gateway-api.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import {
   guard,
   hostBackend,
@@ -13,7 +13,7 @@ import {
   toXBackend,
   trafficPolicy,
 } from "../support/backend-objects.ts";
-import type { Manifest } from "../support/translation.ts";
+import type { Manifest } from "../support/manifest.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
 import { backend, route, systemNamespace } from "./support/manifests.ts";
 import { useSharedLab } from "./support/shared-lab.ts";
@@ -38,7 +38,7 @@ function describeBackends(): void {
   const tells = (what: string, pattern: RegExp) => faults.becomes(what, ".status.ancestors", pattern);
   const isAccepted = /"name":"steady".*"reason":"Accepted","status":"True"/;
   const adminAnswers = (host: string, status: string) =>
-    until(`${host}/admin answers ${status}`, async () => {
+    poll(`${host}/admin answers ${status}`, async () => {
       const curl = ["curl", "-s", "-m", "10", "-o", "/dev/null", "-w", "%{http_code}", "-H", `host: ${host}`];
       return (await faults.lab.run([...curl, `http://${faults.address}/admin`])).stdout === status || undefined;
     });
@@ -102,7 +102,7 @@ function describeBackends(): void {
     await faults.answers("far.example", "500");
     await faults.lab.kubectl(["apply", "--server-side", `--filename=${await multiclusterCrds()}`]);
     // `kubectl wait` fails on a CRD so new that its conditions are null.
-    await until("the CRD is established", () =>
+    await poll("the CRD is established", () =>
       faults.lab.kubectl(["wait", "--for=condition=Established", "crd/serviceimports.multicluster.x-k8s.io"]),
     );
     const address = await faults.kubectl(

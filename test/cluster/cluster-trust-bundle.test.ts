@@ -4,8 +4,9 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import {
   backend,
   gateway,
@@ -61,31 +62,22 @@ function describeBundles(): void {
     );
   const read = async (what: string) => JSON.parse(await kubectl("get", what, "--output=json")) as WithStatus;
 
-  const bundle = (name: string, { certificate }: Certificate) => ({
-    apiVersion: "certificates.k8s.io/v1",
-    kind: "ClusterTrustBundle",
-    metadata: { name },
-    spec: { ...(name === signed && { signerName: "example.com/internal-signer" }), trustBundle: certificate },
-  });
-  const policy = (name: string, trust: object) => ({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "BackendTLSPolicy",
-    metadata: { name },
-    spec: {
+  const bundle = (name: string, { certificate }: Certificate) =>
+    bareManifest("ClusterTrustBundle", name, {
+      ...(name === signed && { signerName: "example.com/internal-signer" }),
+      trustBundle: certificate,
+    });
+  const policy = (name: string, trust: object) =>
+    bareManifest("BackendTLSPolicy", name, {
       targetRefs: [{ group: "", kind: "Service", name }],
       validation: { hostname: "backend.example.com", ...trust },
-    },
-  });
+    });
   const bundleRef = (name: string) => ({
     caCertificateRefs: [{ group: "certificates.k8s.io", kind: "ClusterTrustBundle", name }],
   });
   const draftRef = (name: string) => ({ clusterTrustBundleRef: { name } });
-  const service = (name: string) => ({
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name },
-    spec: { selector: { app: "echo" }, ports: [{ port: 8080, targetPort: 8443 }] },
-  });
+  const service = (name: string) =>
+    bareManifest("Service", name, { selector: { app: "echo" }, ports: [{ port: 8080, targetPort: 8443 }] });
   const served = (name: string, trust: object) => [
     service(name),
     policy(name, trust),
@@ -103,7 +95,7 @@ function describeBundles(): void {
     return stdout;
   };
   const answers = (host: string, status: string, tls?: readonly string[], tlsPort?: number) =>
-    until(`${status} from ${host}`, async () => {
+    poll(`${status} from ${host}`, async () => {
       const found = await ask(host, tls, tlsPort);
       if (found !== status) throw new Error(`it is ${found}`);
       return true;
@@ -115,7 +107,7 @@ function describeBundles(): void {
     find: (status: WithStatus["status"]) => Conditions,
     ...wanted: readonly string[]
   ) =>
-    until(`${what} says ${wanted.join(", ")}`, async () => {
+    poll(`${what} says ${wanted.join(", ")}`, async () => {
       const found = find((await read(what)).status).map(({ type, status, reason }) => `${type}=${status} ${reason}`);
       if (!wanted.every((one) => found.includes(one))) throw new Error(found.join(", "));
       return true;
@@ -140,7 +132,7 @@ function describeBundles(): void {
     Promise.all([443, draftPort].map((port) => answers(tlsHost, status, tls, port)));
 
   const featureIs = (isThere: boolean) =>
-    until(`the feature is ${isThere ? "" : "not "}advertised`, async () => {
+    poll(`the feature is ${isThere ? "" : "not "}advertised`, async () => {
       const { status } = await read("gatewayclass/gatewright");
       const has = status?.supportedFeatures?.some(({ name }) => name === "ClusterTrustBundle");
       return has === isThere ? true : undefined;
@@ -166,7 +158,7 @@ function describeBundles(): void {
   const onlyProbes = async () => {
     await audited();
     let probes = 0;
-    await until("the operator looks for kinds", async () => {
+    await poll("the operator looks for kinds", async () => {
       const seen = await audited();
       assert.deepEqual(seen.objects, []);
       probes += seen.probes;
@@ -225,7 +217,7 @@ function describeBundles(): void {
       secret("server", makeCertificate({ dnsNames: [tlsHost] })),
       secret("backend", makeCertificate({ dnsNames: ["backend.example.com"], issuer: ours })),
       ...backend("echo", 1, { tlsSecret: "backend" }),
-      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "ours" }, data: { "ca.crt": ours.certificate } },
+      manifest("ConfigMap", { name: "ours" }, { data: { "ca.crt": ours.certificate } }),
       { ...web, spec: { ...web.spec, tls: { frontend } } },
       ...served("configured", { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ours" }] }),
       ...served("bundled", bundleRef(signed)),

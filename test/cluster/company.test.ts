@@ -4,9 +4,9 @@ import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse } from "yaml";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
-import { bareManifest } from "../support/manifest.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { moduleExtension } from "../support/module-manifests.ts";
 import { buildModule } from "../support/native-module.ts";
 import { needProgram } from "../support/needs.ts";
@@ -33,14 +33,25 @@ function policy(name: string, resources: readonly string[], expressions: readonl
     "(request.kind.kind == 'Pod' && object.metadata.?labels['app'].orValue('') != 'echo')",
   ].join(" || ");
   return [
-    bareManifest(api, "ValidatingAdmissionPolicy", name, {
-      matchConstraints: {
-        resourceRules: [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["CREATE"], resources }],
+    manifest(
+      "ValidatingAdmissionPolicy",
+      { name },
+      {
+        apiVersion: api,
+        spec: {
+          matchConstraints: {
+            resourceRules: [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["CREATE"], resources }],
+          },
+          matchConditions: [{ name: "ours", expression: `request.kind.kind != 'Event' && (${isOurs})` }],
+          validations: expressions.map((expression) => ({ expression })),
+        },
       },
-      matchConditions: [{ name: "ours", expression: `request.kind.kind != 'Event' && (${isOurs})` }],
-      validations: expressions.map((expression) => ({ expression })),
-    }),
-    bareManifest(api, "ValidatingAdmissionPolicyBinding", name, { policyName: name, validationActions: ["Deny"] }),
+    ),
+    manifest(
+      "ValidatingAdmissionPolicyBinding",
+      { name },
+      { apiVersion: api, spec: { policyName: name, validationActions: ["Deny"] } },
+    ),
   ];
 }
 
@@ -64,8 +75,8 @@ const shop = [
   ...backend("echo", 1),
   meshConfig({ replicas: 1, drainSeconds: 0, service: { externalTrafficPolicy: "Local" } }),
   gateway("web"),
-  { apiVersion: "v1", kind: "Secret", metadata: { name: "client" }, stringData: { "client-secret": "right" } },
-  bareManifest("config.aether.io/v1", "HTTPFilter", "sso", { oidc }),
+  manifest("Secret", { name: "client" }, { stringData: { "client-secret": "right" } }),
+  bareManifest("HTTPFilter", "sso", { oidc }),
   route("shop", { gateway: "web", filters: [{ type: "ExtensionRef", extensionRef }] }),
 ];
 
@@ -101,7 +112,7 @@ function describeCompany(): void {
     });
   const get = (what: string, field: string) => lab.kubectl(["get", ...what.split(" "), `--output=jsonpath={${field}}`]);
   const untilMatch = (read: () => Promise<string>, pattern: RegExp) =>
-    until(
+    poll(
       String(pattern),
       async () => {
         const text = await read();
@@ -143,12 +154,7 @@ function describeCompany(): void {
     };
     await lab.kubectl(["create", "namespace", systemNamespace]);
     const metadata = { name: "company-ca", namespace: systemNamespace };
-    await apply(...policies, {
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata,
-      data: { "ca.crt": authority.certificate },
-    });
+    await apply(...policies, manifest("ConfigMap", metadata, { data: { "ca.crt": authority.certificate } }));
     const run = (label: string) =>
       lab.kubectl(["run", "a", "--image=a", `--labels=${label}`, "--dry-run=server"]).catch(String);
     await untilMatch(() => run("team=a"), /'pods'.* denied/);
@@ -159,7 +165,7 @@ function describeCompany(): void {
     assert.equal(await get("gatewayclass/gatewright", ".metadata.annotations.gatewright\\.dev/defaults"), "0.8");
     const patch = ["patch", "meshconfig/default", `--namespace=${systemNamespace}`, "--type=merge"];
     // The webhook answers only some time after the rollout.
-    await until(
+    await poll(
       "a setting by hand",
       () => lab.kubectl([...patch, '--patch={"spec":{"requireGuards":true}}']),
       patienceMs,

@@ -13,9 +13,10 @@ import { findChromium, launchBrowser, openTab, visit } from "../dashboard/suppor
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
 import { pkiFiles } from "../lab/pki.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { gatewrightMain } from "../support/commands.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { envoysOf, untilEachEnvoy } from "./support/each-envoy.ts";
 import { backend, gateway, httpListener, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 import path from "node:path";
@@ -99,12 +100,8 @@ function describeDashboard(): void {
     commands.push(command);
     let output = "";
     for (const stream of [command.stdout, command.stderr]) stream.on("data", (chunk) => (output += String(chunk)));
-    await until("it prints a line", async () => output.includes("\n") || undefined);
-    const link = await until(
-      "a link",
-      async () => /^Dashboard: (\S+)/m.exec(output)?.[1] ?? assert.fail(output),
-      5_000,
-    );
+    await poll("it prints a line", async () => output.includes("\n") || undefined);
+    const link = await poll("a link", async () => /^Dashboard: (\S+)/m.exec(output)?.[1] ?? assert.fail(output), 5_000);
     const { page } = await visit(browser, link);
     await page.getByText("as of").waitFor();
     return page;
@@ -247,12 +244,7 @@ function describeDashboard(): void {
 
   it("lists refused and failed requests of all Envoys, to those who may list their route", async () => {
     const closed = { rbac: { action: "DENY", policies: [{ name: "everybody" }] } };
-    const filter = {
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "closed" },
-      spec: closed,
-    };
+    const filter = bareManifest("HTTPFilter", "closed", closed);
     await apply("team-a", filter, routeOf("acorns", "acorns", [filterRef("closed")]));
     const curl = async (envoy: string, host: string, url: string) =>
       (await lab.run(["curl", "--silent", "-H", `host: ${host}`, `http://${envoy}${url}`])).stdout;
@@ -271,7 +263,7 @@ function describeDashboard(): void {
       .getByRole("row", { name: /403 .*each-.*refused by guard rbac team-a\/closed \d+\./ })
       .nth(perEnvoy * envoys.length - 1)
       .waitFor();
-    await until(
+    await poll(
       "the Gateway's viewer has it",
       async () => (await fetchAs(admin, "/api/stream")).includes("/unrouted") || undefined,
     );

@@ -8,8 +8,9 @@ import { projectRoot } from "../../image/src/project.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { buildModule } from "../support/native-module.ts";
 import { pushImage } from "../support/push-image.ts";
 import { useDeployLab } from "./support/deploy-lab.ts";
@@ -103,7 +104,7 @@ function describeDesigns(): void {
     return page.split(`$ ${start} `)[1]?.split("\n")[0] ?? assert.fail(`the page has no ${start}`);
   }
   async function apply(namespace: string, ...objects: readonly (object | string)[]): Promise<void> {
-    const all = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } }, ...objects];
+    const all = [manifest("Namespace", { name: namespace }), ...objects];
     const text = all.map((each) => (typeof each === "string" ? each : JSON.stringify(each))).join("\n---\n");
     await lab.kubectl(["apply", `--namespace=${namespace}`, "--filename=-"], `---\n${text}`);
   }
@@ -112,7 +113,7 @@ function describeDesigns(): void {
     return { ...rest, spec: { ...spec, parentRefs: [{ name: "web", namespace: "edge" }] } };
   };
   const returns = (name: string, expected: RegExp, ...headers: readonly string[]) =>
-    until(
+    poll(
       `${expected} from ${name}`,
       async () => {
         const options = [`host: ${name}.example`, ...headers].flatMap((header) => ["--header", header]);
@@ -133,14 +134,9 @@ function describeDesigns(): void {
     assert.equal(code, 0, stderr);
     const listeners = [{ ...httpListener, allowedRoutes: { namespaces: { from: "All" } } }];
     const spec = { gatewayClassName: "gatewright", listeners };
-    await apply("edge", {
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "Gateway",
-      metadata: { name: "web" },
-      spec,
-    });
+    await apply("edge", bareManifest("Gateway", "web", spec));
     const read = ["get", "gateway/web", "--namespace=edge", "--output=jsonpath={.status.addresses[0].value}"];
-    address = await until("the Gateway has an address", async () => (await lab.kubectl(read)) || undefined, 120_000);
+    address = await poll("the Gateway has an address", async () => (await lab.kubectl(read)) || undefined, 120_000);
   });
 
   it("deny by the metadata that an opaque HTTPFilter writes", async () => {
@@ -180,15 +176,9 @@ function describeDesigns(): void {
     const labels = { "io.envoyproxy.envoy.version": "1.40" };
     await pushImage(registry(), "greeter", "1", { layers: [{ files: { "lib/greeter.so": bytes } }], labels });
     const stringData = { ".dockerconfigjson": registry().dockerConfig.replace(registry().host, host) };
-    const pullSecret = {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: "registry" },
-      type: "kubernetes.io/dockerconfigjson",
-      stringData,
-    };
+    const pullSecret = manifest("Secret", { name: "registry" }, { type: "kubernetes.io/dockerconfigjson", stringData });
     // The webhook knows the new root namespace a moment after the patch.
-    await until("the extension is admitted", () =>
+    await poll("the extension is admitted", () =>
       apply("istio-system", pullSecret, extension(sha256), ...backend("lobby", 1), routeTo("lobby")).then(() => true),
     );
     await returns("lobby", /^HTTP\S+ 200[^]*x-greeting-config: \{"to":"all"\}/);

@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import type { DoctorReport } from "../../operator/src/inspect/doctor/index.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { gatewrightMain } from "../support/commands.ts";
@@ -54,7 +54,7 @@ function describeDoctor(): void {
 
   /** Waits until its exit code and results, one on a line, match all patterns. */
   const says = (patterns: readonly RegExp[], ...flags: readonly string[]) =>
-    until(
+    poll(
       "the diagnosis",
       async () => {
         const { code, stdout } = await lab.run([process.execPath, ...gatewrightMain, "doctor", "-o", "json", ...flags]);
@@ -77,7 +77,7 @@ function describeDoctor(): void {
   });
 
   it("names the rights that a user lacks, and the checks that it cannot make", async () => {
-    const token = (await until("the default account", () => kubectl("create token default"))).trim();
+    const token = (await poll("the default account", () => kubectl("create token default"))).trim();
     const config = parse(await readFile(lab.kubeconfig, "utf8"));
     const file = path.join(folder, "kubeconfig");
     await writeFile(file, JSON.stringify({ ...config, users: [{ name: config.users[0].name, user: { token } }] }));

@@ -9,7 +9,7 @@ import { installCrds } from "../conformance/install-crds.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";
 import path from "node:path";
 import { ownLab } from "../lab/testing/own-lab.ts";
@@ -109,7 +109,7 @@ function describeExplain(): void {
   it("differs with --live for a filter that only Envoy rejects, and gives the cause", async () => {
     await kubectl(applying, httpFilter("poison", badTemplate));
     await apply(route("shop", { gateway: "web", backend: "app", filters: [filterRef("poison")] }));
-    const live = await until("the filter is rejected", async () => {
+    const live = await poll("the filter is rejected", async () => {
       const answer = await explain(url, "--live");
       return /rejected HTTPFilter team-a\/poison.*transcoding_filter/.test(answer.notes.join()) ? answer : undefined;
     });

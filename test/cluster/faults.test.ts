@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { formerSettings } from "@gatewright/crd-types/internal";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { describeAccidents } from "./support/accidents.ts";
 import { describeEnvoyFaults } from "./support/envoy-faults.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
@@ -45,7 +46,7 @@ function describeFaults(): void {
     const deployment = ["deployment/gatewright", `--namespace=${systemNamespace}`];
     await faults.lab.kubectl(["scale", ...deployment, `--replicas=${replicas}`]);
     if (replicas > 0) return faults.rollout("deployment/gatewright", systemNamespace);
-    await until("no operator", async () => ((await faults.operators()).length === 0 ? true : undefined));
+    await poll("no operator", async () => ((await faults.operators()).length === 0 ? true : undefined));
   };
   const restartOperator = async () => {
     await faults.lab.kubectl(["rollout", "restart", "deployment/gatewright", `--namespace=${systemNamespace}`]);
@@ -78,7 +79,7 @@ function describeFaults(): void {
         await faults.says("httproute/life", { ResolvedRefs: "False" });
         await faults.apply(meshConfig());
         await faults.apply(gateway("life"));
-        await until("no autoscaler", async () =>
+        await poll("no autoscaler", async () =>
           (await faults.kubectl("get", "horizontalpodautoscalers", "--output=name")) === "" ? true : undefined,
         );
         await faults.remove(
@@ -107,7 +108,7 @@ function describeFaults(): void {
         const writes = await countWrites();
         await faults.remove("gateway", ...names);
         const kinds = "services,deployments,secrets,configmaps,serviceaccounts,poddisruptionbudgets";
-        await until("all is gone", async () => {
+        await poll("all is gone", async () => {
           const left = await faults.kubectl("get", kinds, "--output=name");
           return /brief-/.test(left) ? undefined : true;
         });
@@ -154,7 +155,7 @@ function describeFaults(): void {
         await faults.lab.stop("kube-apiserver", "SIGKILL");
         for (const { pod } of pods) await faults.killProcesses(pod);
         for (const { pod } of pods)
-          await until(`${pod} runs again`, async () => ((await faults.isRunning(pod)) ? true : undefined));
+          await poll(`${pod} runs again`, async () => ((await faults.isRunning(pod)) ? true : undefined));
         await faults.lab.start("kube-apiserver");
         await faults.rollout("deployment/gatewright", systemNamespace);
         await faults.takesChanges("after-both");
@@ -191,7 +192,7 @@ function describeFaults(): void {
         const before = await lists("HTTPRoute");
         const { cuts } = await faults.command({ cutWatches: true });
         await makeRoutes(3, (i) => `cut-${i}`);
-        await until("both operators' watches are cut", async () =>
+        await poll("both operators' watches are cut", async () =>
           (await faults.command()).cuts >= cuts + 2 ? true : undefined,
         );
         for (const i of [0, 1, 2]) await faults.answers(`cut-${i}.example`, "200");
@@ -206,19 +207,17 @@ function describeFaults(): void {
         await faults.allAnswer("leaves.example", "200");
         const before = await lists("HTTPRoute");
         const { expired } = await faults.command({ holdWatches: true });
-        await until("the lists after the cut", async () =>
+        await poll("the lists after the cut", async () =>
           (await lists("HTTPRoute")) >= before + 2 ? true : undefined,
         );
         await faults.remove("httproute", "leaves");
         await makeRoutes(1, () => "comes");
         await faults.command({ holdWatches: false, expireWatches: true });
-        await until("all have heard of it", async () =>
-          (await faults.command()).expired > expired ? true : undefined,
-        );
+        await poll("all have heard of it", async () => ((await faults.command()).expired > expired ? true : undefined));
         await faults.answers("leaves.example", "404");
         await faults.answers("comes.example", "200");
         // The held events may have arrived before the watch got its 410, so the relist can come a moment later.
-        await until("HTTPRoutes are read anew", async () =>
+        await poll("HTTPRoutes are read anew", async () =>
           (await lists("HTTPRoute")) > before + 2 ? true : undefined,
         );
         await faults.command({ expireWatches: false });
@@ -241,7 +240,7 @@ function describeFaults(): void {
             const isStorm = async () =>
               (((await reports()).outcomes["200"] ?? 0) > 100 && (await annotates()).writes > 200) || undefined;
             // The slower the API server is, the more of the reports meet a conflict.
-            await until("a storm", isStorm, 300_000);
+            await poll("a storm", isStorm, 300_000);
             const written = await faults.metric("gatewright_status_writes_total", /kind="HTTPRoute"/);
             await faults.apply(...names.map((name) => route(name, { gateway: "steady", backend: "missing" })));
             for (const name of names) await faults.says(`httproute/${name}`, { ResolvedRefs: "False" });
@@ -274,11 +273,11 @@ function describeFaults(): void {
         const routes = Array.from({ length: 150 }, (_, i) => route(`crowd-${i}`, { gateway: "crowd" }));
         const labelled = routes.map((each) => ({ ...each, metadata: { ...each.metadata, labels: { of: "crowd" } } }));
         const making = faults.apply(gateway("crowd"), ...labelled);
-        await until("some are reported", async () => ((await isReported()) > 10 ? true : undefined));
+        await poll("some are reported", async () => ((await isReported()) > 10 ? true : undefined));
         assert.ok((await isReported()) < 150, "it was too quick for this test");
         await faults.killProcesses(leader);
         await making;
-        await until("all are reported", async () => ((await isReported()) === 150 ? true : undefined), 120_000);
+        await poll("all are reported", async () => ((await isReported()) === 150 ? true : undefined), 120_000);
         await faults.says("gateway/crowd", { Accepted: "True", Programmed: "True" });
         const address = await faults.field("gateway/crowd", ".status.addresses[0].value");
         for (const i of [0, 75, 149]) await faults.answers(`crowd-${i}.example`, "200", { address });
@@ -294,7 +293,7 @@ function describeFaults(): void {
         const pods = (await proxyPods("steady")).toSorted();
         const [name, value] = ["app.kubernetes.io/name", "rival"];
         await faults.against({ paths: [deploymentPath], does: { kind: "label", name, value } }, async (rival) => {
-          await until("a fight", async () => {
+          await poll("a fight", async () => {
             const { writes } = await rival();
             const done = (await faults.metric("gatewright_infra_corrections_total")) - corrections;
             return writes > 300 && done >= 3 ? true : undefined;
@@ -341,10 +340,10 @@ function describeFaults(): void {
         const before = await held();
         const isBack = async () => ((await held()) === before ? true : undefined);
         await inSystem("delete", authority);
-        await until("its last content was restored", isBack);
+        await poll("its last content was restored", isBack);
         await inSystem("patch", authority, "--type=merge", `--patch={"data":{"tls.key":"${btoa("broken")}"}}`);
-        await until("it is mended", isBack);
-        await until("an event says so", async () =>
+        await poll("it is mended", isBack);
+        await poll("an event says so", async () =>
           /AuthorityRestored/.test(await inSystem("get", "events.events.k8s.io", "--output=jsonpath={..reason}"))
             ? true
             : undefined,
@@ -381,7 +380,7 @@ function describeFaults(): void {
           await faults.apply(meshConfig({ replicas }));
           await faults.becomes("deployment/steady-gatewright", ".spec.replicas", new RegExp(`^${replicas}$`));
           await faults.rollout("deployment/steady-gatewright");
-          await until(
+          await poll(
             `${replicas} pods`,
             async () => ((await proxyPods("steady")).length === replicas ? true : undefined),
             120_000,
@@ -393,12 +392,9 @@ function describeFaults(): void {
 
   slow.describe("in the operator's inputs", () => {
     const crd = "httpfilters.config.aether.io";
-    const filter = {
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "tenant" },
-      spec: { headerToMetadata: { rules: [{ header: "x-tenant", metadataNamespace: "demo", metadataKey: "tenant" }] } },
-    };
+    const filter = bareManifest("HTTPFilter", "tenant", {
+      headerToMetadata: { rules: [{ header: "x-tenant", metadataNamespace: "demo", metadataKey: "tenant" }] },
+    });
 
     it("a definition (CRD) that is missing at the start, and is added later", () =>
       faults.steadily(async () => {
@@ -413,10 +409,10 @@ function describeFaults(): void {
         await faults.answers("filtered.example", "500");
         await faults.says("httproute/filtered", { ResolvedRefs: "False" });
         await faults.lab.kubectl(["create", "--filename=-"], withoutServerFields(definition));
-        await until("established CRDs", () =>
+        await poll("established CRDs", () =>
           faults.lab.kubectl(["wait", "--for=condition=Established", `crd/${crd}`, "--timeout=60s"]),
         );
-        await until("discovery has the kind", () => faults.apply(filter));
+        await poll("discovery has the kind", () => faults.apply(filter));
         await faults.answers("filtered.example", "200");
         await faults.says("httproute/filtered", { ResolvedRefs: "True" });
         await faults.remove("httproute/filtered", "httpfilter/tenant");
@@ -441,10 +437,7 @@ function describeFaults(): void {
           JSON.stringify(JSON.parse(versions), (key, value: unknown) => (isDropped(key) ? undefined : value)),
         );
         try {
-          await until(
-            "the operator warns",
-            async () => /has dropped routability/.exec(await faults.log()) ?? undefined,
-          );
+          await poll("the operator warns", async () => /has dropped routability/.exec(await faults.log()) ?? undefined);
           await restartOperator();
           await faults.takesChanges("without-routability");
           assert.equal(await faults.field("gateway/internal", ".spec.addresses[0].routability"), "");
@@ -527,7 +520,7 @@ function describeFaults(): void {
         // The API server checks permissions when a watch starts.
         await faults.command({ endWatches: true });
         await faults.counts("gatewright_source_troubled", /kind="HTTPRoute"/, (sum) => sum === 2);
-        await until("the log says why", async () => /HTTPRoute.*forbidden/i.exec(await faults.log()) ?? undefined);
+        await poll("the log says why", async () => /HTTPRoute.*forbidden/i.exec(await faults.log()) ?? undefined);
         await makeRoutes(1, () => "not-read");
         // Changes of all other kinds are still applied.
         const certificate = makeCertificate({ dnsNames: ["spare.example"] });
@@ -539,7 +532,7 @@ function describeFaults(): void {
         const pods = await faults.operators();
         for (const { pod } of pods) await faults.killProcesses(pod);
         for (const { pod } of pods)
-          await until(`${pod} says that it waits`, async () =>
+          await poll(`${pod} says that it waits`, async () =>
             /HTTPRoute cannot be read/.test(await faults.logOf(pod)) ? true : undefined,
           );
         assert.equal(await faults.ask("read-before.example"), "200");

@@ -1,13 +1,13 @@
 // The guides for modules, from an empty folder to a request in a cluster. It needs make.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { appendFile, copyFile, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { appendFile, copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { blocksOf } from "../docs/examples.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { poll } from "../support/wait.ts";
 import { gatewrightMain } from "../support/commands.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { classWithModules, pullSecret } from "../support/module-manifests.ts";
@@ -25,16 +25,14 @@ describeInLab("the guides for modules", function () {
 
 function describeGuides(): void {
   const host = `${addresses.node}:5000`;
-  let folder: string;
+  const folder = temporaryFolder("guides");
   let env: NodeJS.ProcessEnv;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-guides-"));
     const script = `#!/bin/sh\nexec "${[process.execPath, ...gatewrightMain].join('" "')}" "$@"\n`;
     await writeFile(join(folder, "gatewright"), script, { mode: 0o755 });
     env = { ...process.env, PATH: `${folder}:${process.env["PATH"]}`, GATEWRIGHT_ENVOY: await envoyBinary() };
   });
-  after(() => rm(folder, { recursive: true }));
 
   function shell(line: string, expectedCode = 0): string {
     const { status, stdout, stderr } = spawnSync("sh", ["-c", line], { cwd: folder, env, encoding: "utf8" });
@@ -99,7 +97,7 @@ function describeGuides(): void {
 
     async function answers(expected: RegExp, ...flags: readonly string[]): Promise<void> {
       const curl = ["curl", "-si", "-m", "10", "-H", "host: steady.example", ...flags, `http://${faults.address}/`];
-      await until(
+      await poll(
         String(expected),
         async () => expected.exec((await faults.lab.run(curl)).stdout) ?? undefined,
         180_000,

@@ -11,7 +11,8 @@ import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, runCom
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { backend, gateway, meshConfig, route, systemNamespace } from "./support/manifests.ts";
 import { classWithMesh } from "./support/upgrade-guide.ts";
 
@@ -58,7 +59,7 @@ function describeInstallation(): void {
       "--output=jsonpath={.status.addresses[0].value}",
     ]);
     const host = `${name}.example`;
-    await until(`200 from ${host}`, async () => {
+    await poll(`200 from ${host}`, async () => {
       const url = `http://${host}/`;
       const { stdout } = await lab.run(
         ["curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", "--resolve", `${host}:80:${address}`, url].map(String),
@@ -94,7 +95,7 @@ function describeInstallation(): void {
     assert.equal(await lab.kubectl(["get", "deployment/web-gatewright", "--namespace=default", limit]), "2Gi");
   };
   const operatorIsGone = () =>
-    until("no operator", async () =>
+    poll("no operator", async () =>
       (await lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, "--output=name"])) === "" ? true : undefined,
     );
   /** The CRDs and all users' objects remain. */
@@ -310,12 +311,7 @@ function describeInstallation(): void {
     const { infrastructure: _, ...spec } = gateway("theirs").spec;
     const items = [
       ...backend("echo"),
-      {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "GatewayClass",
-        metadata: { name: "theirs" },
-        spec: { controllerName: "gateway.envoyproxy.io/gatewayclass-controller" },
-      },
+      bareManifest("GatewayClass", "theirs", { controllerName: "gateway.envoyproxy.io/gatewayclass-controller" }),
       { ...gateway("theirs"), spec: { ...spec, gatewayClassName: "theirs" } },
       route("theirs", { gateway: "theirs" }),
     ];

@@ -6,7 +6,7 @@ import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { describeKeptSettings } from "./support/kept-settings.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
@@ -111,7 +111,7 @@ function describeMtls(): void {
     await lab.kubectl(["cordon", "node-2"]);
     await installGatewright(lab, { folder, replicas: 2, version: "v0", mesh: true });
     await lab.kubectl(["create", "namespace", "shop"]);
-    await until("the default account", () =>
+    await poll("the default account", () =>
       apply([cart, client("web", "node-2"), client("batch", "node-2")].join("---")),
     );
     await apply(httpFilter("mark", stamp("x-mark", "cart"), { targets: ["cart"] }).replace("team-a", "shop"));
@@ -210,11 +210,11 @@ function describeMtls(): void {
     async function store(data: object, roots: number): Promise<void> {
       await inSystem("patch", "secret/gatewright-mesh-ca", `--patch=${JSON.stringify({ data })}`);
       steps++;
-      await until("both replicas have the CA", async () => {
+      await poll("both replicas have the CA", async () => {
         const log = await inSystem("logs", "--selector=app.kubernetes.io/component=operator", "--tail=-1");
         return log.split("the CA for the mesh has changed").length - 1 === 2 * steps || undefined;
       });
-      await until("the roots", async () => (await published()).split("BEGIN").length - 1 === roots || undefined);
+      await poll("the roots", async () => (await published()).split("BEGIN").length - 1 === roots || undefined);
       await hashes();
     }
     const [before, old, next] = [await hashes(), await published(), await createTrust(Date.now())];
@@ -223,10 +223,7 @@ function describeMtls(): void {
       await store({ "ca.crt": formatTrust(both)["ca.crt"] }, 2);
       await store(formatTrust(both), 2);
       await store(formatTrust(next), 1);
-      await until(
-        "new keys",
-        async () => (await hashes()).every((hash) => hash && !before.includes(hash)) || undefined,
-      );
+      await poll("new keys", async () => (await hashes()).every((hash) => hash && !before.includes(hash)) || undefined);
     });
     assert.deepEqual(statuses, ["200 cart"]);
     assert.equal((await published()).trim(), next.bundle.trim());

@@ -8,7 +8,8 @@ import { route } from "../e2e/support/mesh-shop.ts";
 import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { manifestText } from "../support/manifest.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
@@ -74,7 +75,7 @@ spec:
 `;
 
 const secured = (authority: string, hostname: string) => `
-${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "ca" }, data: { "ca.crt": authority } })}
+${manifestText("ConfigMap", { name: "ca" }, { data: { "ca.crt": authority } })}
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: BackendTLSPolicy
@@ -92,7 +93,7 @@ spec:
 `;
 
 const matches = (read: () => Promise<string>, pattern: RegExp) =>
-  until(String(pattern), async () => {
+  poll(String(pattern), async () => {
     const text = await read();
     assert.match(text, pattern);
     return text;
@@ -158,7 +159,7 @@ function describeMesh(): void {
     await installGatewright(lab, { folder, replicas: 1, version: "v0", mesh: true });
     for (const namespace of ["shop", "blog"]) {
       await lab.kubectl(["create", "namespace", namespace]);
-      await until("the default account", () => apply(namespace, client("client")));
+      await poll("the default account", () => apply(namespace, client("client")));
     }
     await apply("shop", cart);
     for (const namespace of ["shop", "blog"]) await matches(curl(namespace), plain);
@@ -215,7 +216,7 @@ function describeMesh(): void {
     try {
       assert.match(await curl("shop")(), plain);
       const failed = /1 of 2 nodes: the capture test fails on node-2.*"CaptureFailed","status":"False"/;
-      await until("the status", async () => failed.exec(await status()) ?? undefined, 120_000);
+      await poll("the status", async () => failed.exec(await status()) ?? undefined, 120_000);
     } finally {
       await nft("delete table ip plugin");
     }

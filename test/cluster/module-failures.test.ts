@@ -7,9 +7,10 @@ import { installGatewright } from "../conformance/installation.ts";
 import { type ExtendedGateway, startExtendedGateway } from "../e2e/support/extensions.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { extension } from "../support/extension-manifests.ts";
 import { send, startLoad } from "../support/http-client.ts";
+import { manifest } from "../support/manifest.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { buildModule, type NativeModule } from "../support/native-module.ts";
 import { pushImage } from "../support/push-image.ts";
@@ -71,7 +72,7 @@ function describeFailures(): void {
   const system = (...args: string[]) => lab.kubectl([...args, `--namespace=${systemNamespace}`]);
   const rollout = (name: string) => lab.kubectl(["rollout", "status", `deployment/${name}`, "--timeout=240s"]);
   const greets = (site: Site, text: string) =>
-    until(`${site.name} greets ${text}`, async () => (await site.greeting("/")) === text || undefined, 120_000);
+    poll(`${site.name} greets ${text}`, async () => (await site.greeting("/")) === text || undefined, 120_000);
 
   function objectsOfClass(delivery: string, proxy?: object): readonly object[] {
     const [config, own] = classWithModules({
@@ -128,7 +129,7 @@ function describeFailures(): void {
         extension("hello", { dynamicModule: { ...(await standalone.ship(bytes)), filterName: "hello" } }),
       ),
     says: (reason) =>
-      until(reason, () =>
+      poll(reason, () =>
         standalone.reports("hello", `Programmed=${reason === "Programmed" ? "True" : "False"} ${reason}`),
       ),
     greeting: async (path) => (await send(standalone.target, path).catch(() => undefined))?.headers["x-greeting"],
@@ -153,7 +154,7 @@ function describeFailures(): void {
     const opened = await Promise.all(gateways.map(openSite));
     await rollout("echo");
     standalone = await startExtendedGateway();
-    await until("standalone mode", () => standalone.answers(200), 180_000);
+    await poll("standalone mode", () => standalone.answers(200), 180_000);
     sites = [...opened.map(({ site }) => site), standaloneSite];
     const script = join(import.meta.dirname, "support/counting-client.ts");
     client = await startAskedProgram(lab, script, { targets: opened.map(({ target }) => target) });
@@ -214,7 +215,7 @@ function describeFailures(): void {
         if ("CRASH_ON_PATH" in macros) {
           await greets(site, "bad");
           startMs = performance.now();
-          await until("a crash", async () => (await site.greeting("/boom")) === undefined || undefined, 60_000);
+          await poll("a crash", async () => (await site.greeting("/boom")) === undefined || undefined, 60_000);
         }
         const said = site.says(reason);
         // The load keeps its connections, which may all miss the first Envoy.
@@ -335,7 +336,7 @@ function describeFailures(): void {
       await apply("default", ...objects);
       const state = "--output=jsonpath={..restartCount} {..lastState.terminated.exitCode}";
       const pod = () => lab.kubectl(["get", "pods", "--selector=gateway.networking.k8s.io/gateway-name=tenant", state]);
-      await until("two restarts", async () => /^[2-9] 2$/.exec(await pod()) ?? undefined, 240_000);
+      await poll("two restarts", async () => /^[2-9] 2$/.exec(await pod()) ?? undefined, 240_000);
       assert.match(await messagesOf(...added), /^runs at/);
       for (const counts of await client.ask({})) assert.deepEqual(Object.keys(counts), ["200"]);
       await lab.kubectl(["delete", "gateway/tenant"]);
@@ -345,19 +346,17 @@ function describeFailures(): void {
       const [{ metadata, spec: own }] = JSON.parse(await lab.kubectl(["get", "pods", selector, "--output=json"])).items;
       own.containers[0].args.push("--log-format-escaped");
       const { "pod-template-hash": _, ...labels } = metadata.labels;
-      await apply("default", {
-        apiVersion: "v1",
-        kind: "Pod",
-        metadata: { name: "a-copy", labels, annotations: metadata.annotations },
-        spec: own,
-      });
+      await apply(
+        "default",
+        manifest("Pod", { name: "a-copy", labels, annotations: metadata.annotations }, { spec: own }),
+      );
       await lab.kubectl(["wait", "--for=condition=Ready", "pod/a-copy", "--timeout=240s"]);
       for (const name of ["mirror", "agent"]) {
         const shared = extensionOf(module, name, { "gateway.networking.k8s.io/gateway-class-name": name });
         const dynamicModule = { ...shared.spec.dynamicModule, failStrategy: "FAIL_OPEN" };
         await apply(systemNamespace, { ...shared, spec: { ...shared.spec, dynamicModule } });
         const first = async () => /runs on (\S+) first/.exec(await messagesOf(`trafficextension/${name}`))?.[1];
-        assert.match(await until("a first Envoy", first, 120_000), new RegExp(`^default/${name}-3-`));
+        assert.match(await poll("a first Envoy", first, 120_000), new RegExp(`^default/${name}-3-`));
       }
       await Promise.all([system("delete", ...added), lab.kubectl(["delete", "pod/a-copy"])]);
     },
@@ -382,7 +381,7 @@ function describeFailures(): void {
       ...names.map((name) => extensionOf(module, name, { "gateway.networking.k8s.io/gateway-name": "mirror-1" })),
     );
     const isDone = async () => (await messagesOf(...added)).match(/runs at/g)?.length === names.length || undefined;
-    await until("twenty modules", isDone, 900_000);
+    await poll("twenty modules", isDone, 900_000);
     process.stdout.write(`Twenty trials: ${Math.round((performance.now() - startMs) / 1000)} s\n`);
     assert.doesNotMatch(await messagesOf(...added), /no trial/);
     assert.equal((await created()) - before, names.length);
@@ -400,7 +399,7 @@ function describeFailures(): void {
     assert.match(await site.says("Crashed"), /Gateways do not get the new image or environment/);
     assert.equal(await variables(), before);
     await apply(systemNamespace, ...objectsOfClass("Mirror", { env: { HARMLESS: "1" } }));
-    await until("the new environment", async () => /HARMLESS/.exec(await variables()) ?? undefined, 240_000);
+    await poll("the new environment", async () => /HARMLESS/.exec(await variables()) ?? undefined, 240_000);
     await Promise.all([site.says("Programmed"), site.recovered().then(() => greets(site, "good"))]);
   });
 }

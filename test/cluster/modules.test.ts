@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { countryDatabase } from "../../operator/src/modules/databases/testing/index.ts";
 import { addresses, mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../support/module-manifests.ts";
 import { buildModule, sha256Of } from "../support/native-module.ts";
 import { needProgram } from "../support/needs.ts";
@@ -72,7 +73,7 @@ function describeModules(): void {
     const { bytes, sha256 } = await buildModule("http", { GREETING: tag });
     await pushImage(registry, "hello", tag, { layers: [{ files: { "libhello.so": bytes } }] });
     await faults.applyTo(systemNamespace, moduleExtension({ url: `oci://${host}/hello:${tag}`, sha256, failStrategy }));
-    await until(`the greeting ${tag}`, async () => (await greetings()) === tag.repeat(10) || undefined, 120_000);
+    await poll(`the greeting ${tag}`, async () => (await greetings()) === tag.repeat(10) || undefined, 120_000);
     for (const condition of ["Programmed", "ModuleCompatible"])
       await system("wait", `--for=condition=${condition}`, "trafficextension/hello", "--timeout=120s");
   }
@@ -113,13 +114,10 @@ function describeModules(): void {
       await faults.steadily(async () => {
         await shipRust("plain");
         const status = () => system("get", "trafficextension/hello", "--output=jsonpath={.status}");
-        await until(
-          "the status",
-          async () => /needs libgcc_s\.so\.1.*MissingLibrary/.exec(await status()) ?? undefined,
-        );
+        await poll("the status", async () => /needs libgcc_s\.so\.1.*MissingLibrary/.exec(await status()) ?? undefined);
         assert.equal(await greetings(), "two".repeat(10));
         await shipRust("static", ...flags.split(" "));
-        await until("the greeting", async () => (await greetings()) === "rust".repeat(10) || undefined, 120_000);
+        await poll("the greeting", async () => (await greetings()) === "rust".repeat(10) || undefined, 120_000);
         await ship("two");
       });
     },
@@ -144,7 +142,7 @@ function describeModules(): void {
     await faults.steadily(async () => {
       const replicas = await system("get", "deployment/gatewright", "--output=jsonpath={.spec.replicas}");
       await system("scale", "deployment/gatewright", "--replicas=0");
-      await until(
+      await poll(
         "no operator",
         async () => (await system("get", "pods", "--output=name")).trim() === "" || undefined,
         120_000,
@@ -153,13 +151,13 @@ function describeModules(): void {
       await faults.rollout("deployment/gatewright", systemNamespace);
       await becomes("Programmed=False");
       // Replicas share the versions of the Envoys that have reconnected.
-      await until(
+      await poll(
         "an Envoy",
         async () => (await system("get", "configmaps")).includes("gatewright-refusals-") || undefined,
         120_000,
       );
       const status = () => system("get", "trafficextension/hello", "--output=json");
-      await until(
+      await poll(
         "the status",
         async () => /Envoys that have the code keep running it/.exec(await status()) ?? undefined,
         120_000,
@@ -180,7 +178,7 @@ function describeModules(): void {
         await pushImage(registry, "reaching", "1", { layers: [{ files: { "a.so": bytes } }] });
         const reaching = { url: `oci://${host}/reaching:1`, sha256, failStrategy: "FAIL_OPEN" };
         await faults.applyTo(systemNamespace, moduleExtension(reaching, "reaching"));
-        await until(
+        await poll(
           "a module that finds the key",
           async () => (await keyForModules()) === "readable" || undefined,
           120_000,
@@ -192,7 +190,7 @@ function describeModules(): void {
         await ship("three");
         assert.equal(await keyForModules(), "unreadable");
         // kubectl may pick an old pod while that drains.
-        const log = await until("an agent's log", () => faults.kubectl("logs", proxies, "--container=agent"), 120_000);
+        const log = await poll("an agent's log", () => faults.kubectl("logs", proxies, "--container=agent"), 120_000);
         assert.match(log, /the module is fetched and verified.*hello:three/);
         await deliverBy("Mirror");
         await faults.becomes(proxies, ".spec.template.spec.initContainers[*].name", /^$/);
@@ -210,7 +208,7 @@ function describeModules(): void {
       const urls = Array.from({ length: 10 }, () => `http://${faults.address}/`);
       const curl = ["curl", "-si", "-m", "20", "-H", "host: steady.example", "-H", "connection: close", ...urls];
       const count = async () => (await faults.lab.run(curl)).stdout.split(`HTTP/1.1 ${status}`).length - 1;
-      await until(`the status ${status}`, async () => (await count()) === urls.length || undefined, 120_000);
+      await poll(`the status ${status}`, async () => (await count()) === urls.length || undefined, 120_000);
     }
     await publish("FR");
     const [mesh] = classWithModules({ fetch: { caCertificates: registry.authority } });
@@ -219,15 +217,12 @@ function describeModules(): void {
     await system("wait", "--for=condition=DatabasesFresh", "meshconfig/mesh", "--timeout=120s");
     await faults.becomes(proxies, ".spec.template.spec.initContainers[*].name", /agent/);
     await faults.rollout(proxies);
-    await faults.apply({
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "countries" },
-      spec: {
+    await faults.apply(
+      bareManifest("HTTPFilter", "countries", {
         targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "steady" }],
         rbac: { policies: [{ name: "germany", principals: [{ countries: ["DE"] }] }] },
-      },
-    });
+      }),
+    );
     await allGet("403");
     await publish("DE");
     await allGet("200");

@@ -10,10 +10,10 @@ import { filterRef } from "../e2e/support/filters.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { podOf, shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate, makeRevocationList } from "../support/certificates.ts";
 import { type Collector, startCollector } from "../support/collector.ts";
-import { bareManifest } from "../support/manifest.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { pullSecret } from "../support/module-manifests.ts";
 import { checkMetrics } from "../support/promtool.ts";
 import { pushImage } from "../support/push-image.ts";
@@ -30,11 +30,11 @@ describeInLab("monitoring in a cluster", function () {
 
 const extensionCrds = path.join(import.meta.dirname, "../../crd-types/src/generated/crds/istio");
 
-const own = (kind: string, name: string, spec: object) => bareManifest("config.aether.io/v1", kind, name, spec);
-const withoutPods = (name: string, port = 8080) =>
-  bareManifest("v1", "Service", name, { ports: [{ name: "http", port }] });
+const own = (kind: string, name: string, spec: object) =>
+  manifest(kind, { name }, { apiVersion: "config.aether.io/v1", spec: spec });
+const withoutPods = (name: string, port = 8080) => bareManifest("Service", name, { ports: [{ name: "http", port }] });
 const inMesh = (name: string) =>
-  bareManifest("gateway.networking.k8s.io/v1", "HTTPRoute", `to.${name}`, {
+  bareManifest("HTTPRoute", `to.${name}`, {
     parentRefs: [{ group: "", kind: "Service", name }],
     rules: [{ name: "all", backendRefs: [{ name, port: 8080 }] }],
   });
@@ -42,7 +42,7 @@ const inMesh = (name: string) =>
 function clientAuthority() {
   const authority = makeCertificate({ dnsNames: ["clients"], authority: true });
   const data = { "ca.crt": authority.certificate, "ca.crl": makeRevocationList(authority) };
-  return { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "clients" }, data };
+  return manifest("ConfigMap", { name: "clients" }, { data });
 }
 const forClients = {
   ...httpsListener("new.example", "new.tls"),
@@ -112,9 +112,9 @@ function describeMonitoring(): void {
   const list = (items: readonly object[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
   const apply = (namespace: string, ...items: readonly object[]) => kubectl(`${applying} -n ${namespace}`, list(items));
   const results = (query: string) =>
-    until(query, async () => [await prometheus.query(query)].find(({ length }) => length > 0));
+    poll(query, async () => [await prometheus.query(query)].find(({ length }) => length > 0));
   const becomes = (what: string, read: () => Promise<readonly unknown[]>, expected: readonly string[]) =>
-    until(what, async () => (assert.deepEqual((await read()).map(String).toSorted(), expected), true), 120_000);
+    poll(what, async () => (assert.deepEqual((await read()).map(String).toSorted(), expected), true), 120_000);
 
   async function install(): Promise<readonly Monitoring[]> {
     const image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
@@ -146,21 +146,18 @@ function describeMonitoring(): void {
     await apply(
       systemNamespace,
       withoutPods("otel", 4317),
-      {
-        apiVersion: "discovery.k8s.io/v1",
-        kind: "EndpointSlice",
-        metadata: { name: "otel", labels: { "kubernetes.io/service-name": "otel" } },
-        addressType: "IPv4",
-        ports: [{ name: "http", port: collector.port }],
-        endpoints: [{ addresses: [address] }],
-      },
+      manifest(
+        "EndpointSlice",
+        { name: "otel", labels: { "kubernetes.io/service-name": "otel" } },
+        { addressType: "IPv4", ports: [{ name: "http", port: collector.port }], endpoints: [{ addresses: [address] }] },
+      ),
       withoutPods("gatewright-ratelimit", 8081),
       own("MeshConfig", "class", {
         mesh: { enabled: true },
         hostAccess: { namespaces: ["shop"] },
         telemetry: { tracing, accessLog: { collector: provider } },
       }),
-      bareManifest("gateway.networking.k8s.io/v1", "GatewayClass", "gatewright", {
+      bareManifest("GatewayClass", "gatewright", {
         controllerName: "gatewright.dev/gateway-controller",
         parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace },
       }),
@@ -265,7 +262,7 @@ function describeMonitoring(): void {
 
   it("records an event with the cause for a Service without endpoints, an expired certificate and a failed fetch", async () => {
     const columns = "custom-columns=TYPE:.type,NAME:.regarding.name,NOTE:.note";
-    await until("the events", async () => {
+    await poll("the events", async () => {
       const events = await kubectl(`get events.v1.events.k8s.io -n shop -o ${columns}`);
       assert.match(events, /Warning +calls +no ready endpoint at Service shop\/empty port 8080/);
       assert.match(events, /Warning +edge .*Secret shop\/over.tls: the certificate expired at/);
@@ -278,10 +275,10 @@ function describeMonitoring(): void {
     const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
     const headers = ["-H", `traceparent: 00-${traceId}-00f067aa0ba902b7-01`];
     const echo = await lab.kubectl(["exec", "-n", "shop", "client", "--", "curl", "-s", ...headers, "echo.shop:8080"]);
-    const span = await until("the span", async () => collector.spans.find((each) => each.traceId === traceId));
+    const span = await poll("the span", async () => collector.spans.find((each) => each.traceId === traceId));
     assert.deepEqual([span.name, span.parentSpanId], ["GET shop/to.echo/all/0", "00f067aa0ba902b7"]);
     assert.ok(echo.includes(`00-${traceId}-${span.spanId}-01`), echo);
-    const line = await until("the line", async () => collector.logs.find((each) => each.traceId === traceId));
+    const line = await poll("the line", async () => collector.logs.find((each) => each.traceId === traceId));
     assert.match(line.body?.stringValue ?? "", / 200 .*"shop\/to.echo\/all\/0"/);
   });
 
@@ -308,7 +305,7 @@ function describeMonitoring(): void {
     const credentials = pullSecret(registry.dockerConfig.replace(registry.host, host));
     const wasm = { url: `oci://${host}/plugin:1`, imagePullSecret: credentials.metadata.name };
     const selector = { matchLabels: { "gateway.networking.k8s.io/gateway-name": "edge" } };
-    const plugin = bareManifest("extensions.istio.io/v1alpha1", "TrafficExtension", "fragile", { selector, wasm });
+    const plugin = bareManifest("TrafficExtension", "fragile", { selector, wasm });
     await apply(systemNamespace, credentials, plugin);
     const waitFor = `wait trafficextension/fragile -n ${systemNamespace} --timeout=180s --for=condition=`;
     await kubectl(`${waitFor}Programmed`);
@@ -318,12 +315,12 @@ function describeMonitoring(): void {
       const options = ["-so", "/dev/null", "-w", "%{http_code}", "-H", "host: good.example", "-H", header];
       return (await lab.run(["curl", ...options, `http://${edge}/`])).stdout;
     };
-    await until("the plugin", async () => (await statusWith("x-crash: 1")) === "503" || undefined);
-    await until("its recovery", async () => (await statusWith("x-calm: 1")) === "200" || undefined);
+    await poll("the plugin", async () => (await statusWith("x-crash: 1")) === "503" || undefined);
+    await poll("its recovery", async () => (await statusWith("x-calm: 1")) === "200" || undefined);
     await kubectl(`${waitFor}Stable=False`);
     const summary = `The wasm plugin of the TrafficExtension ${systemNamespace}/fragile has crashed`;
     const isNamed = async () =>
       (await prometheus.firing()).some(({ annotations }) => annotations["summary"] === summary);
-    await until("the alert", async () => (await isNamed()) || undefined, 120_000);
+    await poll("the alert", async () => (await isNamed()) || undefined, 120_000);
   });
 }

@@ -1,7 +1,8 @@
 // Operators that watch only some namespaces, with the roles of the chart.
 import assert from "node:assert/strict";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import { useHelmLab } from "./support/helm-lab.ts";
 import { gateway, httpListener, httpsListener, route, systemNamespace } from "./support/manifests.ts";
@@ -11,12 +12,7 @@ describeInLab("an operator for some namespaces", function () {
   describeNamespaces();
 });
 
-const filter = (name: string, spec: object) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name },
-  spec,
-});
+const filter = (name: string, spec: object) => bareManifest("HTTPFilter", name, spec);
 const validFilter = filter("valid", {
   headerToMetadata: { rules: [{ header: "x-tenant", metadataKey: "tenant", metadataNamespace: "shop" }] },
 });
@@ -33,7 +29,7 @@ function describeNamespaces(): void {
   let address = "";
 
   const eventually = (what: string, isSo: () => Promise<boolean>) =>
-    until(what, async () => (await isSo()) || undefined, patienceMs);
+    poll(what, async () => (await isSo()) || undefined, patienceMs);
   const isValidated = ({ namespace }: Place) =>
     lab.kubectl(["create", "--dry-run=server", "-n", namespace, "--filename=-"], JSON.stringify(invalidFilter)).then(
       () => false,

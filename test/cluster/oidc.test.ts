@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
 import { route, systemNamespace } from "./support/manifests.ts";
 import { useSharedLab } from "./support/shared-lab.ts";
@@ -27,17 +28,14 @@ const oidc = {
 };
 const extensionRef = { group: "config.aether.io", kind: "HTTPFilter", name: "sso" };
 const objects = [
-  { apiVersion: "v1", kind: "Service", metadata: { name: "id" }, spec: { ports: [{ name: "http", port: 80 }] } },
-  {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name: "id", labels: { "kubernetes.io/service-name": "id" } },
-    addressType: "IPv4",
-    ports: [{ name: "http", port }],
-    endpoints: [{ addresses: [addresses.node] }],
-  },
-  { apiVersion: "v1", kind: "Secret", metadata: { name: "client" }, stringData: { "client-secret": "right" } },
-  { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata: { name: "sso" }, spec: { oidc } },
+  bareManifest("Service", "id", { ports: [{ name: "http", port: 80 }] }),
+  manifest(
+    "EndpointSlice",
+    { name: "id", labels: { "kubernetes.io/service-name": "id" } },
+    { addressType: "IPv4", ports: [{ name: "http", port }], endpoints: [{ addresses: [addresses.node] }] },
+  ),
+  manifest("Secret", { name: "client" }, { stringData: { "client-secret": "right" } }),
+  bareManifest("HTTPFilter", "sso", { oidc }),
   route("guarded", { gateway: "steady", filters: [{ type: "ExtensionRef", extensionRef }] }),
 ];
 
@@ -64,7 +62,7 @@ function describeLogin(): void {
 
   /** Waits for this status, and returns the head of the response. */
   const headOf = (path: string, status: number, cookie = "") =>
-    until(
+    poll(
       `${status} for ${path}`,
       async () => {
         const headers = ["host: guarded.example", "accept: text/html", `cookie: ${cookie}`].flatMap((each) => [

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { startAskedProgram } from "./support/asked-program.ts";
 import { makePlace, patienceMs } from "./support/case-places.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
@@ -23,18 +24,16 @@ describeInLab("a TCP connection to a pod that vanishes, in a cluster", function 
   it("is closed after tcpWriteTimeout, although the client has written since", async () => {
     const place = await makePlace(faults, "vanishing");
     try {
-      await place.apply({
-        apiVersion: "config.aether.io/v1",
-        kind: "ServicePolicy",
-        metadata: { name: "echo" },
-        spec: { targetRefs: [{ name: "echo" }], tcpWriteTimeout: "5s" },
-      });
-      await place.apply(gateway("tcp", [{ name: "tcp", port: 80, protocol: "TCP" }]), {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "TCPRoute",
-        metadata: { name: "tcp" },
-        spec: { parentRefs: [{ name: "tcp" }], rules: [{ backendRefs: [{ name: "echo", port: 8080 }] }] },
-      });
+      await place.apply(
+        bareManifest("ServicePolicy", "echo", { targetRefs: [{ name: "echo" }], tcpWriteTimeout: "5s" }),
+      );
+      await place.apply(
+        gateway("tcp", [{ name: "tcp", port: 80, protocol: "TCP" }]),
+        bareManifest("TCPRoute", "tcp", {
+          parentRefs: [{ name: "tcp" }],
+          rules: [{ backendRefs: [{ name: "echo", port: 8080 }] }],
+        }),
+      );
       const address = await place.serves("tcp");
       await faults.answers("any.example", "200", { address });
       const pod = await place.kubectl("get", "pods", "--selector=app=echo", "--output=jsonpath={..status.podIP}");
@@ -58,12 +57,8 @@ describeInLab("a TCP connection to a pod that vanishes, in a cluster", function 
 });
 
 const type = "type.googleapis.com/envoy.extensions.filters.http";
-const httpFilter = (name: string, filter: string, typedConfig: object) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name },
-  spec: { filter: `envoy.filters.http.${filter}`, typedConfig },
-});
+const httpFilter = (name: string, filter: string, typedConfig: object) =>
+  bareManifest("HTTPFilter", name, { filter: `envoy.filters.http.${filter}`, typedConfig });
 /** Allows requests with a header that the test never sends. */
 const guard = (header: string) =>
   httpFilter("guard", "rbac", {

@@ -5,8 +5,9 @@ import { gatewayApiCrds, type Lab, olderGatewayApi } from "../lab/index.ts";
 import { isOlderGatewayApi } from "../lab/gateway-api.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { manifest } from "../support/manifest.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import { type HelmLab, useHelmLab } from "./support/helm-lab.ts";
 import { backend, gateway, operatorRole, route, secret, systemNamespace } from "./support/manifests.ts";
@@ -60,12 +61,7 @@ const policyFor = (name: string, version = "v1", ca = { kind: "ConfigMap", name 
   },
 });
 
-const bundle = (name: string, text: string) => ({
-  apiVersion: "v1",
-  kind: "ConfigMap",
-  metadata: { name },
-  data: { "ca.crt": text },
-});
+const bundle = (name: string, text: string) => manifest("ConfigMap", { name }, { data: { "ca.crt": text } });
 
 /** A backend that speaks only TLS, and its route. Returns its CA. */
 async function addSecureBackend(place: Place): Promise<string> {
@@ -89,7 +85,7 @@ function describeTooOld(): void {
 
   it("is refused by kubectl, and by the operator that kubectl creates all the same", async () => {
     await assert.rejects(lab.kubectl(["apply", "--server-side", file("base.yaml"), file("install.yaml")]), message);
-    await until("the operator's message", async () => message.exec(await operatorLog()) ?? undefined, patienceMs);
+    await poll("the operator's message", async () => message.exec(await operatorLog()) ?? undefined, patienceMs);
   });
 }
 
@@ -144,7 +140,7 @@ function describeManaged(): void {
         () => undefined,
         () => true,
       );
-    await until("the policy applies", isRejected);
+    await poll("the policy applies", isRejected);
   });
 
   it("stops the chart at the first shared CRD, before any of ours", async () => {
@@ -162,7 +158,7 @@ function describeManaged(): void {
     const what = `validatingwebhookconfiguration/${operatorRole}`;
     const field = (path: string) => lab.kubectl(["get", what, `--output=jsonpath={.webhooks[0].${path}}`]);
     const failsClosed = () =>
-      until("failurePolicy Fail", async () => (await field("failurePolicy")) === "Fail" || undefined, patienceMs);
+      poll("failurePolicy Fail", async () => (await field("failurePolicy")) === "Fail" || undefined, patienceMs);
     await failsClosed();
     const selector = { matchExpressions: [{ key: "control-plane", operator: "NotIn", values: ["true"] }] };
     const patch = [
@@ -235,7 +231,7 @@ function describeChannel(channel: "standard" | "experimental"): void {
       }
       // This CRD has no `supportedFeatures`.
       if (channel === "standard" && release === "v1.3") return;
-      await until(
+      await poll(
         "the class lists the features that these CRDs have",
         async () => {
           const output = "--output=jsonpath={.status.supportedFeatures[*].name}";

@@ -5,7 +5,7 @@ import { installGatewright } from "../conformance/installation.ts";
 import { blocksIn } from "../examples/reader.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import {
@@ -42,7 +42,7 @@ function describeProxies(): void {
   const configure = (proxy: object) => place.apply(meshConfig({ replicas: undefined, ...proxy }));
   /** Waits until the Gateway has only these pods, each as `owner network ready`. */
   const runs = (...wanted: readonly string[]) =>
-    until(
+    poll(
       `the pods are ${wanted.join(", ")}`,
       async () => {
         const format = `{.metadata.ownerReferences[0].kind}/{.spec.hostNetwork}/{.spec.containers[0].ports[?(@.name=="tcp-80")].hostPort}/{.status.containerStatuses[0].ready}`;
@@ -58,7 +58,7 @@ function describeProxies(): void {
   const ask = async (address: string, more = host) =>
     (await lab.run(["curl", "-so/dev/null", "-m5", "-w%{http_code}", `-Hhost: ${more}`, `http://${address}`])).stdout;
   const answers = (address: string, more = host) =>
-    until(`${address} answers`, async () => (await ask(address, more)) === "200" || undefined, patienceMs);
+    poll(`${address} answers`, async () => (await ask(address, more)) === "200" || undefined, patienceMs);
   const configureClass = (spec: object) =>
     lab.kubectl(
       ["apply", "--filename=-"],
@@ -150,7 +150,7 @@ function describeProxies(): void {
     const shipped = () => place.kubectl("logs", of("steady"), "--container=shipper", "--tail=-1");
     await load?.steadily(async () => {
       await configureClass({ ...spec, proxy: { ...spec.proxy, initContainers: [first] } });
-      await until(
+      await poll(
         "the sidecar has the log",
         async () => (assert.match(await shipped(), /prepared by 1000[^]*steady\.example/), true),
         patienceMs,
@@ -175,7 +175,7 @@ function describeProxies(): void {
         podLabels: { team: "shop" },
         service: { internalTrafficPolicy: "Cluster", trafficDistribution: "PreferSameZone" },
       });
-      await until(
+      await poll(
         "both pods have the label",
         async () => {
           const teams = "--output=jsonpath={range .items[*]}{.metadata.labels.team}/{.spec.initContainers} {end}";
@@ -218,7 +218,7 @@ function describeProxies(): void {
     await load?.steadily(async () => {
       await place.apply(other(8080, 80));
       await place.when("gateway/other", listenerSays("http-80", "Accepted", "False", "PortUnavailable"));
-      await until(
+      await poll(
         "the scheduler refuses the port",
         async () =>
           (await place.kubectl("get", "pods", of("other"), "--output=jsonpath={..message}")).includes("free ports") ||
@@ -251,7 +251,7 @@ function describeProxies(): void {
     await configure({});
     await runs("ReplicaSet///true");
     const [address] = await words("get", "pods", of("steady"), "--output=jsonpath={.items[0].status.podIP}");
-    await until("the heap counts against the limit", async () => {
+    await poll("the heap counts against the limit", async () => {
       const { stdout } = await lab.run(["curl", "-s", `http://${address}:19001/stats/prometheus`]);
       const pressure = (name: string) =>
         Number(new RegExp(`^envoy_overload_\\w*${name}_pressure\\S* (\\d+)`, "m").exec(stdout)?.[1]);

@@ -1,8 +1,7 @@
 // The chart's rate limit service with two Envoys.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { chmod, mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, readFile } from "node:fs/promises";
 import path from "node:path";
 import { Testing } from "cdk8s";
 import { RateLimitService } from "../../charts/src/rate-limit.ts";
@@ -10,7 +9,9 @@ import { writeDistroless } from "../lab/distroless.ts";
 import { buildPrograms } from "../lab/index.ts";
 import { rateLimitProgram } from "../lab/programs.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { needProgram } from "../support/needs.ts";
 import { assignUser } from "./support/assigned-user.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
@@ -23,15 +24,11 @@ describeInLab("the chart's rate limit service", function () {
   describeRateLimit();
 });
 
-const limit = (failureMode: string) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name: "quota" },
-  spec: {
+const limit = (failureMode: string) =>
+  bareManifest("HTTPFilter", "quota", {
     targetRefs: [{ kind: "Gateway", name: "web" }],
     globalRateLimit: { requests: 20, per: "24h", keys: { headers: ["x-tenant"] }, failureMode, timeout: "5s" },
-  },
-});
+  });
 
 function describeRateLimit(): void {
   const { lab, install, answers } = useHelmLab("rate-limit");
@@ -39,7 +36,7 @@ function describeRateLimit(): void {
   const system = (...args: readonly string[]) => lab.kubectl([...args, `--namespace=${systemNamespace}`]);
   let shop: Place;
   let address = "";
-  let root = "";
+  const root = temporaryFolder("rate-limit-root");
 
   async function statuses(envoy: string, tenant: string, count: number): Promise<readonly string[]> {
     const headers = ["--header", "host: web.example", "--header", `x-tenant: ${tenant}`];
@@ -59,7 +56,7 @@ function describeRateLimit(): void {
     const pods = () => system("get", "pods", `--selector=app.kubernetes.io/component in (${components})`, "-o=name");
     const old = (await pods()).trim().split("\n");
     await work();
-    await until(
+    await poll(
       "the old pods are gone",
       async () => {
         await meanwhile();
@@ -73,7 +70,6 @@ function describeRateLimit(): void {
   before(async () => {
     const { ratelimit } = await buildPrograms([rateLimitProgram], { report: () => undefined });
     // In the lab's default root, /bin leads to this machine's read-only /usr.
-    root = await mkdtemp(path.join(tmpdir(), "rate-limit-root-"));
     await chmod(root, 0o755);
     await writeDistroless(root, ratelimit);
     await lab.addImage({ match: "envoyproxy/ratelimit", root, files: { "/bin/ratelimit": ratelimit }, user: "0:0" });
@@ -84,7 +80,6 @@ function describeRateLimit(): void {
       user: "0:0",
     });
   });
-  after(() => rm(root, { recursive: true, force: true }));
 
   for (const isAssigned of [false, true])
     it(`starts ${isAssigned ? "with a user that the platform assigns" : "by one value"}`, async () => {
@@ -97,12 +92,12 @@ function describeRateLimit(): void {
         "-o=jsonpath={..runAsUser}",
       ];
       const users = () => lab.kubectl(["get", "pods", `--namespace=${systemNamespace}`, ...pods]);
-      await until(
+      await poll(
         "only its new pods run",
         async () => (await users()) === `${user} ${user} ${user}` || undefined,
         patienceMs,
       );
-      await until("both replicas of the service reach the new store", bothReachTheStore, patienceMs);
+      await poll("both replicas of the service reach the new store", bothReachTheStore, patienceMs);
     });
 
   it("allows 20 of 200 requests to a whole Gateway with two Envoys while routes change", async () => {
@@ -178,7 +173,7 @@ function describeRateLimit(): void {
     await lab.kubectl(["scale", service, "--replicas=0", `--namespace=${systemNamespace}`]);
     await answers(address, "web.example", "503");
     await shop.apply(limit("Open"));
-    await until(
+    await poll(
       "a spent tenant passes",
       async () => (await statuses(address, "a", 1))[0] === "200" || undefined,
       patienceMs,

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { type Certificate, makeCertificate } from "../support/certificates.ts";
-import { bareManifest } from "../support/manifest.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { oddKinds } from "../support/odd-certificates.ts";
 import { untilEachEnvoy } from "./support/each-envoy.ts";
 import { type FaultLab, openFaultLab, steadyGateway } from "./support/fault-lab.ts";
@@ -21,7 +21,7 @@ const valid = (name: string) => makeCertificate({ dnsNames: [hostOf(name)] });
 
 function listenerSet(name: string, listeners: readonly string[], options: object = {}) {
   const withOptions = (each: ReturnType<typeof httpsListener>) => ({ ...each, tls: { ...each.tls, options } });
-  return bareManifest("gateway.networking.k8s.io/v1", "ListenerSet", name, {
+  return bareManifest("ListenerSet", name, {
     parentRef: steadyGateway,
     listeners: listeners.map((each) => withOptions(httpsListener(hostOf(each), each))),
   });
@@ -60,7 +60,7 @@ function describeRejections(): void {
     conditions: readonly { type: string; status: string; message: string }[];
   }[];
   const oddTeamHears = (check: (message: string, of: (typeof cases)[number]) => void) =>
-    until(
+    poll(
       "the statuses of the odd team's listeners",
       async () => {
         const get = ["get", "listenerset/sites", "--namespace=odd", "--output=jsonpath={.status.listeners}"];
@@ -88,7 +88,7 @@ function describeRejections(): void {
     const issuer = makeCertificate({ dnsNames: [`${step}-ca`], authority: true });
     const client = makeCertificate({ dnsNames: ["client"], issuer });
     await faults.apply(
-      { apiVersion: "v1", kind: "ConfigMap", metadata: { name: step }, data: { "ca.crt": issuer.certificate } },
+      manifest("ConfigMap", { name: step }, { data: { "ca.crt": issuer.certificate } }),
       listenerSet(step, [step], { "gatewright.dev/client-ca": `ConfigMap/${step}` }),
     );
     await allAnswer("000", added);

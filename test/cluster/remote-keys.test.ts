@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeSigningKey } from "../support/key-provider.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { untilEachEnvoy } from "./support/each-envoy.ts";
 import { type FaultLab, openFaultLab, steadyGateway } from "./support/fault-lab.ts";
 import { route, systemNamespace } from "./support/manifests.ts";
@@ -18,21 +19,13 @@ const port = 5001;
 const provider = { name: "id", issuer: "id", keysURL: "https://id.invalid/keys", backendRef: { name: "id", port: 80 } };
 const extensionRef = { group: "config.aether.io", kind: "HTTPFilter", name: "tokens" };
 const objects = [
-  { apiVersion: "v1", kind: "Service", metadata: { name: "id" }, spec: { ports: [{ name: "http", port: 80 }] } },
-  {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name: "id", labels: { "kubernetes.io/service-name": "id" } },
-    addressType: "IPv4",
-    ports: [{ name: "http", port }],
-    endpoints: [{ addresses: [addresses.node] }],
-  },
-  {
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name: "tokens" },
-    spec: { jwt: { providers: [provider] } },
-  },
+  bareManifest("Service", "id", { ports: [{ name: "http", port: 80 }] }),
+  manifest(
+    "EndpointSlice",
+    { name: "id", labels: { "kubernetes.io/service-name": "id" } },
+    { addressType: "IPv4", ports: [{ name: "http", port }], endpoints: [{ addresses: [addresses.node] }] },
+  ),
+  bareManifest("HTTPFilter", "tokens", { jwt: { providers: [provider] } }),
   route("guarded", { gateway: "steady", filters: [{ type: "ExtensionRef", extensionRef }] }),
 ];
 
@@ -75,7 +68,7 @@ function describeKeys(): void {
     server = serveKeys();
     await freshness(/Fetched/);
     await untilEachEnvoy(faults.lab, steadyGateway, "200", statusOfToken, 60_000);
-    await until("saved keys", async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0], 60_000);
+    await poll("saved keys", async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0], 60_000);
     server.stdin?.end();
     await system("delete", "pods", "--all");
     await faults.rollout("deployment/gatewright", systemNamespace);
@@ -92,6 +85,6 @@ function describeKeys(): void {
     const content = () => system("get", ...kept, "--output=jsonpath={.items[*].data}");
     const before = await content();
     await system("delete", ...kept, "--wait=false");
-    assert.ok((await until("both objects", content, 60_000)) === before);
+    assert.ok((await poll("both objects", content, 60_000)) === before);
   });
 }

@@ -5,8 +5,9 @@ import { describeLine, type Line, linesAbout } from "../e2e/laws/lines.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { gatewrightMain } from "../support/commands.ts";
+import { manifest } from "../support/manifest.ts";
 import { makePlace, type Place } from "./support/case-places.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
 import { gateway, httpListener } from "./support/manifests.ts";
@@ -41,14 +42,11 @@ const port = 5003;
 const forwardAuth = { backendRef: { name: "auth", port: 80 } };
 const ofSite = [
   object("v1", "Service", "auth", { ports: [{ name: "http", port: 80 }] }),
-  {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name: "auth", labels: { "kubernetes.io/service-name": "auth" } },
-    addressType: "IPv4",
-    ports: [{ name: "http", port }],
-    endpoints: [{ addresses: [addresses.node] }],
-  },
+  manifest(
+    "EndpointSlice",
+    { name: "auth", labels: { "kubernetes.io/service-name": "auth" } },
+    { addressType: "IPv4", ports: [{ name: "http", port }], endpoints: [{ addresses: [addresses.node] }] },
+  ),
   object(`${api}/v1beta1`, "ReferenceGrant", "german", {
     from: [{ group: api, kind: "HTTPRoute", namespace: "german" }],
     to: [{ group: "", kind: "Service", name: "echo" }],
@@ -101,7 +99,7 @@ describeInLab("a rewrite from another namespace, in a cluster", function () {
       return /"path": "(.*)"/.exec(stdout)?.[1] ?? stdout.slice(-3);
     }
     for (const host of ["public.example", "members.example"])
-      await until(`${host} is served`, async () => (await outcomeOf(host, "/de/a", "")) === "/a" || undefined);
+      await poll(`${host} is served`, async () => (await outcomeOf(host, "/de/a", "")) === "/a" || undefined);
 
     const exposure = [process.execPath, ...gatewrightMain, "exposure", `--kubeconfig=${lab.kubeconfig}`, "-ojson"];
     const { lines }: { readonly lines: readonly Line[] } = JSON.parse((await lab.run(exposure)).stdout);

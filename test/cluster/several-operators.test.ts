@@ -6,8 +6,9 @@ import { charts } from "../conformance/charts-command.ts";
 import { installCrds } from "../conformance/install-crds.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
 import { untilEachEnvoyServes } from "./support/each-envoy.ts";
 import {
@@ -47,12 +48,9 @@ const theirs: Side = {
 const sides = [ours, theirs];
 
 /** Only the root namespace may have such a one, and each operator has its own. */
-const rootMeshConfig = {
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "root" },
-  spec: { telemetry: { accessLog: { format: "%RESPONSE_CODE%\n" } } },
-};
+const rootMeshConfig = bareManifest("MeshConfig", "root", {
+  telemetry: { accessLog: { format: "%RESPONSE_CODE%\n" } },
+});
 
 type AuditEvent = {
   readonly verb: string;
@@ -86,7 +84,7 @@ function describeOperators(): void {
     await place.kubectl("rollout", "status", "deployment/echo", "--timeout=240s");
     await untilEachEnvoyServes(lab, { namespace: side.namespace, name: "web" }, host);
     const curl = ["curl", "--silent", "--fail", "--max-time", "5", "--header", `host: ${host}`, `http://${address}/`];
-    await until("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
+    await poll("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
     loads.push(await startSteadyLoad(lab, { address, host, certificate, folder }));
   }
 
@@ -105,7 +103,7 @@ function describeOperators(): void {
     for (const manifests of installed) await lab.kubectl(["apply", "--server-side", "--filename=-"], manifests);
     for (const side of sides) await rollout(side);
     for (const { system } of sides)
-      await until("the webhook answers", () =>
+      await poll("the webhook answers", () =>
         lab.kubectl(
           ["apply", "--server-side", `--namespace=${system}`, "--filename=-"],
           JSON.stringify(rootMeshConfig),
@@ -182,7 +180,7 @@ function describeOperators(): void {
     const removed = manifests.split("\n---\n").filter((text) => !lasting.test(text));
     await steadily(async () => {
       await lab.kubectl(["delete", "--filename=-", "--timeout=120s"], removed.join("\n---\n"));
-      await until(
+      await poll(
         "the operator is gone",
         async () =>
           (await lab.kubectl(["get", "pods", `--namespace=${theirs.system}`, "--output=name"])) === ""

@@ -7,7 +7,7 @@ import { installGatewright } from "../conformance/installation.ts";
 import { writeDistroless } from "../lab/distroless.ts";
 import { mustRun } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { secret } from "./support/manifests.ts";
 import { untilNoPodTerminates } from "./support/terminating-pods.ts";
@@ -52,7 +52,7 @@ function describeShop(): void {
     const field = "--output=jsonpath={.status.addresses[0].value}";
     const address = await lab.kubectl(["get", gateway, "--namespace=edge", field]);
     const answers = (url: string, expected: string) =>
-      until(`${expected} from ${url}`, async () => {
+      poll(`${expected} from ${url}`, async () => {
         const command = ["curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", "--resolve", `${host}:443:${address}`];
         const { stdout } = await lab.run([...command, `https://${host}${url}`]);
         if (stdout !== expected) throw new Error(`it is ${stdout}`);
@@ -91,10 +91,10 @@ function describeShop(): void {
       const signature = `x-hub-signature-256: sha256=${createHmac("sha256", key).update("push").digest("hex")}`;
       return (await lab.run(["curl", "-s", "-H", signature, "-d", "push", `http://${address}:8080/hook`])).stdout;
     };
-    await until("the webhook", async () => (assert.match(await send("ours"), /X-User[^]*github/), true), 240_000);
+    await poll("the webhook", async () => (assert.match(await send("ours"), /X-User[^]*github/), true), 240_000);
     assert.match(await send("guess"), /^wrong signature/);
     await lab.kubectl(["wait", "--for=condition=Available", "deployments", "--all", "--timeout=240s"]);
-    await until("the handlers of /api", async () => {
+    await poll("the handlers of /api", async () => {
       const { stdout } = await lab.run(["curl", "-si", `http://${address}:8080/api/me`]);
       assert.match(stdout, /^HTTP\/1.1 401[^]*x-frame-options[^]*invalid_token/);
       return true;

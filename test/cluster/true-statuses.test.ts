@@ -6,9 +6,9 @@ import { imageName, loadImage } from "../conformance/installation.ts";
 import { buildPrograms, helmProgram, runCommand } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
-import { bareManifest } from "../support/manifest.ts";
+import { manifest } from "../support/manifest.ts";
 import { secret, systemNamespace } from "./support/manifests.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 
@@ -20,7 +20,7 @@ describeInLab("statuses in a cluster", function () {
 const report = () => undefined;
 const gatewayApi = "gateway.networking.k8s.io/v1";
 const object = (kind: string, name: string, spec: object, apiVersion = gatewayApi) =>
-  bareManifest(apiVersion, kind, name, spec);
+  manifest(kind, { name }, { apiVersion: apiVersion, spec: spec });
 const ours = (kind: string, name: string, spec: object) => object(kind, name, spec, "config.aether.io/v1");
 const redirect = (hostname: string) => ({ type: "RequestRedirect", requestRedirect: { hostname } });
 const route = (name: string, rule: object) =>
@@ -55,7 +55,7 @@ function describeStatuses(): void {
   async function becomes(what: string, pattern: RegExp, read: () => Promise<string>): Promise<string> {
     let last = "";
     const matches = async () => (pattern.test((last = await read())) ? last : undefined);
-    return await until(what, matches, 120_000).catch(() => assert.fail(`${what} does not match ${pattern}: ${last}`));
+    return await poll(what, matches, 120_000).catch(() => assert.fail(`${what} does not match ${pattern}: ${last}`));
   }
   const statusBecomes = (what: string, pattern: RegExp) =>
     becomes(what, pattern, () => kubectl(`get ${what} --output=jsonpath={.status}`));
@@ -93,7 +93,7 @@ function describeStatuses(): void {
     assert.equal(installed.code, 0, installed.stderr);
     await kubectl("wait --for=condition=Accepted gatewayclass/gatewright --timeout=180s");
     await kubectl(`rollout status deployment/gatewright --namespace=${systemNamespace} --timeout=120s`);
-    await until("the webhook answers", () =>
+    await poll("the webhook answers", () =>
       apply(classConfig({ proxy: { autoscaling: { minReplicas: 2, maxReplicas: 9 } } })).catch(() => undefined),
     );
     const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace };
@@ -144,7 +144,7 @@ function describeStatuses(): void {
     );
     const frontendValidation = { caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "clients" }] };
     // For a second, the API server keeps the watches of the earlier schema open, and prunes the field from their events.
-    await until("the operator's watch has the field", async () => {
+    await poll("the operator's watch has the field", async () => {
       if ((await kubectl("get gateway/web --output=jsonpath={.status}")).includes("frontendValidation")) return true;
       await apply(gateway());
       await apply(gateway({ ...https, tls: { ...https.tls, frontendValidation } }));

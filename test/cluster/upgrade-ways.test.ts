@@ -12,7 +12,7 @@ import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { startRegistry } from "../support/registry.ts";
 import { patienceMs } from "./support/case-places.ts";
 import { cartProbes, type Probe, probeDuring, untilAnswered } from "./support/closed-cart.ts";
@@ -129,7 +129,7 @@ function useInstallation(name: string, installer: string, configure: () => Promi
     closing.defer(guide.close);
     current.image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
     await install();
-    await until("the webhook answers", () => configure().then(() => true), patienceMs);
+    await poll("the webhook answers", () => configure().then(() => true), patienceMs);
     shop = await openShop(lab, { folder, hasLogins: true, hasBundles: true }, closing);
     await apply(`${policy}---${cart}`);
     await matches(field("pod/cart", ".status.podIP"), /\d/, patienceMs);

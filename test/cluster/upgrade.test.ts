@@ -10,7 +10,7 @@ import type { UpOptions } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { patienceMs } from "./support/case-places.ts";
 import { describeFullBudget } from "./support/full-budget.ts";
 import { describeKeptInputs } from "./support/kept-inputs.ts";
@@ -67,7 +67,7 @@ function describeUpgrade(
     const settings = { ...meshConfig(), metadata: { name: "default", namespace: systemNamespace } };
     // The operator of 0.6.0 owns the fields that it has given this MeshConfig.
     const byForce = ["apply", "--server-side", "--force-conflicts", "--filename=-"];
-    await until("the webhook answers", () => lab.kubectl(byForce, JSON.stringify(settings)), patienceMs);
+    await poll("the webhook answers", () => lab.kubectl(byForce, JSON.stringify(settings)), patienceMs);
     await apply(gatewayClass);
     shop = await openShop(lab, { folder, hasLogins, hasBundles: options.kubernetes === undefined }, closing);
   });

@@ -1,9 +1,7 @@
 // A part of the conformance suite against Gatewright in a lab, as `npm run conformance` runs all of it.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import path from "node:path";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { parseArguments } from "./arguments.ts";
 import { run } from "./run.ts";
 
@@ -38,28 +36,24 @@ describeInLab("the conformance suite", function () {
   this.timeout(60 * 60_000);
 
   it("passes for a test of each kind, in a lab that is gone afterwards", async () => {
-    const output = await mkdtemp(path.join(tmpdir(), "conformance-"));
+    const output = temporaryFolder("conformance");
     const lines: string[] = [];
-    try {
-      const tests = [...upstreamTests, ...ownTests];
-      const argv = [
-        "--lab=test-suite",
-        "--own-tests",
-        `--output=${output}`,
-        ...tests.map((name) => `--run-test=${name}`),
-      ];
-      const parsed = parseArguments(argv, {});
-      assert.ok(parsed.kind === "run");
-      const code = await run(parsed.options, {
-        print: (line) => lines.push(line),
-        signal: new AbortController().signal,
-        version: "v0.0.0",
-      });
-      assert.equal(code, 0, lines.join("\n"));
-      assert.equal(lines.filter((line) => line.includes(" ok ")).length, tests.length, lines.join("\n"));
-      assert.ok(lines.includes(`${tests.length} passed, 0 failed, 0 skipped`), lines.join("\n"));
-    } finally {
-      await rm(output, { recursive: true, force: true });
-    }
+    const tests = [...upstreamTests, ...ownTests];
+    const argv = [
+      "--lab=test-suite",
+      "--own-tests",
+      `--output=${output}`,
+      ...tests.map((name) => `--run-test=${name}`),
+    ];
+    const parsed = parseArguments(argv, {});
+    assert.ok(parsed.kind === "run");
+    const code = await run(parsed.options, {
+      print: (line) => lines.push(line),
+      signal: new AbortController().signal,
+      version: "v0.0.0",
+    });
+    assert.equal(code, 0, lines.join("\n"));
+    assert.equal(lines.filter((line) => line.includes(" ok ")).length, tests.length, lines.join("\n"));
+    assert.ok(lines.includes(`${tests.length} passed, 0 failed, 0 skipped`), lines.join("\n"));
   });
 });

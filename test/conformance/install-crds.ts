@@ -3,7 +3,7 @@
 import { parseAllDocuments } from "yaml";
 import { etcdUrl, type Lab, mustRun } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { textOncePerRun } from "../support/make-once.ts";
 import { charts } from "./charts-command.ts";
 
@@ -36,7 +36,7 @@ export async function installCrds(lab: Lab, ...flags: readonly string[]): Promis
   if (isFirst) return;
   const { names, entries, others } = JSON.parse(text) as Installed;
   for (const entry of entries) await askEtcd(lab, "put", entry);
-  await until("all CRDs are served", async () => {
+  await poll("all CRDs are served", async () => {
     const served = (await lab.kubectl(["api-resources", "--output=name"])).split("\n");
     return names.every((name) => served.includes(name)) || undefined;
   });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { root } from "../examples/reader.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { useCluster } from "./support/cluster.ts";
 import { answersOf, login, startTraffic, type Traffic } from "./support/traffic.ts";
 
@@ -95,7 +95,7 @@ describe("the routes of Argo Rollouts", function () {
       await traffic.settles({ "user, tester": "500", "stranger, tester": "500" });
     });
     assert.deepEqual(answersOf(visits["user"]), ["200 app"]);
-    await until(
+    await poll(
       "the status",
       async () => (assert.match(await cluster.field("httproute/app", ".status"), /GuardRequired/), true),
     );

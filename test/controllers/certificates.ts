@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { blocksIn } from "../examples/reader.ts";
 import { certManagerProgram } from "../lab/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { installCertManager, renew } from "./support/cert-manager.ts";
 import { useCluster } from "./support/cluster.ts";
 import { answersOf, patienceMs, startTraffic } from "./support/traffic.ts";
@@ -49,7 +49,7 @@ describe("the guide to certificates", function () {
       return (code === 0 && new X509Certificate(stdout).serialNumber === serialNumber) || undefined;
     };
     const finish = async () => {
-      await until("Envoy serves the Secret's certificate", isServed, patienceMs);
+      await poll("Envoy serves the Secret's certificate", isServed, patienceMs);
       await lab.kubectl(["wait", "httproutes", "--selector=acme.cert-manager.io/http01-solver", "--for=delete"]);
       await traffic.serves("app");
     };

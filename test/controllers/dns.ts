@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { blocksIn, type Reader } from "../examples/reader.ts";
 import { externalDnsProgram, mustRun } from "../lab/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { marked, pathOf, useCluster } from "./support/cluster.ts";
 import { startTraffic } from "./support/traffic.ts";
 
@@ -21,7 +21,7 @@ describe("the guide to DNS", function () {
   async function writes(records: string): Promise<void> {
     const program = await pathOf(externalDnsProgram);
     const command = lab.inside([program, ...flags, "--provider=inmemory", `--kubeconfig=${lab.kubeconfig}`]);
-    await until(records, async () => (assert.equal((await mustRun(command)).trim(), records), true));
+    await poll(records, async () => (assert.equal((await mustRun(command)).trim(), records), true));
   }
 
   before(async () => {

@@ -9,7 +9,7 @@ import { charts } from "../conformance/charts-command.ts";
 import { blocksIn, type Reader } from "../examples/reader.ts";
 import { flaggerProgram } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { inTerminal, marked, pathOf, sourcesOf, useCluster } from "./support/cluster.ts";
 import { login, startTraffic } from "./support/traffic.ts";
 
@@ -104,7 +104,7 @@ describe("the guide to Flagger", function () {
 
     // The canary's Service has no pods between releases, which must raise no alert.
     const empty = 'envoy_cluster_membership_healthy{envoy_cluster_name=~".+/app.*"} == 0';
-    await until("no empty backend", async () => (assert.deepEqual(await prometheus.query(empty), []), true));
+    await poll("no empty backend", async () => (assert.deepEqual(await prometheus.query(empty), []), true));
   });
 
   it("keeps a guard that selects the route by a label", async () => {

@@ -7,7 +7,7 @@ import { installGatewright } from "../conformance/installation.ts";
 import { blocksIn, type Reader, root } from "../examples/reader.ts";
 import { certManagerProgram } from "../lab/index.ts";
 import { shellImage } from "../lab/testing/pod.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { installCertManager, renew } from "./support/cert-manager.ts";
 import { marked, useCluster } from "./support/cluster.ts";
 import { patienceMs, startTraffic, type Traffic } from "./support/traffic.ts";
@@ -49,7 +49,7 @@ describe("CAs from cert-manager", function () {
   async function publishesRoot(): Promise<void> {
     const own = atob(await inSystem("get", "secret/gatewright-mesh-ca", "--output=jsonpath={.data.tls\\.crt}"));
     const published = () => field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle");
-    await until("the root", async () => (await published()).includes(own.trim()) || undefined);
+    await poll("the root", async () => (await published()).includes(own.trim()) || undefined);
   }
 
   /** Only an Envoy that is connected to the operator gets a change. */

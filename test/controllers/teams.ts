@@ -7,7 +7,7 @@ import type { ReaderLab } from "../cluster/support/reader-lab.ts";
 import type { Block } from "../docs/examples.ts";
 import { blocksIn, type Reader } from "../examples/reader.ts";
 import { certManagerProgram } from "../lab/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { installCertManager } from "./support/cert-manager.ts";
 import { useCluster } from "./support/cluster.ts";
 
@@ -32,7 +32,7 @@ async function followGuide(cluster: ReaderLab, reader: Reader): Promise<void> {
   await writeFile(roles, (await readFile(roles, "utf8")).replaceAll("team-", "system:serviceaccounts:example-"));
 
   async function kubeconfigOf(team: string): Promise<string> {
-    const token = await until("a token", () => kubectl(`create token default -n example-${team}`));
+    const token = await poll("a token", () => kubectl(`create token default -n example-${team}`));
     const config: { readonly users: readonly object[] } = parse(await readFile(lab.kubeconfig, "utf8"));
     const file = path.join(reader.folder, `${team}.kubeconfig`);
     const users = config.users.map((each) => ({ ...each, user: { token: token.trim() } }));
@@ -80,14 +80,14 @@ async function followGuide(cluster: ReaderLab, reader: Reader): Promise<void> {
 
   // With fewer rights, `explain` cannot know whether another team takes the request.
   await kubectl("delete clusterrolebinding example-teams");
-  await until("the missing right", async () => {
+  await poll("the missing right", async () => {
     assert.match((await explainAsShop()).stderr, /you lack the right to list gateways\S+ in namespace default/);
     return true;
   });
   await kubectl(
     "create rolebinding shop --clusterrole=gatewright-routes-view --group=system:serviceaccounts:example-shop",
   );
-  await until("cannot say", async () => {
+  await poll("cannot say", async () => {
     const { code, stdout } = await explainAsShop("--expect=example-shop/shop", "-n", "example-shop");
     assert.match(stdout, /Cannot say: you may not list each HTTPRoute/);
     assert.equal(code, 3);

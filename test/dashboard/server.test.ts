@@ -8,12 +8,13 @@ import type { Finding } from "../../operator/src/inspect/check/index.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { DashboardItem, DashboardUpdate } from "../../operator/src/inspect/dashboard/index.ts";
 import { secret } from "../import/support/ingresses.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { asYaml, inferencePool, pickerService, pod } from "../support/backend-objects.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { freePort } from "../support/free-port.ts";
 import { send, type SendOptions } from "../support/http-client.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
+import { manifest } from "../support/manifest.ts";
 import { filteredRule, httpFilter, openShop, route, rule, type Site } from "./support/shop.ts";
 
 describe("the dashboard's server in standalone mode", function () {
@@ -24,7 +25,7 @@ describe("the dashboard's server in standalone mode", function () {
   const all = <T extends DashboardItem["type"]>(type: T) =>
     [...items.values()].filter((item): item is Extract<DashboardItem, { type: T }> => item.type === type);
   const eventually = (look: () => unknown, expected: unknown) =>
-    until(
+    poll(
       "the stream has it",
       async () => {
         assert.deepEqual(look(), expected);
@@ -229,7 +230,7 @@ describe("the dashboard's server in standalone mode", function () {
       ),
     );
     const post = (path: string) => shop.get(`https://guards.example.com/${path}`, { method: "POST", body: "abc" });
-    await until("it is served", async () => (await post("localratelimit")) === 429 || undefined);
+    await poll("it is served", async () => (await post("localratelimit")) === 429 || undefined);
     for (const path of [...names, "open?status=401"]) await post(path);
     await eventually(
       () =>
@@ -301,11 +302,11 @@ describe("the dashboard's server in standalone mode", function () {
     const failing = () => all("backend").find(({ id }) => id === "shop/down:80")?.failing;
     const routed = route("shop/down", "down.example.com", [rule("all", "/", "down")]);
     await shop.product.write("down.yaml", joinDocuments(routed, service("down", [{ port }], "shop")));
-    await until("it is served", async () => (await shop.get("https://down.example.com/")) === 503 || undefined);
+    await poll("it is served", async () => (await shop.get("https://down.example.com/")) === 503 || undefined);
     await eventually(failing, "all");
     const server = createServer((_, response) => response.end()).listen(port, "127.0.0.1");
     try {
-      await until(
+      await poll(
         "it recovers",
         async () => ((await shop.get("https://down.example.com/")) === 200 && !failing()) || undefined,
       );
@@ -317,12 +318,11 @@ describe("the dashboard's server in standalone mode", function () {
   });
 
   it("shows the standby of a backend, and the endpoints of each", async () => {
-    const policy = {
-      apiVersion: "config.aether.io/v1",
-      kind: "ServicePolicy",
-      metadata: { name: "main", namespace: "shop" },
-      spec: { targetRefs: [{ name: "main" }], failover: [{ name: "spare", port: 80 }] },
-    };
+    const policy = manifest(
+      "ServicePolicy",
+      { name: "main", namespace: "shop" },
+      { spec: { targetRefs: [{ name: "main" }], failover: [{ name: "spare", port: 80 }] } },
+    );
     const routed = route("shop/main", "main.example.com", [rule("all", "/", "main")]);
     const services = [service("main", [{ port: await freePort() }], "shop"), service("spare", [], "shop")];
     await shop.product.write("main.yaml", joinDocuments(routed, ...services, JSON.stringify(policy)));
@@ -363,12 +363,11 @@ describe("the dashboard's server in standalone mode", function () {
   });
 
   it("shows a TrafficExtension on the routes that it sees", async () => {
-    const extension = {
-      apiVersion: "extensions.istio.io/v1alpha1",
-      kind: "TrafficExtension",
-      metadata: { name: "waf", namespace: "gatewright-system" },
-      spec: { phase: "AUTHZ", lua: { inlineCode: "function envoy_on_request(handle) end" } },
-    };
+    const extension = manifest(
+      "TrafficExtension",
+      { name: "waf", namespace: "gatewright-system" },
+      { spec: { phase: "AUTHZ", lua: { inlineCode: "function envoy_on_request(handle) end" } } },
+    );
     const shown = () =>
       all("route")
         .find(({ id }) => id === "shop/store")
@@ -393,12 +392,11 @@ describe("the dashboard's server in standalone mode", function () {
   });
 
   it("names the extension that Envoy rejects, with Envoy's error", async () => {
-    const extension = {
-      apiVersion: "extensions.istio.io/v1alpha1",
-      kind: "TrafficExtension",
-      metadata: { name: "broken", namespace: "gatewright-system" },
-      spec: { lua: { inlineCode: 'error("only at run time") function envoy_on_request(handle) end' } },
-    };
+    const extension = manifest(
+      "TrafficExtension",
+      { name: "broken", namespace: "gatewright-system" },
+      { spec: { lua: { inlineCode: 'error("only at run time") function envoy_on_request(handle) end' } } },
+    );
     const rejected = () =>
       all("envoy")
         .flatMap((envoy) => envoy.rejected)
@@ -442,7 +440,7 @@ describe("the dashboard's server in standalone mode", function () {
     const responses = await Promise.all(Array.from({ length: 16 }, open));
     assert.equal(responses.filter(({ status }) => status === 429).length, 1);
     for (const { body } of responses) await body?.cancel();
-    await until(
+    await poll(
       "a place is free",
       async () => (await ask("/api/stream", { method: "HEAD" })).status === 200 || undefined,
     );

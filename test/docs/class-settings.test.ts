@@ -6,6 +6,7 @@ import { defaultsAnnotation, latestDefaults, namedDefaults } from "@gatewright/c
 import { parseAllDocuments } from "yaml";
 import { fieldAt, mergePatch, removedFields } from "../../operator/src/core/lib/index.ts";
 import { createClasses } from "../../operator/src/gatewayapi/classes.ts";
+import { manifest } from "../support/manifest.ts";
 import { admit, controllerName, createWorld, rootNamespace as namespace } from "../support/translation.ts";
 
 const docs = path.resolve(import.meta.dirname, "../../docs");
@@ -14,18 +15,12 @@ const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((n
 );
 
 const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace };
-const installed = {
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "GatewayClass",
-  metadata: { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
-  spec: { controllerName, parametersRef },
-};
-const guarding = {
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "default", namespace },
-  spec: { requireGuards: true },
-};
+const installed = manifest(
+  "GatewayClass",
+  { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
+  { spec: { controllerName, parametersRef } },
+);
+const guarding = manifest("MeshConfig", { name: "default", namespace }, { spec: { requireGuards: true } });
 
 /** The classes and the MeshConfigs of classes that a page shows, and its patches of the MeshConfig `default`. */
 function settingsIn(text: string): readonly unknown[] {

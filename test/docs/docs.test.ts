@@ -1,13 +1,13 @@
 // Tests the documentation: examples translate, invalid ones produce the documented errors, and options exist.
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { checkRules as rules } from "../../operator/src/core/ir/index.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { type Block, blocksOf, fileOf } from "./examples.ts";
 
 const docs = fileURLToPath(new URL("../../docs", import.meta.url));
@@ -36,10 +36,9 @@ for (const page of pages) {
       blocks = [...(needsBase ? base : []), ...(await blocksOf(join(docs, page)))];
     });
     beforeEach(async () => {
-      folder = await mkdtemp(join(tmpdir(), "gw-docs-"));
+      folder = temporaryFolder("docs");
       for (const block of blocks) if (!block.marks.includes("bad")) await save(block);
     });
-    afterEach(() => rm(folder, { recursive: true, force: true }));
 
     async function save(block: Block): Promise<void> {
       const name = fileOf(block);

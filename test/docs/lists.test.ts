@@ -45,7 +45,7 @@ function assertLists(page: string, heading: string, names: Iterable<string>): vo
 /** Reasons are strings without a common type, so this finds them by the ways in which translation writes them. */
 function reasonsIn(sources: string): string[] {
   const assigned = found(sources, /\b(?:reason|\w+Reason)(?::| =) (.*)/g).map((value) =>
-    value.replace(/\b(?:field|subject|message|absent)\b.*/, "").replaceAll(/[!=]== "\w+"/g, ""),
+    value.replace(/\b(?:field|subject|message|missingObject)\b.*/, "").replaceAll(/[!=]== "\w+"/g, ""),
   );
   const takeReasonFirst = found(sources, /\b(\w+)(?: = )?\(\s*reason: /g).join("|");
   return [

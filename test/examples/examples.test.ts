@@ -5,7 +5,7 @@ import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { mustRun } from "../lab/run-command.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { needProgram } from "../support/needs.ts";
@@ -65,7 +65,7 @@ describe("the examples in standalone mode", function () {
       await writeFile(path.join(folder, "filter.yaml"), sso.replace("https://id.example.com", provider.issuer));
       const browse = ["curl", "-sL", "--cookie", "/dev/null", "-H", "accept: text/html", `${origin}/admin`];
       await whileServing(folder, () =>
-        until("the provider's form", async () => (await mustRun(browse)).includes(`<input name="user">`) || undefined),
+        poll("the provider's form", async () => (await mustRun(browse)).includes(`<input name="user">`) || undefined),
       );
     } finally {
       provider.close();

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { type Block, blocksOf } from "../docs/examples.ts";
 import { runCommand } from "../lab/run-command.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
 import { needProgram } from "../support/needs.ts";
@@ -80,7 +80,7 @@ export async function openReader(place: Place): Promise<Reader> {
       else if (/^\w+\(\) /.test(command)) functions += `${command}\n`;
       else if (hasAnswered || shown === "") await run(functions + command, shown);
       // A reader is slower than this test, so the first check may come too early.
-      else hasAnswered = await until(command, () => run(functions + command, shown));
+      else hasAnswered = await poll(command, () => run(functions + command, shown));
     }
   }
 

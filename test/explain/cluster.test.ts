@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { kinds } from "@gatewright/crd-types";
 import { type HttpServer, startHttpServer, statusOf } from "../../operator/src/cluster/kubernetes/testing/index.ts";
@@ -8,6 +7,7 @@ import { loadText } from "../../operator/src/cluster/source/index.ts";
 import { storedKinds } from "../../operator/src/core/store/index.ts";
 import { filterRef } from "../e2e/support/filters.ts";
 import { gatewayClass, joinDocuments, service } from "../e2e/support/manifests.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { run, runJson } from "./support/command.ts";
 import { manifest } from "./support/tables.ts";
 
@@ -44,7 +44,7 @@ describe("explain --context", () => {
     for (const kind of new Set([...changes.map((change) => change.kind), "Secret" as const]))
       server.serve({ ...storedKinds[kind], kind, plural: kinds[kind].plural, versions: [kinds[kind].version] });
     for (const { kind, object } of changes) server.put(kinds[kind].plural, JSON.parse(JSON.stringify(object)));
-    folder = await mkdtemp(join(tmpdir(), "gatewright-explain-"));
+    folder = temporaryFolder("explain");
     const config = {
       clusters: [{ name: "test", cluster: { server: server.url } }],
       users: [{ name: "test", user: {} }],

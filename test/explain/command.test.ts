@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { CaseResult, ObjectExplanation } from "../../operator/src/inspect/explain/index.ts";
 import { httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { run, runJson, shop, shopFile } from "./support/command.ts";
 import { classWith, manifest } from "./support/tables.ts";
 
@@ -17,9 +17,7 @@ const to = (name: string, match: object = {}) => ({ matches: [match], backendRef
 const cart = "http://shop.io:8080/cart";
 
 describe("gatewright explain", () => {
-  let folder: string;
-  before(() => (folder = mkdtempSync(join(tmpdir(), "gatewright-explain-"))));
-  after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder("explain");
 
   it("names the lines of listeners and backends in a List", async () => {
     const { steps } = await runJson([cart, shopFile]);

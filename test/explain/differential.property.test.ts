@@ -1,8 +1,6 @@
 // Generated manifests and requests: `explain` must say what a real Envoy does. FUZZ_SEED generates others.
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { explain, type RequestQuestion, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
@@ -13,6 +11,7 @@ import { makeCertificate } from "../support/certificates.ts";
 import { startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { arbitraryRequest, arbitrarySite } from "./support/arbitraries.ts";
 import { loadMutant } from "./support/mutant.ts";
 import { compare, logFormat, type Observation, observe } from "./support/observe.ts";
@@ -164,7 +163,7 @@ describe(`explain against a real Envoy (seed ${seed})`, function () {
       startEchoBackend("two"),
       startHttpAuth({ "x-b": "abc" }),
     ]);
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-explain-"));
+    const folder = temporaryFolder("explain");
     const log = join(folder, "access.log");
     const { manifests, questions } = await generate();
     const all = joinDocuments(
@@ -188,7 +187,6 @@ describe(`explain against a real Envoy (seed ${seed})`, function () {
       observations = await observe(questions, log);
     } finally {
       await Promise.all([product, one, two, auth].map(({ close }) => close()));
-      await rm(folder, { recursive: true });
     }
   });
 

@@ -1,27 +1,25 @@
 // The fast path moves filters into other entries of the chain. The commands must still say the same of a request.
 import assert from "node:assert/strict";
-import { cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runCli } from "../../operator/src/commands/cli/program.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const example = fileURLToPath(new URL("../../examples/production", import.meta.url));
 
 describe("the commands on examples/production under the defaults 0.7 and 0.8", function () {
   this.timeout(300_000);
-  let base: string;
+  const base = temporaryFolder("fast");
   const folderOf = (defaults: string) => join(base, defaults);
   before(async () => {
-    base = await mkdtemp(join(tmpdir(), "gatewright-fast-"));
     for (const defaults of ["0.7", "0.8"]) {
       await cp(example, folderOf(defaults), { recursive: true });
       const file = join(folderOf(defaults), "standalone/class.yaml");
       await writeFile(file, (await readFile(file, "utf8")).replace(/defaults: "[^"]*"/, `defaults: "${defaults}"`));
     }
   });
-  after(() => rm(base, { recursive: true }));
 
   async function run(...args: readonly string[]): Promise<string> {
     const io = captureIo("");

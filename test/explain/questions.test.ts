@@ -1,12 +1,11 @@
 // What users ask most, about shop.yaml. A real Envoy confirms each answer.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasCondition, type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { send } from "../support/http-client.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { run, runJson, shop } from "./support/command.ts";
 
 const preflight = ["-X", "OPTIONS", "-H", "origin: https://a.io", "-H", "access-control-request-method: GET"];
@@ -90,7 +89,7 @@ describe("explain answers", function () {
   this.timeout(60_000);
   let backend: EchoBackend;
   let product: Standalone;
-  let folder: string;
+  const folder = temporaryFolder("explain");
   let ports: Readonly<Record<string, number>>;
   const local = (text: string) => text.replaceAll(/\b(808[01]|3000)\b/g, (port) => String(ports[port]));
   const sending = () => ["--send", "--access-log", join(folder, "access.log")];
@@ -99,7 +98,6 @@ describe("explain answers", function () {
     backend = await startEchoBackend("app");
     const [http, alt] = await Promise.all([freePort(), freePort()]);
     ports = { 8080: http, 8081: alt, 3000: backend.port };
-    folder = await mkdtemp(join(tmpdir(), "gatewright-explain-"));
     product = await startStandalone({
       files: { "shop.yaml": local(shop) },
       args: [...sending().slice(1), "--drain-seconds", "0"],
@@ -108,10 +106,7 @@ describe("explain answers", function () {
       hasCondition(status.conditions, "Programmed", "True"),
     );
   });
-  after(async () => {
-    await Promise.all([product.close(), backend.close()]);
-    await rm(folder, { recursive: true });
-  });
+  after(() => Promise.all([product.close(), backend.close()]));
 
   for (const [title, [url, route, wanted, ...args]] of Object.entries(questions))
     it(`${title}?`, async () => {

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { mkdir, rename, symlink, writeFile } from "node:fs/promises";
 import { request } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import {
@@ -34,8 +33,10 @@ import { envoyBinary } from "../support/envoy.ts";
 import { foreignAuthorities, opensslAuthority, secretDataOf } from "../support/foreign-authorities.ts";
 import { freePort } from "../support/free-port.ts";
 import { send } from "../support/http-client.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { testProgram } from "../support/test-programs.ts";
 import { placed } from "../support/translation.ts";
+import { until } from "../support/wait.ts";
 
 const proxy = "infra/gw";
 const serverName = "gatewright.gatewright-system.svc";
@@ -143,14 +144,13 @@ describe("operator and proxy", function () {
   let probePort: number;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-identity-"));
+    folder = temporaryFolder("identity");
     probePort = await freePort();
   });
   afterEach(async () => {
     await stopEnvoy();
     await operator?.close();
     operator = undefined;
-    await rm(folder, { recursive: true });
   });
 
   async function stopEnvoy(): Promise<void> {
@@ -188,18 +188,12 @@ describe("operator and proxy", function () {
         .end();
     });
 
-  async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-    for (const deadline = Date.now() + 30_000; !(await isSo()); ) {
-      assert.ok(Date.now() < deadline, `not so in time: ${what}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
   const isReady = async () => (await probe("/ready").catch(() => undefined))?.status === 200;
 
   it("connect over mTLS, and expose only probes and metrics of the admin interface", async () => {
     operator = await startOperator(0, await freePort());
     await startEnvoy(await operator.identity.proxySecretData(proxy, undefined), operator.port);
-    await until("the proxy is ready", isReady);
+    await until(isReady, 30_000);
     assert.equal(operator.ads.counters.streams.open, 1);
     const metrics = await probe("/stats/prometheus");
     assert.match(metrics.body, /^envoy_server_live\S* 1$/m);
@@ -215,7 +209,7 @@ describe("operator and proxy", function () {
       const proof = await identity.proxySecretData(proxy, undefined);
       assert.deepEqual(await identity.proxySecretData(proxy, proof), proof, "the certificate is kept");
       await startEnvoy(proof, port);
-      await until("the proxy is ready", isReady);
+      await until(isReady, 30_000);
 
       const access = readAccess({
         adsName: serverName,
@@ -250,10 +244,7 @@ describe("operator and proxy", function () {
     const { identity, ads, port } = operator;
     const chain = btoa(atob(foreign["tls.crt"] ?? "") + atob(other["tls.crt"] ?? ""));
     await startEnvoy({ ...foreign, "tls.crt": chain, "ca.crt": btoa(identity.bundle()) }, port);
-    await until(
-      "the proxy is rejected",
-      () => ads.counters.failedHandshakes?.has("ClientCertificateUntrusted") === true,
-    );
+    await until(() => ads.counters.failedHandshakes?.has("ClientCertificateUntrusted") === true);
     assert.equal(ads.counters.streams.total, 0);
   });
 
@@ -275,9 +266,9 @@ describe("operator and proxy", function () {
       reconciler.translation,
     );
     await startEnvoy(await identity.proxySecretData(proxy, undefined), operator.port);
-    await until("the proxy is ready", isReady);
+    await until(isReady, 30_000);
     for (const path of ["/moved", "/closed?token=a", "/none"]) await send({ port, host: "a.io" }, path);
-    await until("the last one is logged", () => requests.items().some(({ status }) => status === 404));
+    await until(() => requests.items().some(({ status }) => status === 404), 30_000);
     assert.deepEqual(
       requests.items().map(({ url, route, client, refusedBy }) => [url, route, client, refusedBy?.[0]?.object?.name]),
       [
@@ -292,7 +283,7 @@ describe("operator and proxy", function () {
     operator = await startOperator();
     const { identity, ads, port } = operator;
     await startEnvoy(await identity.proxySecretData("infra/other", undefined), port);
-    await until("the proxy is rejected", () => ads.counters.streams.refused > 0);
+    await until(() => ads.counters.streams.refused > 0, 30_000);
     assert.equal(await isReady(), false);
     await stopEnvoy();
     const total = ads.counters.streams.total;
@@ -300,7 +291,7 @@ describe("operator and proxy", function () {
     const foreign = await stranger.identity.proxySecretData(proxy, undefined);
     await stranger.close();
     await startEnvoy(foreign, port);
-    await until("the proxy has given up once", async () =>
+    await until(async () =>
       /^envoy_cluster_ssl_fail_verify_error\{envoy_cluster_name="gatewright-ads"\} [1-9]/m.test(await adminStats()),
     );
     assert.equal(ads.counters.streams.total, total, "nothing was said to a proxy that does not believe the operator");
@@ -331,7 +322,7 @@ describe("operator and proxy", function () {
     const port = await ads.listen("127.0.0.1:0", identity.credentials);
     for (const [cause, proof] of Object.entries(proofs)) {
       await startEnvoy(proof, port);
-      await until(cause, () => (ads.counters.failedHandshakes?.get(cause) ?? 0) > 1);
+      await until(() => (ads.counters.failedHandshakes?.get(cause) ?? 0) > 1);
       await stopEnvoy();
     }
     assert.equal(lines("warn").length, 4, "each cause is logged once");
@@ -356,12 +347,12 @@ describe("operator and proxy", function () {
     operator = await startOperator(0, listenerPort);
     const { port } = operator;
     await startEnvoy(await operator.identity.proxySecretData(proxy, undefined), port);
-    await until("the proxy is ready", isReady);
+    await until(isReady, 30_000);
     await operator.close();
     operator = await startOperator(port, listenerPort);
     await mount(join(folder, "secret"), await operator.identity.proxySecretData(proxy, undefined));
     const { counters } = operator.ads;
-    await until("the proxy has come back", () => counters.streams.open === 1);
+    await until(() => counters.streams.open === 1, 30_000);
     assert.equal(await isReady(), true);
   });
 });

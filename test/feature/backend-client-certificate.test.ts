@@ -7,6 +7,7 @@ import { type AddressInfo, connect as connectTcp, type Server, type Socket } fro
 import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from "node:tls";
 import { makeCertificate } from "../support/certificates.ts";
 import { send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { secretOf, type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const authority = makeCertificate({ dnsNames: ["authority"], authority: true });
@@ -112,12 +113,11 @@ for (const [title, tls] of Object.entries(openings)) {
           ...services,
           secretOf("server", gatewayCertificate),
           secretOf("proxy", proxyCertificate),
-          JSON.stringify({
-            apiVersion: "v1",
-            kind: "ConfigMap",
-            metadata: { name: "authority", namespace: "infra" },
-            data: { "ca.crt": authority.certificate },
-          }),
+          manifestText(
+            "ConfigMap",
+            { name: "authority", namespace: "infra" },
+            { data: { "ca.crt": authority.certificate } },
+          ),
         ],
         [80, 90, 443],
       );

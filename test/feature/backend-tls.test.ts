@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { makeCertificate } from "../support/certificates.ts";
 import { send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const backendCertificate = makeCertificate({
@@ -15,12 +16,7 @@ const backendCertificate = makeCertificate({
 const stranger = makeCertificate({ dnsNames: ["stranger.example.com"] });
 
 const configMap = (name: string, text: string) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name, namespace: "infra" },
-    data: { "ca.crt": text },
-  });
+  manifestText("ConfigMap", { name, namespace: "infra" }, { data: { "ca.crt": text } });
 
 const policy = (name: string, service: string, validation: string, year = 2026, section = "") => `
 apiVersion: gateway.networking.k8s.io/v1

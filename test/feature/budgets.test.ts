@@ -17,12 +17,12 @@ import {
   ruleOf,
   sharedGateway,
 } from "../support/costly-objects.ts";
-import { manifest } from "../support/manifest.ts";
+import { manifest, type Manifest } from "../support/manifest.ts";
 import { conditionsIn, dumpTable } from "../support/translation-dump.ts";
-import { admit, type Manifest } from "../support/translation.ts";
+import { admit } from "../support/translation.ts";
 
 const services = ["team-a", "team-b"].map((namespace) =>
-  manifest("v1", "Service", "app", { spec: { ports: [{ port: 80 }] } }, { namespace }),
+  manifest("Service", "app", { spec: { ports: [{ port: 80 }] } }, { namespace }),
 );
 const objectsOf = (budget: string | undefined, objects: readonly Manifest[]) => [
   ...sharedGateway(budget),
@@ -184,7 +184,6 @@ describe("The budget of a namespace", () => {
 });
 
 describe("The costs that release 0.6.0 did not count", () => {
-  const api = "gateway.networking.k8s.io/v1";
   const listeners = [
     { name: "web", port: 80, protocol: "HTTP" },
     { name: "tls", port: 443, protocol: "TLS", tls: { mode: "Passthrough" } },
@@ -228,7 +227,7 @@ describe("The costs that release 0.6.0 did not count", () => {
   });
 
   const tlsRoute = (name: string, hosts: number) =>
-    manifest(api, "TLSRoute", name, {
+    manifest("TLSRoute", name, {
       spec: {
         parentRefs: [{ name: "gw" }],
         hostnames: range(hosts, (at) => `${name}-${at}.test`),

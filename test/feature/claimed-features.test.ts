@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { makeCertificate } from "../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { send } from "../support/http-client.ts";
+import { manifestText } from "../support/manifest.ts";
 import { secretOf, type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const gateway = `
@@ -32,12 +33,11 @@ spec:
 type RouteOptions = { readonly hostnames?: readonly string[]; readonly year?: number };
 
 const route = (name: string, listener: string, rules: readonly object[], options: RouteOptions = {}): string =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name, namespace: "infra", creationTimestamp: `${options.year ?? 2026}-01-01T00:00:00Z` },
-    spec: { parentRefs: [{ name: "gw", sectionName: listener }], hostnames: options.hostnames ?? [], rules },
-  });
+  manifestText(
+    "HTTPRoute",
+    { name, namespace: "infra", creationTimestamp: `${options.year ?? 2026}-01-01T00:00:00Z` },
+    { spec: { parentRefs: [{ name: "gw", sectionName: listener }], hostnames: options.hostnames ?? [], rules } },
+  );
 
 const path = (value: string) => ({ path: { value } });
 const to = (name: string, ...filters: readonly object[]) => ({ backendRefs: [{ name, port: 80, filters }] });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { manifestText } from "../support/manifest.ts";
 import { secretOf, type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 import { askByTls, type TlsTarget } from "../support/tls-client.ts";
 
@@ -45,12 +46,7 @@ const ports: Readonly<Record<number, { readonly tls?: string; readonly admits: r
 };
 
 const configMap = (name: string, text: string) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name, namespace: "infra" },
-    data: { "ca.crt": text },
-  });
+  manifestText("ConfigMap", { name, namespace: "infra" }, { data: { "ca.crt": text } });
 
 const gatewayOf = (numbers: readonly number[]) => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -92,12 +88,7 @@ spec: {parentRefs: [{name: gw}], rules: [{backendRefs: [{name: app, port: 80}]}]
         configMap("ours", ours.authority),
         configMap("other", other.authority),
         configMap("two-in-one", `first\n${ours.authority}second\n${other.authority}`),
-        JSON.stringify({
-          apiVersion: "v1",
-          kind: "Secret",
-          metadata: { name: "other", namespace: "infra" },
-          stringData: { "ca.crt": other.authority },
-        }),
+        manifestText("Secret", { name: "other", namespace: "infra" }, { stringData: { "ca.crt": other.authority } }),
       ],
       [80, ...numbers, 9443],
     );

@@ -7,13 +7,13 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { kinds } from "@gatewright/crd-types";
 import { isStoredKind, type StoredKind, storedKinds } from "../../operator/src/core/store/index.ts";
-import { inferencePoolCrd, multiclusterCrds } from "../lab/gateway-api.ts";
-import { gatewayApiCrds } from "../lab/gateway-api.ts";
+import { gatewayApiCrds, inferencePoolCrd, multiclusterCrds } from "../lab/gateway-api.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import type { Told } from "../support/cluster-observer.ts";
+import { manifest } from "../support/manifest.ts";
 
 describeInLab("reading a cluster", function () {
   this.timeout(10 * 60_000);
@@ -76,11 +76,11 @@ function describeReading(): void {
   }
 
   /** The killed process may hold the port for a moment. */
-  const startApiServer = () => until("the API server", () => lab.start("kube-apiserver").then(() => true));
+  const startApiServer = () => poll("the API server", () => lab.start("kube-apiserver").then(() => true));
 
   const last = <K extends Told["tell"]>({ told }: Observer, kind: K) =>
     told.findLast((one): one is Extract<Told, { tell: K }> => one.tell === kind);
-  const isSynced = (observer: Observer) => until("synced", () => Promise.resolve(last(observer, "synced")));
+  const isSynced = (observer: Observer) => poll("synced", () => Promise.resolve(last(observer, "synced")));
   const logs = ({ told }: Observer) => told.flatMap((one) => (one.tell === "log" ? [one.line] : []));
 
   /** All objects of the stored kinds, by kubectl, with their resourceVersion. */
@@ -108,7 +108,7 @@ function describeReading(): void {
   }
 
   const agrees = (observer: Observer) =>
-    until("the observer knows what kubectl knows", async () => {
+    poll("the observer knows what kubectl knows", async () => {
       const there = await truth();
       const { objects } = observer;
       const differing = [...there].filter(([name, version]) => objects.get(name) !== version);
@@ -117,12 +117,12 @@ function describeReading(): void {
       return true;
     });
 
-  const routeOf = (name: string, hostname = "a.example") => ({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name, namespace: "default" },
-    spec: { hostnames: [hostname], rules: [{ backendRefs: [{ name: "s", port: 80 }] }] },
-  });
+  const routeOf = (name: string, hostname = "a.example") =>
+    manifest(
+      "HTTPRoute",
+      { name, namespace: "default" },
+      { spec: { hostnames: [hostname], rules: [{ backendRefs: [{ name: "s", port: 80 }] }] } },
+    );
 
   it("starts without the Gateway API's CRDs, and reads them once they are installed", async () => {
     // The regular probe must not be what finds the CRDs.
@@ -144,7 +144,7 @@ function describeReading(): void {
     await lab.kubectl(["apply", "--server-side", ...crds.map((file) => `--filename=${file}`)]);
     const own = path.resolve(import.meta.dirname, "../../crd-types/src/generated/crds");
     await lab.kubectl(["apply", "--server-side", `--filename=${own}/gatewright`, `--filename=${own}/istio`]);
-    await until("all kinds", () =>
+    await poll("all kinds", () =>
       Promise.resolve(
         Object.keys(last(observer, "served")?.kinds ?? {}).length === Object.keys(storedKinds).length || undefined,
       ),
@@ -180,7 +180,7 @@ function describeReading(): void {
     await agrees(observer);
     // The restarted API server lacks the missed events, so the source must have listed again.
     process.kill(node, "SIGUSR2");
-    const { lists } = await until("lists", () => Promise.resolve(last(observer, "lists")));
+    const { lists } = await poll("lists", () => Promise.resolve(last(observer, "lists")));
     assert.ok((lists["HTTPRoute"] ?? 0) >= 2);
   });
 
@@ -190,7 +190,7 @@ function describeReading(): void {
     await lab.stop("kube-apiserver", "SIGKILL");
     const outages = () => logs(observer).filter((line) => /cannot be reached.*; trying again/.test(line));
     // By then, every watch has failed several times.
-    await until("the view is stale", () =>
+    await poll("the view is stale", () =>
       Promise.resolve(logs(observer).find((line) => line.includes("may miss changes"))),
     );
     assert.equal(outages().length, 1, logs(observer).join("\n"));
@@ -199,7 +199,7 @@ function describeReading(): void {
     await lab.kubectl(["delete", "httproute", "route-110"]);
     await agrees(observer);
     // On a busy machine, the new server may end or stall while it starts, which is another outage.
-    await until("one recovery is logged for each outage", () => {
+    await poll("one recovery is logged for each outage", () => {
       const recoveries = logs(observer).filter((line) => line.includes("is reachable again"));
       return Promise.resolve(recoveries.length === outages().length || undefined);
     });
@@ -230,18 +230,13 @@ function describeReading(): void {
       roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "reader" },
       subjects: [{ kind: "ServiceAccount", name: "reader", namespace: "default" }],
     };
-    const secret = {
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: "cert", namespace: "default" },
-      stringData: { a: "b" },
-    };
+    const secret = manifest("Secret", { name: "cert", namespace: "default" }, { stringData: { a: "b" } });
     await apply(account, rights(...common), binding, secret);
     const at = path.join(folder, "account");
     await mkdir(at);
     await writeFile(path.join(at, "token"), await lab.kubectl(["create", "token", "reader"]));
     const authority = ["get", "configmap", "kube-root-ca.crt", "--output=jsonpath={.data.ca\\.crt}"];
-    await until("the cluster's authority", async () => (await lab.kubectl(authority)) || undefined);
+    await poll("the cluster's authority", async () => (await lab.kubectl(authority)) || undefined);
     await writeFile(path.join(at, "ca.crt"), await lab.kubectl(authority));
     await writeFile(path.join(at, "namespace"), "default");
     const observer = observe({
@@ -250,7 +245,7 @@ function describeReading(): void {
       KUBERNETES_SERVICE_PORT: "443",
       SERVICE_ACCOUNT_FOLDER: at,
     });
-    await until("rights for Secrets are missed", () =>
+    await poll("rights for Secrets are missed", () =>
       Promise.resolve(
         logs(observer).some((line) => /Secret cannot be read: 403 Forbidden: secrets is forbidden/.test(line)) ||
           undefined,
@@ -265,12 +260,12 @@ function describeReading(): void {
     await apply(rights(secrets));
     await lab.stop("kube-apiserver", "SIGKILL");
     await startApiServer();
-    await until("rights are missed", () =>
+    await poll("rights are missed", () =>
       Promise.resolve(logs(observer).some((line) => line.includes("HTTPRoute cannot be read: 403")) || undefined),
     );
     const { size } = observer.objects;
     await apply({ ...secret, metadata: { name: "other", namespace: "default" } });
-    await until("others go on", () => Promise.resolve(observer.objects.has("Secret default/other") || undefined));
+    await poll("others go on", () => Promise.resolve(observer.objects.has("Secret default/other") || undefined));
     assert.equal(observer.objects.size, size + 1);
     await apply(rights(...common, secrets));
     await agrees(observer);
@@ -286,7 +281,7 @@ function describeReading(): void {
       JSON.stringify({ ...config, users: config.users.map((one) => ({ ...one, user: { token: "wrong" } })) }),
     );
     const observer = observe({ ...lab.environment, KUBECONFIG: file });
-    const problem = await until("a problem", () => Promise.resolve(last(observer, "problem")));
+    const problem = await poll("a problem", () => Promise.resolve(last(observer, "problem")));
     assert.match(problem.message, /answered 401 Unauthorized/);
   });
 
@@ -301,7 +296,7 @@ function describeReading(): void {
     await isSynced(observer);
     assert.ok(observer.objects.has("TCPRoute default/tcp"));
     await lab.kubectl(["delete", "crd", "tcproutes.gateway.networking.k8s.io"]);
-    await until("it is gone", () =>
+    await poll("it is gone", () =>
       Promise.resolve("TCPRoute" in (last(observer, "served")?.kinds ?? {}) ? undefined : true),
     );
     assert.ok(!observer.objects.has("TCPRoute default/tcp"));

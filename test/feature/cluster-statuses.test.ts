@@ -8,7 +8,7 @@ import { gatewayApiCrds } from "../lab/gateway-api.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import type { WriterTold } from "../support/cluster-writer.ts";
 
 describeInLab("writing into a cluster", function () {
@@ -108,9 +108,9 @@ function describeWriting(): void {
         conditions.every(({ observedGeneration }) => observedGeneration === metadata.generation),
     ) === true;
   const leads = (program: Program) =>
-    until("it leads", () => Promise.resolve(program.told.some(({ tell }) => tell === "leads") || undefined));
+    poll("it leads", () => Promise.resolve(program.told.some(({ tell }) => tell === "leads") || undefined));
   const stands = () =>
-    until("all statuses stand", async () => {
+    poll("all statuses stand", async () => {
       const open = (await list()).filter((one) => !isCurrent(one));
       if (open.length > 0) throw new Error(`${open.length} do not`);
       return true;
@@ -118,7 +118,7 @@ function describeWriting(): void {
   const written = ({ told }: Program) => told.filter(({ tell }) => tell === "written").length;
   /** The API server shows a write before its writer tells of it. */
   const hasWritten = (program: Program) =>
-    until("it tells of a write", () => Promise.resolve(written(program) > 0 || undefined));
+    poll("it tells of a write", () => Promise.resolve(written(program) > 0 || undefined));
   const lastStats = ({ told }: Program) => told.findLast((one) => one.tell === "stats");
   const outcomes = (program: Program) =>
     Object.fromEntries(
@@ -132,7 +132,7 @@ function describeWriting(): void {
   it("sets each status with one successful write", async () => {
     const writer = run("a");
     await stands();
-    await until("at rest", () => Promise.resolve(lastStats(writer)?.statuses.queued === 0 || undefined));
+    await poll("at rest", () => Promise.resolve(lastStats(writer)?.statuses.queued === 0 || undefined));
     assert.deepEqual(Object.keys(outcomes(writer)), ["done"], logs(writer).join("\n"));
     const perObject = Map.groupBy(
       writer.told.flatMap((one) => (one.tell === "written" ? [one.object] : [])),
@@ -149,7 +149,7 @@ function describeWriting(): void {
     const before_ = await versions();
     const writer = run("a");
     await leads(writer);
-    await until("something to count", () => Promise.resolve(lastStats(writer)));
+    await poll("something to count", () => Promise.resolve(lastStats(writer)));
     // This edit is processed after any writes that the restart caused.
     await apply(routeOf("r7", "other.example"));
     await stands();
@@ -166,12 +166,12 @@ function describeWriting(): void {
       const writer = run("a");
       await leads(writer);
       const storm = run("storm", "storm", `${routesPath}/r3`, "50", what);
-      await until("the storm", async () =>
+      await poll("the storm", async () =>
         JSON.stringify(await route("r3")).includes(what === "status" ? theirs : '"storm"') ? true : undefined,
       );
       for (let edit = 0; edit < 8; edit++) {
         await apply(routeOf("r3", `storm${edit}.${what}.example`));
-        await until(
+        await poll(
           "the status of the edit, while the storm goes on",
           async () => isCurrent(await route("r3")) || undefined,
         );
@@ -198,7 +198,7 @@ function describeWriting(): void {
     const first = run("a");
     await leads(first);
     const second = run("b");
-    await until("the second waits", () =>
+    await poll("the second waits", () =>
       Promise.resolve(logs(second).some((line) => /a_\S+ leads/.test(line)) || undefined),
     );
     const lease = async () =>
@@ -208,7 +208,7 @@ function describeWriting(): void {
     assert.doesNotMatch((await lease()).holderIdentity ?? "", /^a_/);
     await leads(second);
     const third = run("c");
-    await until("the third waits", () =>
+    await poll("the third waits", () =>
       Promise.resolve(logs(third).some((line) => /b_\S+ leads/.test(line)) || undefined),
     );
     await end(second, "SIGKILL");
@@ -232,7 +232,7 @@ function describeWriting(): void {
     const writer = run("a");
     await leads(writer);
     await lab.signal("kube-apiserver", "SIGSTOP");
-    await until("it leads no more", () =>
+    await poll("it leads no more", () =>
       Promise.resolve(writer.told.some((one) => one.tell === "leads" && !one.leads) || undefined),
     );
     await lab.signal("kube-apiserver", "SIGCONT");
@@ -275,7 +275,7 @@ function describeWriting(): void {
     await stands();
     // Once there is room, ours is there.
     await patch(ancestors.slice(1));
-    const entries = await until("our entry", async () => {
+    const entries = await poll("our entry", async () => {
       const text = await lab.kubectl(["get", "backendtlspolicy", name, "--output=json"]);
       const { status } = JSON.parse(text) as { status: { ancestors: Entry[] } };
       return status.ancestors.some(({ controllerName }) => controllerName === ours) ? status.ancestors : undefined;
@@ -300,14 +300,14 @@ function describeWriting(): void {
         .filter(({ reportingController }) => reportingController === ours)
         .map(({ type, reason, regarding }) => `${type} ${reason} ${regarding.name}`);
     };
-    await until("a warning", async () => (await events()).includes("Warning BackendNotFound r1") || undefined);
+    await poll("a warning", async () => (await events()).includes("Warning BackendNotFound r1") || undefined);
     assert.match(await lab.kubectl(["describe", "httproute", "r1"]), /Warning\s+BackendNotFound/);
     await lab.kubectl(["delete", "httproute", "r1"]);
     await apply({ ...broken, spec: routeOf("r1").spec });
     await apply(broken);
-    await until("it is bad again", async () => isCurrent(await route("r1")) || undefined);
+    await poll("it is bad again", async () => isCurrent(await route("r1")) || undefined);
     await apply({ ...broken, spec: routeOf("r1").spec });
-    await until("its end", async () => (await events()).includes("Normal ResolvedRefs r1") || undefined);
+    await poll("its end", async () => (await events()).includes("Normal ResolvedRefs r1") || undefined);
     // The API server accepts the recorder's update of an event series.
     const name = await lab.kubectl([
       "get",

@@ -5,6 +5,7 @@ import { parseUseKey } from "../../operator/src/core/ir/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { gatewayClass, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { manifest } from "../explain/support/tables.ts";
+import { manifestText } from "../support/manifest.ts";
 import { controllerName, createWorld } from "../support/translation.ts";
 
 const to = (name: string) => ({ name, port: 80 });
@@ -50,12 +51,7 @@ describe("the clusters of a route at a Gateway with a default retry", () => {
 
   it("have none under the defaults of a new installation, whose budget counts buffers", () => {
     const annotations = { [defaultsAnnotation]: latestDefaults };
-    const latest = JSON.stringify({
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "GatewayClass",
-      metadata: { name: "gatewright", annotations },
-      spec: { controllerName },
-    });
+    const latest = manifestText("GatewayClass", { name: "gatewright", annotations }, { spec: { controllerName } });
     assert.deepEqual(clustersAfter(route({}), latest), [retried]);
   });
 

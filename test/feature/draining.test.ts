@@ -2,24 +2,24 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { Agent, request } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type AdsServer, createAdsServer } from "../../operator/src/serve/ads/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
-import { changesOf } from "../e2e/support/control-plane.ts";
+import { changesOf, type DataPlaneOptions } from "../e2e/support/control-plane.ts";
 import { allowingClass, atPath, filterRef, httpFilter, rules } from "../e2e/support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments } from "../e2e/support/manifests.ts";
-import type { DataPlaneOptions } from "../e2e/support/control-plane.ts";
 import { startCgroupStandIn } from "../e2e/support/measured-gateway.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { placed } from "../support/translation.ts";
+import { until } from "../support/wait.ts";
 
 const redirect = { type: "RequestRedirect", requestRedirect: { hostname: "unused.example" } };
 const gateway = joinDocuments(
@@ -57,7 +57,7 @@ describe("the shutdown of a proxy", function () {
   let probePort: number;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-draining-"));
+    folder = temporaryFolder("draining");
     [port, probePort] = [await freePort(), await freePort()];
     ads = createAdsServer({ logger: silentLogger });
     await ads.listen(`unix:${folder}/ads.sock`);
@@ -87,18 +87,13 @@ describe("the shutdown of a proxy", function () {
     await writeFile(join(folder, "bootstrap.json"), JSON.stringify(alter?.(bootstrap) ?? bootstrap));
     const flags = ["--disable-hot-restart", "--concurrency", "1", "--log-level", "off"];
     envoy = spawn(await envoyBinary(), ["-c", join(folder, "bootstrap.json"), ...flags], { stdio: "ignore" });
-    const isUp = () => ask(port, "/", false);
-    for (const deadline = Date.now() + 30_000; !(await isUp().catch(() => undefined)); ) {
-      assert.ok(Date.now() < deadline, "Envoy does not serve");
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    await until(async () => Boolean(await ask(port, "/", false).catch(() => undefined)), 30_000);
   }
 
   afterEach(async () => {
     if (envoy.exitCode === null && envoy.kill("SIGKILL")) await once(envoy, "exit");
     await reconciler.close();
     await ads.close(0);
-    await rm(folder, { recursive: true });
   });
 
   it("fails no request: it drains old and new connections while it keeps serving", async () => {

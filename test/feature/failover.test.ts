@@ -151,7 +151,7 @@ describe("check of standbys and credentials", () => {
 
   it("reports no error for the standby of a backend that speaks no HTTP", () => {
     const databases = ["db", "replica"].map((name) =>
-      manifest("v1", "Service", name, { spec: { ports: [{ port: 5432, appProtocol: "postgresql" }] } }),
+      manifest("Service", name, { spec: { ports: [{ port: 5432, appProtocol: "postgresql" }] } }),
     );
     const policy = servicePolicy("db", { failover: [{ name: "replica", port: 5432 }] });
     const objects = [...databases, policy, routeTo("db", { name: "db", port: 5432 }, {}, "TCPRoute")];

@@ -18,9 +18,10 @@ function translated(gatewayOverrides: string, ofClass: object, own: object) {
       metadata: { name: "ours" },
       spec: { controllerName, parametersRef: { ...ref, ...root } },
     },
-    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: { gatewayOverrides, ...ofClass } }, root),
-    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: own }),
-    manifest(api, "Gateway", "web", {
+    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: { gatewayOverrides, ...ofClass } }, root),
+    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: own }),
+    manifest("Gateway", "web", {
+      apiVersion: api,
       spec: { gatewayClassName: "ours", listeners, infrastructure: { parametersRef: ref } },
     }),
   ]);

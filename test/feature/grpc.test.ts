@@ -4,6 +4,7 @@ import { type AuthServer, startHttpAuth } from "../support/auth-server.ts";
 import { service } from "../e2e/support/manifests.ts";
 import { callGrpc, type GrpcBackend, type GrpcReply, startGrpcBackend } from "../support/grpc-call.ts";
 import { type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
+import { until } from "../support/wait.ts";
 
 const route = (name: string, rules: string, hostname = "a.example.com", listener = "http", year = 2026) => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -172,9 +173,7 @@ describe("GRPCRoute, with real traffic", function () {
     assert.equal(backend, "one");
     assert.deepEqual([seen["x-set"], seen["x-gone"], seen["x-kept"]], ["1", undefined, "1"]);
     assert.equal(headers["x-added"], "2");
-    const deadline = Date.now() + 5_000;
-    while (backends.get("three")?.seen() === before && Date.now() < deadline)
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => backends.get("three")?.seen() !== before, 5_000);
     assert.equal(backends.get("three")?.seen(), before + 1);
   });
 

@@ -1,17 +1,17 @@
 // The template that protects the mesh, rendered by Helm against a stand-in for the API server. It runs where Helm has been built.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { release } from "../../charts/src/release.ts";
 import { type HttpServer, startHttpServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram, runCommand } from "../lab/index.ts";
 import { skipWithout } from "../support/needs.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 describe("A Helm upgrade without the value mesh", function () {
   this.timeout(60_000);
-  let folder = "";
+  const folder = temporaryFolder("helm");
   let helm = "";
   let server: HttpServer;
 
@@ -19,7 +19,6 @@ describe("A Helm upgrade without the value mesh", function () {
     const { path: file, built } = await findProgram(helmProgram);
     if (!built) skipWithout("the Helm that `npm run conformance -- --prepare` builds");
     helm = file;
-    folder = mkdtempSync(path.join(tmpdir(), "gatewright-helm-"));
     mkdirSync(path.join(folder, "templates"));
     writeFileSync(path.join(folder, "Chart.yaml"), "{apiVersion: v2, name: guard, version: 1.0.0}");
     const template = release({ version: "0.1.0", image: "example.com/a" }).get(
@@ -27,7 +26,6 @@ describe("A Helm upgrade without the value mesh", function () {
     );
     writeFileSync(path.join(folder, "templates/guard.yaml"), template ?? "");
   });
-  after(() => rmSync(folder, { recursive: true, force: true }));
 
   type Cluster = { readonly hasDaemonSet?: boolean; readonly isEnabled?: boolean; readonly xmeshOf?: string };
 

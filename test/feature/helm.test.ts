@@ -2,8 +2,7 @@
 // `npm run conformance -- --prepare` does that.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
 import { parseAllDocuments, stringify } from "yaml";
@@ -15,6 +14,7 @@ import { findProgram } from "../lab/build.ts";
 import { helmProgram } from "../lab/index.ts";
 import { skipWithout } from "../support/needs.ts";
 import { commonValues } from "../../charts/src/testing/common-values.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const image = "registry.example/gatewright/operator:0.1.0";
 
@@ -105,17 +105,15 @@ const objectsOf = (yaml: string): ReadonlyMap<string, unknown> =>
 
 describe("the Helm chart", function () {
   this.timeout(60_000);
-  let folder = "";
+  const folder = temporaryFolder("helm");
   let program = "";
 
   before(async () => {
     const { path: file, built } = await findProgram(helmProgram);
     if (!built) skipWithout("the Helm that `npm run conformance -- --prepare` builds");
     program = file;
-    folder = mkdtempSync(path.join(tmpdir(), "gatewright-helm-"));
     writeRelease(folder, release({ version: "0.1.0", image }));
   });
-  after(() => rmSync(folder, { recursive: true, force: true }));
 
   const helm = (...args: readonly string[]) => {
     const home = { HELM_CACHE_HOME: folder, HELM_CONFIG_HOME: folder, HELM_DATA_HOME: folder };

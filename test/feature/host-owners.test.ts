@@ -15,7 +15,8 @@ import {
   type TeamRoute,
   teamRoute,
 } from "../support/team-objects.ts";
-import { createWorld, type Manifest, rootNamespace } from "../support/translation.ts";
+import { createWorld, rootNamespace } from "../support/translation.ts";
+import { type Manifest } from "../support/manifest.ts";
 
 const host = "shop.test";
 const shop = { hostname: host, namespaces: ["shop"] };

@@ -18,15 +18,8 @@ import {
   toService,
   trafficPolicy,
 } from "../support/backend-objects.ts";
-import { manifest } from "../support/manifest.ts";
-import {
-  admit,
-  controllerName,
-  createWorld,
-  type Manifest,
-  parseManifests,
-  rootNamespace,
-} from "../support/translation.ts";
+import { manifest, type Manifest } from "../support/manifest.ts";
+import { admit, controllerName, createWorld, parseManifests, rootNamespace } from "../support/translation.ts";
 
 const base = joinDocuments(gatewayClass, httpGateway(80));
 
@@ -59,7 +52,7 @@ const picker = pickerService("picker", 9002);
 const route = routeTo("x", toPool("x"));
 const ready = pod("p", { app: "x" }, "10.0.0.1");
 const served = [pool, ...picker, ready, route];
-const service = manifest("v1", "Service", "db", {
+const service = manifest("Service", "db", {
   spec: { selector: { app: "x" }, ports: [{ port: 80, targetPort: 8001 }] },
 });
 const condition = (type: string, reason: string, status = "False") =>
@@ -85,7 +78,7 @@ describe("a pod that lists its active ports", () => {
 });
 
 describe("an InferencePool that cannot be served", () => {
-  const external = manifest("v1", "Service", "picker", {
+  const external = manifest("Service", "picker", {
     spec: { type: "ExternalName", externalName: "a.example.net" },
   });
   const unresolved = condition("ResolvedRefs", "InvalidExtensionRef");
@@ -164,12 +157,7 @@ describe("a reference to an InferencePool", () => {
 
   it("is no standby", () => {
     const spec = { targetRefs: [toService("picker")], failover: [reference] };
-    const world = open([
-      pool,
-      ...picker,
-      routeTo("x", toPicker),
-      manifest("config.aether.io/v1", "ServicePolicy", "x", { spec }),
-    ]);
+    const world = open([pool, ...picker, routeTo("x", toPicker), manifest("ServicePolicy", "x", { spec })]);
     assert.match(world.statusOf("ServicePolicy"), /can be used only in the backendRefs of an HTTPRoute/);
     assert.doesNotMatch(world.clusters().join(), /InferencePool/);
   });
@@ -180,9 +168,7 @@ describe("a reference to an InferencePool", () => {
     const world = open([pool, ...picker, { ...foreign, metadata: { name: "x", namespace: "team-b" }, spec }]);
     assert.match(world.statusOf("HTTPRoute", "team-b/x"), condition("ResolvedRefs", "RefNotPermitted"));
     const from = [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-b" }];
-    world.apply([
-      admit(manifest("gateway.networking.k8s.io/v1", "ReferenceGrant", "g", { spec: { from, to: [toPool("x")] } })),
-    ]);
+    world.apply([admit(manifest("ReferenceGrant", "g", { spec: { from, to: [toPool("x")] } }))]);
     assert.deepEqual(world.clusters(), ["InferencePool:team-a/x|0", "team-a/picker|9002|h2c+any-tls"]);
   });
 

@@ -11,10 +11,10 @@ import { leavesOf, schemaAt, valueAt, withValue } from "../support/fields.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
 import { goldenCases, parseDocuments } from "../support/golden.ts";
 import { healthyObjects, nameOf } from "../support/healthy-cluster.ts";
-import { manifest } from "../support/manifest.ts";
+import { manifest, type Manifest } from "../support/manifest.ts";
 import { furtherBases, furtherFilterSpecs } from "../support/maxima-bases.ts";
 import { isStorable, maximaOf } from "../support/maxima.ts";
-import { admit, type Manifest, rootNamespace } from "../support/translation.ts";
+import { admit, rootNamespace } from "../support/translation.ts";
 
 const shop = { namespace: "shop" };
 const [x, y] = ["vOy9FPiyTAtzvcUtpY-UHnpAAZWJC4l62NxyYzmF2M0", "6W4mxEVOPflJJZfEdPGimuY0sBohtuo6TwS-fubUALU"];
@@ -36,7 +36,6 @@ const { specs = [], objects = [] } = Object.groupBy(
 );
 const targetRefs = [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", name: "app" }];
 const route = manifest(
-  "gateway.networking.k8s.io/v1",
   "HTTPRoute",
   "app",
   {
@@ -57,21 +56,20 @@ const surroundings = [
   ),
   ...aroundFilters.filter(({ kind }) => kind !== "Gateway"),
   ...objects,
-  manifest("v1", "Secret", "secrets", { data }, shop),
-  manifest("v1", "Secret", "keys", { data: { ann: data.token } }, shop),
+  manifest("Secret", "secrets", { data }, shop),
+  manifest("Secret", "keys", { data: { ann: data.token } }, shop),
 ];
 
 const url = "oci://registry.invalid/module";
 const extensions = [{ wasm: { url } }, { dynamicModule: { url, sha256: "a".repeat(64), filterName: "a" } }].map(
-  (spec) =>
-    manifest("extensions.istio.io/v1alpha1", "TrafficExtension", "code", { spec }, { namespace: rootNamespace }),
+  (spec) => manifest("TrafficExtension", "code", { spec }, { namespace: rootNamespace }),
 );
 
 const bases = Map.groupBy(
   [
     route,
     ...[...specs, ...furtherFilterSpecs].map((spec) =>
-      manifest("config.aether.io/v1", "HTTPFilter", "f", { spec: { targetRefs, ...spec } }, shop),
+      manifest("HTTPFilter", "f", { spec: { targetRefs, ...spec } }, shop),
     ),
     ...healthyObjects.filter(
       ({ apiVersion, kind }) =>

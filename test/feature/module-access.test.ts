@@ -1,10 +1,10 @@
 // Who gets modules and pull secrets from the operator's xDS port.
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createManualClock } from "../../operator/src/serve/ads/testing/manual-clock.ts";
-import { until } from "../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { until } from "../support/wait.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import {
   assignmentsMethod,
@@ -28,7 +28,7 @@ import { startRegistry } from "../support/registry.ts";
 describe("Access to the operator's modules", function () {
   this.timeout(30_000);
   const [own, other] = ["team-a/gw", "team-b/gw"];
-  let folder: string;
+  const folder = temporaryFolder("access");
   let operator: ModuleOperator;
   let admits = isReplicaCertificate;
   let wanted: WantedModule;
@@ -38,7 +38,6 @@ describe("Access to the operator's modules", function () {
     needProgram("docker-registry");
     const [registry, { bytes, sha256 }] = await Promise.all([startRegistry(), buildModule()]);
     await pushImage(registry, "hello", "1", { layers: [{ files: { "libhello.so": bytes } }] });
-    folder = await mkdtemp(join(tmpdir(), "gatewright-access-"));
     operator = await startModuleOperator(folder, { isReplica: (name) => admits(name) });
     const fetch = { allowedCIDRs: ["127.0.0.1"], caCertificates: registry.authority };
     wanted = {
@@ -61,7 +60,6 @@ describe("Access to the operator's modules", function () {
   after(async () => {
     if (operator === undefined) return;
     await operator.close();
-    await rm(folder, { recursive: true });
   });
 
   async function accessOf(configuration: string): Promise<OperatorAccess> {

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync } from "node:fs";
 import { copyFile, mkdtemp, open, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -11,7 +10,8 @@ import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { Sensitive, silentLogger, systemClock } from "../../operator/src/core/lib/index.ts";
 import { createModuleStore, type ModuleState, type RunningModuleStore } from "../../operator/src/modules/index.ts";
 import type { ModuleRequest, SignaturePolicy } from "../../operator/src/modules/types.ts";
-import { until } from "../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { until } from "../support/wait.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { type Cosign, findCosign, type KeyPair, type Layout, layouts } from "../support/cosign.ts";
 import { startHttpServer } from "../support/http-server.ts";
@@ -28,7 +28,7 @@ const trusting = (...keys: readonly KeyPair[]) => ({ publicKeys: keys.map(({ pub
 
 describe("Signatures of modules", function () {
   this.timeout(180_000);
-  let folder: string;
+  const folder = temporaryFolder("signatures");
   let registry: Registry;
   let cosign: Cosign;
   let ours: KeyPair;
@@ -41,7 +41,6 @@ describe("Signatures of modules", function () {
     needProgram("cc");
     needProgram("docker-registry");
     this.timeout(900_000);
-    folder = await mkdtemp(join(tmpdir(), "gatewright-signatures-"));
     registry = await startRegistry();
     cosign = await findCosign(folder, registry);
     [ours, theirs] = [await cosign.makeKey("ours"), await cosign.makeKey("theirs")];

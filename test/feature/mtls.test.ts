@@ -13,6 +13,7 @@ import { createReconciler, type Reconciler } from "../../operator/src/serve/reco
 import { checkExtension, staticConfig, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
+import { bareManifest } from "../support/manifest.ts";
 import {
   edge,
   enrol,
@@ -372,12 +373,7 @@ describe("a ServicePolicy with mtls", () => {
 
     it("trusts the roots of peerBundles, and names a missing one", async () => {
       const [own, peer] = await Promise.all([1, 2].map(() => createAuthority(validityFrom(Date.now(), 86_400_000))));
-      const bundle = {
-        apiVersion: "certificates.k8s.io/v1",
-        kind: "ClusterTrustBundle",
-        metadata: { name: "west" },
-        spec: { trustBundle: peer?.certificate },
-      };
+      const bundle = bareManifest("ClusterTrustBundle", "west", { trustBundle: peer?.certificate });
       reconciler.trustMesh(own?.certificate);
       await apply(
         enrol("cart"),

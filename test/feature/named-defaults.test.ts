@@ -17,9 +17,10 @@ function translated(name: string | undefined, ofClass?: object, own?: object) {
   const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
   const { ir, statuses } = openCase([
     { apiVersion: api, kind: "GatewayClass", metadata, spec },
-    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: ofClass ?? {} }, root),
-    manifest(`${group}/v1`, "MeshConfig", "settings", { spec: own ?? {} }),
-    manifest(api, "Gateway", "web", {
+    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: ofClass ?? {} }, root),
+    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: own ?? {} }),
+    manifest("Gateway", "web", {
+      apiVersion: api,
       spec: { gatewayClassName: "ours", listeners, ...(own && { infrastructure: { parametersRef: ref } }) },
     }),
   ]);
@@ -61,19 +62,13 @@ describe("named defaults", () => {
     const objects = [
       { apiVersion: api, kind: "GatewayClass", metadata, spec: { controllerName, parametersRef } },
       manifest(
-        `${group}/v1`,
         "MeshConfig",
         "settings",
-        { spec: { mesh: { enabled: true } } },
+        { apiVersion: `${group}/v1`, spec: { mesh: { enabled: true } } },
         { namespace: rootNamespace },
       ),
     ];
-    const xmesh = {
-      apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
-      kind: "XMesh",
-      metadata,
-      spec: { controllerName, parametersRef },
-    };
+    const xmesh = manifest("XMesh", metadata, { spec: { controllerName, parametersRef } });
     const orderingOf = (all: readonly object[]) =>
       meshSettingsOf(openCase(all).mesh)?.config.spec?.extensionFilters?.ordering;
     assert.deepEqual([objects, [...objects, xmesh]].map(orderingOf), ["AsWritten", undefined]);

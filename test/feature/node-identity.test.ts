@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { credentials } from "@grpc/grpc-js";
 import {
@@ -32,7 +31,8 @@ import { createManualClock } from "../../operator/src/serve/ads/testing/index.ts
 import { decodeWireResponse, encodeRequest, Wire } from "../../operator/src/serve/ads/testing/wire.ts";
 import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { adsIdentityFiles, buildBootstrap, checkExtension } from "../../operator/src/xds/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { poll } from "../support/wait.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { freePort } from "../support/free-port.ts";
 import { enrol, mesh, pod as shopPod, service } from "../support/mtls-objects.ts";
@@ -135,10 +135,10 @@ describe("a node's identity", function () {
   }
 
   async function check(): Promise<void> {
-    const action = await until("the node waits", async () => due);
+    const action = await poll("the node waits", async () => due);
     due = undefined;
     action();
-    await until("the node has checked", async () => due);
+    await poll("the node has checked", async () => due);
   }
 
   /** Without a node, it has the shared certificate. */
@@ -159,12 +159,12 @@ describe("a node's identity", function () {
   }
 
   const connected = () => ads?.clients().map(({ nodeId }) => nodeId);
-  const connectsAs = (name: string) => until(`${name} connects`, async () => connected()?.includes(name) || undefined);
-  const isRefused = () => until("a refusal", async () => (ads?.counters.streams.refused ?? 0) > 0 || undefined);
+  const connectsAs = (name: string) => poll(`${name} connects`, async () => connected()?.includes(name) || undefined);
+  const isRefused = () => poll("a refusal", async () => (ads?.counters.streams.refused ?? 0) > 0 || undefined);
   const stored = async () => new X509Certificate(await readFile(node?.pairFile ?? ""));
 
   beforeEach(async () => {
-    [folder, port, aheadMs] = [await mkdtemp(join(tmpdir(), "node-identity-")), await freePort(), 0];
+    [folder, port, aheadMs] = [temporaryFolder("node-identity"), await freePort(), 0];
     api = createFakeApiServer();
     api.intercept(({ path, body }) => {
       if (!path.endsWith("/tokenreviews")) return undefined;
@@ -228,7 +228,7 @@ describe("a node's identity", function () {
     wire.call.write(
       encodeRequest({ ...request, subscribe: names }, { id: claimedName, cluster: nodeClusterOf(nodesConfiguration) }),
     );
-    await until("all answers", async () => given.length + denied.length >= names.length || undefined).finally(() =>
+    await poll("all answers", async () => given.length + denied.length >= names.length || undefined).finally(() =>
       wire.close(),
     );
     return given.toSorted();

@@ -13,7 +13,8 @@ import { leavesOf, schemaAt, valueAt, valuesOf, withValue } from "../support/fie
 import { fuzzSettings } from "../support/fuzz.ts";
 import { healthy, healthyObjects, nameOf, openHealthyCluster } from "../support/healthy-cluster.ts";
 import { conditionsIn, dumpTable, dumpTranslation } from "../support/translation-dump.ts";
-import { controllerName, type Manifest, rootNamespace } from "../support/translation.ts";
+import { controllerName, rootNamespace } from "../support/translation.ts";
+import { type Manifest } from "../support/manifest.ts";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { statusToRow } from "../../operator/src/inspect/overview/index.ts";

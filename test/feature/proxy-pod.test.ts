@@ -14,7 +14,7 @@ import { bootstrapNeeds, managementPort, proxyFolders } from "../../operator/src
 import { absoluteName } from "../../operator/src/core/lib/index.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { type DnsServer, startDnsServer } from "../support/dns-server.ts";
 import { envoyBinary } from "../support/envoy.ts";
@@ -97,7 +97,7 @@ describe("Envoy in a Gateway's pod", function () {
   it("sheds load at the memory limit of its container, which its settings do not state", async () => {
     await start({ memoryBytes: 2 ** 22 });
     const sheds = /^envoy_overload_\w*stop_accepting_requests_active\S* 1$/m;
-    await until("Envoy sheds load", async () => sheds.test(await statistics()) || undefined, patienceMs);
+    await poll("Envoy sheds load", async () => sheds.test(await statistics()) || undefined, patienceMs);
   });
 });
 

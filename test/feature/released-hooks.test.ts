@@ -6,7 +6,7 @@ import { type EnvoyLocation, type ResourceSuffix, silentLogger } from "../../ope
 import { makeResource } from "../../operator/src/serve/ads/testing/content.ts";
 import { FakeEnvoy } from "../../operator/src/serve/ads/testing/fake-envoy.ts";
 import { set } from "../../operator/src/serve/ads/testing/scripted.ts";
-import { until } from "../../operator/src/serve/ads/testing/until.ts";
+import { until } from "../support/wait.ts";
 import { connectEnvoy } from "../../operator/src/serve/ads/testing/wire.ts";
 import { buildAmendments, checkExtension } from "../../operator/src/xds/index.ts";
 import { enrol, mesh, pod, service } from "../support/mtls-objects.ts";

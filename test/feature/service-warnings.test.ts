@@ -48,8 +48,8 @@ describe("warnings about a Service", () => {
         "HTTPFilter shop/key",
         mesh("{}"),
         moved(edge).replace("protocol: HTTP", "protocol: HTTP, allowedRoutes: { namespaces: { from: All } }"),
-        manifestText("v1", "Secret", "key", { data: { key: btoa("k") } }, shop),
-        manifestText("config.aether.io/v1", "HTTPFilter", "key", { spec }, shop),
+        manifestText("Secret", "key", { data: { key: btoa("k") } }, shop),
+        manifestText("HTTPFilter", "key", { spec }, shop),
         ...objects,
       );
     const granting = (from: string, to: string) =>

@@ -1,16 +1,16 @@
 // Signatures in registries that depart from the usual one, and by signers that depart from cosign's defaults.
 import assert from "node:assert/strict";
 import { constants, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { Sensitive, silentLogger, systemClock } from "../../operator/src/core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "../../operator/src/modules/index.ts";
 import { sha256Digest } from "../../operator/src/modules/oci/index.ts";
-import { until } from "../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { until } from "../support/wait.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { startHttpServer } from "../support/http-server.ts";
 
@@ -72,7 +72,7 @@ describe("Signatures in other registries and by other signers", function () {
 
   beforeEach(async () => {
     [habits, content, requests] = [{}, new Map(), []];
-    folder = await mkdtemp(join(tmpdir(), "gatewright-registries-"));
+    folder = temporaryFolder("registries");
     server = await startHttpServer(
       (request, response) => void buffer(request).then((body) => answer(request, body, response)),
     );
@@ -91,7 +91,6 @@ describe("Signatures in other registries and by other signers", function () {
   afterEach(async () => {
     await store.close();
     server.close();
-    await rm(folder, { recursive: true });
   });
 
   async function push(key?: KeyObject): Promise<void> {

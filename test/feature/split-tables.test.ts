@@ -85,8 +85,8 @@ describe("a Gateway with splitRouteTables", function () {
     const listener = { name: "web", port: 443, protocol: "HTTPS", tls: { certificateRefs: [{ name: "tls" }] } };
     const spec = { gatewayClassName: "gatewright", listeners: [{ ...listener, hostname }] };
     return joinDocuments(
-      manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", data }),
-      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec }),
+      manifestText("Secret", "tls", { type: "kubernetes.io/tls", data }),
+      manifestText("Gateway", "gw", { spec }),
     );
   }
 
@@ -109,7 +109,7 @@ describe("a Gateway with splitRouteTables", function () {
   const withClients = (clients: object) => allowingClass([], { proxy: { splitRouteTables: { minHosts: 0 } }, clients });
   const loginExcept = (entry: object) =>
     joinDocuments(
-      manifestText("v1", "Secret", "users", { data: { ".htpasswd": btoa("a:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=") } }),
+      manifestText("Secret", "users", { data: { ".htpasswd": btoa("a:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=") } }),
       typedFilter("login", { targetRefs, basicAuth: { usersFrom: { name: "users" } }, except: [entry] }),
     );
   function opaqueLimit(more: object): string {

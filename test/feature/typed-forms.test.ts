@@ -10,6 +10,7 @@ import { describeProblems } from "../../operator/src/gatewayapi/problem.ts";
 import { createGraph } from "../../operator/src/core/lib/index.ts";
 import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
+import { manifest } from "../support/manifest.ts";
 
 const hash = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
 const jwks = JSON.stringify({
@@ -23,12 +24,16 @@ const jwks = JSON.stringify({
   ],
 });
 
-const secret = (namespace: string, name: string, entries: Readonly<Record<string, string>>): Secret => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name, namespace },
-  data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, Buffer.from(value).toString("base64")])),
-});
+const secret = (namespace: string, name: string, entries: Readonly<Record<string, string>>): Secret =>
+  manifest(
+    "Secret",
+    { name, namespace },
+    {
+      data: Object.fromEntries(
+        Object.entries(entries).map(([key, value]) => [key, Buffer.from(value).toString("base64")]),
+      ),
+    },
+  );
 
 /** Translates one HTTPFilter of the namespace `shop`, with Envoy's real rules. */
 function translate(spec: HTTPFilterSpec, ...grants: readonly ReferenceGrant[]) {
@@ -39,20 +44,10 @@ function translate(spec: HTTPFilterSpec, ...grants: readonly ReferenceGrant[]) {
   Secret.set("shop/keys", secret("shop", "keys", { bob: "k2\n", ann: "k1" }));
   Secret.set("shop/odd", secret("shop", "odd", { percent: "ab%c5ecre7" }));
   Secret.set("vault/users", secret("vault", "users", { ".htpasswd": `ann:${hash}\n` }));
-  const keys: ConfigMap = {
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "idp", namespace: "shop" },
-    data: { jwks },
-  };
+  const keys: ConfigMap = manifest("ConfigMap", { name: "idp", namespace: "shop" }, { data: { jwks } });
   ConfigMap.set("shop/idp", keys);
   for (const [index, grant] of grants.entries()) ReferenceGrant.set(objectKey("vault", String(index)), grant);
-  HTTPFilter.set("shop/f", {
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name: "f", namespace: "shop" },
-    spec,
-  });
+  HTTPFilter.set("shop/f", manifest("HTTPFilter", { name: "f", namespace: "shop" }, { spec }));
   const filters = createFilters(
     graph,
     {

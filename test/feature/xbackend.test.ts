@@ -19,15 +19,8 @@ import {
   toXBackend,
   trafficPolicy,
 } from "../support/backend-objects.ts";
-import { manifest } from "../support/manifest.ts";
-import {
-  admit,
-  controllerName,
-  createWorld,
-  type Manifest,
-  parseManifests,
-  rootNamespace,
-} from "../support/translation.ts";
+import { manifest, type Manifest } from "../support/manifest.ts";
+import { admit, controllerName, createWorld, parseManifests, rootNamespace } from "../support/translation.ts";
 
 const base = joinDocuments(gatewayClass, httpGateway(80));
 
@@ -59,7 +52,7 @@ const findingsFor = (objects: readonly Manifest[], isComplete = true) =>
 
 const route = routeTo("x", toXBackend("x"));
 const service = (selector: object, targetPort: number | string = 8080) =>
-  manifest("v1", "Service", "db", {
+  manifest("Service", "db", {
     spec: {
       selector,
       ports: [
@@ -209,7 +202,7 @@ describe("policies of an XBackend", () => {
   const served = [podBackend("x", 80), route];
 
   it("do not include a BackendTLSPolicy", () => {
-    const policy = manifest("gateway.networking.k8s.io/v1", "BackendTLSPolicy", "x", {
+    const policy = manifest("BackendTLSPolicy", "x", {
       spec: { targetRefs: [toXBackend("x")], validation: system.validation },
     });
     assert.match(open([...served, policy]).statusOf("BackendTLSPolicy"), /"False".*sets TLS in its own spec.tls/);

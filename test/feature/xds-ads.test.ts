@@ -24,6 +24,7 @@ import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually, send, type Target } from "../support/http-client.ts";
 import type { IrFragment } from "../support/ir-fragment.ts";
+import { until } from "../support/wait.ts";
 import { openXdsWorld, type XdsWorld } from "../support/xds-world.ts";
 
 const proxy = "infra/gw";
@@ -66,16 +67,7 @@ const tenant: RouteExtension = {
 };
 
 /** Nobody serves this name any more. */
-async function eventuallyRefused(target: Target): Promise<void> {
-  for (const deadline = Date.now() + 10_000; ; ) {
-    const answered = await send(target, "/").then(
-      () => true,
-      () => false,
-    );
-    if (!answered) return;
-    assert.ok(Date.now() < deadline, `${target.host} is still served`);
-  }
-}
+const eventuallyRefused = (target: Target) => until(async () => !(await send(target, "/").catch(() => false)), 10_000);
 
 describe("xDS over ADS, with real traffic", function () {
   this.timeout(60_000);

@@ -1,7 +1,6 @@
 // Tests the behavior of our configuration by serving an IR with a real Envoy.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Cluster, ForwardAction, Route, RouteAction, RouteMatch } from "../../operator/src/core/ir/index.ts";
 import { createGraph } from "../../operator/src/core/lib/index.ts";
@@ -11,6 +10,8 @@ import { freePort } from "../support/free-port.ts";
 import { type Answer, send, type SendOptions } from "../support/http-client.ts";
 import { createIrSources } from "../support/ir-fragment.ts";
 import { type RunningEnvoy, runEnvoy } from "../support/running-envoy.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { poll } from "../support/wait.ts";
 
 const proxy = "infra/gw";
 const routeTable = `${proxy}|80`;
@@ -147,13 +148,8 @@ const cases: readonly Route[] = [
 ];
 
 /** Envoy writes its log every now and then. */
-async function eventuallyLine(file: string, text: string): Promise<string> {
-  for (const deadline = Date.now() + 15_000; ; await new Promise((resolve) => setTimeout(resolve, 50))) {
-    const line = (await readFile(file, "utf8")).split("\n").find((one) => one.includes(text));
-    if (line !== undefined) return line;
-    assert.ok(Date.now() < deadline, `${text} is not in the log`);
-  }
-}
+const eventuallyLine = (file: string, text: string) =>
+  poll(`${text} in the log`, async () => (await readFile(file, "utf8")).split("\n").find((one) => one.includes(text)));
 
 describe("xDS, with real traffic", function () {
   this.timeout(60_000);
@@ -161,7 +157,7 @@ describe("xDS, with real traffic", function () {
   let one: EchoBackend;
   let two: EchoBackend;
   let port: number;
-  let folder: string;
+  const folder = temporaryFolder("xds");
   let log: string;
 
   const get = (path: string, options: SendOptions = {}): Promise<Answer> =>
@@ -169,7 +165,6 @@ describe("xDS, with real traffic", function () {
 
   before(async () => {
     [one, two, port] = await Promise.all([startEchoBackend("one"), startEchoBackend("two"), freePort()]);
-    folder = await mkdtemp(join(tmpdir(), "gatewright-xds-"));
     log = join(folder, "access.log");
     const graph = createGraph();
     const { ir, apply } = createIrSources(graph);
@@ -202,10 +197,7 @@ describe("xDS, with real traffic", function () {
     envoy = await runEnvoy(staticConfig(tables, proxy));
   });
 
-  after(async () => {
-    await Promise.all([envoy?.stop(), one.close(), two.close()]);
-    await rm(folder, { recursive: true });
-  });
+  after(() => Promise.all([envoy?.stop(), one.close(), two.close()]));
 
   for (const [path, seen] of [
     ["/foo/bar?q=1", "/xyz/bar?q=1"],

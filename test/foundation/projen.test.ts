@@ -1,11 +1,11 @@
 // What .projenrc.ts writes is committed as it writes it, and the import table that it holds is enforced.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, mkdir, readdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const run = promisify(execFile);
@@ -14,11 +14,7 @@ describe("project files", function () {
   this.timeout(60_000);
   let folder: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-project-"));
-  });
-
-  afterEach(() => rm(folder, { recursive: true }));
+  beforeEach(() => (folder = temporaryFolder("project")));
 
   it("are what .projenrc.ts writes", async () => {
     const sources = [".projenrc.ts", ...(await readdir(join(root, "projenrc"))).map((name) => `projenrc/${name}`)];

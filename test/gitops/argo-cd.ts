@@ -10,8 +10,9 @@ import { applyManifests } from "../conformance/install-crds.ts";
 import { type Lab, mustRun } from "../lab/index.ts";
 import { type CommandResult, outputOf } from "../lab/run-command.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { fromCondaForge } from "../support/install-once.ts";
+import { manifest } from "../support/manifest.ts";
 import { needProgram } from "../support/needs.ts";
 
 export const patienceMs = 240_000;
@@ -73,7 +74,7 @@ const own = (apiVersion: string, kind: string, name: string, fields: object = {}
 });
 
 async function configure(lab: Lab): Promise<void> {
-  const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "argocd" } };
+  const namespace = manifest("Namespace", { name: "argocd" });
   await applyManifests(lab, asList([namespace, ...["Application", "ApplicationSet", "AppProject"].map(definition)]));
   await untilEstablished(lab);
   const spec = {
@@ -161,7 +162,7 @@ export async function startArgoCd(lab: Lab, folder: string, closing: AsyncDispos
     "--plaintext",
   ];
   const app: ArgoCd["app"] = (...args) => lab.run(command(args), { env });
-  await until("Argo CD answers", async () => outputOf(["argocd"], await app("list")), patienceMs);
+  await poll("Argo CD answers", async () => outputOf(["argocd"], await app("list")), patienceMs);
   const inArgo = (...args: readonly string[]) => lab.kubectl(["--namespace=argocd", ...args]);
   return {
     app,

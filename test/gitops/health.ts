@@ -12,7 +12,8 @@ import { installGatewright, meshSettings } from "../conformance/installation.ts"
 import { blocksIn } from "../examples/reader.ts";
 import { inferencePoolCrd, mustRun } from "../lab/index.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { needProgram } from "../support/needs.ts";
 import { type ArgoCd, argoPrograms, patienceMs, startArgoCd } from "./argo-cd.ts";
 import { asDocuments, type Manifest, openFlux } from "./flux.ts";
@@ -34,27 +35,23 @@ const expected = (healthy: string, broken: string, lacking = broken) =>
 const earlyGuard = (target: string, ...routes: readonly string[]) => guardWith("keys", target, ...routes);
 
 const guardWith = (secret: string, target: string, ...routes: readonly string[]) => [
-  {
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name: "early", annotations: { "argocd.argoproj.io/sync-wave": "-1" } },
-    spec: { targetRefs: [{ kind: "HTTPRoute", name: target }], apiKeyAuth: { keysFrom: { name: secret } } },
-  },
-  ...routes.map((name) => ({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name },
-    spec: {
+  manifest(
+    "HTTPFilter",
+    { name: "early", annotations: { "argocd.argoproj.io/sync-wave": "-1" } },
+    { spec: { targetRefs: [{ kind: "HTTPRoute", name: target }], apiKeyAuth: { keysFrom: { name: secret } } } },
+  ),
+  ...routes.map((name) =>
+    bareManifest("HTTPRoute", name, {
       parentRefs: [{ name: "good", sectionName: "http" }],
       hostnames: [`${name}.example`],
       rules: [{ backendRefs: [{ name: "app", port: 80 }] }],
-    },
-  })),
+    }),
+  ),
 ];
 
 /** Statuses take a while to settle. */
 const untilEqual = (ask: () => Promise<readonly string[]>, wanted: readonly string[], timeoutMs = patienceMs / 2) =>
-  until("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), timeoutMs);
+  poll("the right health", async () => (assert.deepEqual((await ask()).toSorted(), wanted), true), timeoutMs);
 
 /** Nothing changes in the cluster when a grace period ends, so Argo CD notices it at one of its periodic refreshes. */
 const afterGraceMs = targetGraceSeconds * 1000 + patienceMs;
@@ -68,7 +65,7 @@ describe("the guide's patches for Kustomize", () => {
       closing.defer(() => rm(folder, { recursive: true }));
       const shown = (await blocksIn("docs/guides/gitops.md")).find(({ text }) => text.startsWith("patches:"));
       const tools = [
-        { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "argocd-cm", namespace }, data: { url: "kept" } },
+        manifest("ConfigMap", { name: "argocd-cm", namespace }, { data: { url: "kept" } }),
         {
           apiVersion: "kustomize.toolkit.fluxcd.io/v1",
           kind: "Kustomization",
@@ -104,7 +101,7 @@ describe("Argo CD's patience with a guard that lacks its target", function () {
     const time = new Date(nowMs - ageSeconds * 1000).toISOString().replace(/\.\d+/, "");
     const conditions = [{ type: "Accepted", status: "False", reason: "TargetNotFound", lastTransitionTime: time }];
     const metadata = { name: "staff", annotations: { "argocd.argoproj.io/sync-wave": "-1" } };
-    const guard = { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, status: { conditions } };
+    const guard = manifest("HTTPFilter", metadata, { status: { conditions } });
     const checks = parse(healthChecks().get("health/argocd.yaml") ?? "");
     if (at !== undefined)
       for (const key of Object.keys(checks.data))
@@ -209,7 +206,7 @@ describe("the health checks", function () {
         const { health } = resources.find(({ kind }) => kind === "HTTPFilter") ?? {};
         return (assert.match(`${health?.status} ${health?.message}`, /^Progressing RefNotFound/), true);
       };
-      await until("Argo CD waits for the Secret", isWaiting, patienceMs);
+      await poll("Argo CD waits for the Secret", isWaiting, patienceMs);
       await lab.kubectl(["create", "secret", "generic", "late-keys", "--from-literal=billing=example-key"]);
     }
     await Promise.all([syncEarly(guardWith("late-keys", "renamed", "renamed")), createLate()]);

@@ -8,7 +8,7 @@ import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage, waitUntilAccepted } from "../conformance/installation.ts";
 import { blocksIn, root } from "../examples/reader.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { runReviewStep } from "../review/support/workflow.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { startVisitors, type Visits } from "../support/visitors.ts";
@@ -85,7 +85,7 @@ describe("the recipe for GitOps", function () {
     await argo.create("gatewright", stated);
     await argo.app("get", "gatewright", "--refresh");
     const operator = ["deployment/gatewright", "--namespace=gatewright-system"];
-    await until(
+    await poll(
       "the new image",
       async () => (await lab.kubectl(["get", ...operator, "--output=json"])).includes(tagged) || undefined,
       patienceMs,
@@ -110,7 +110,7 @@ describe("the recipe for GitOps", function () {
         all[`user ${host}`]?.slice(-20).every((each) => each === status),
       );
     await work();
-    await until(
+    await poll(
       `the statuses ${JSON.stringify(wanted)}`,
       async () => (await collect(), isSettled() || undefined),
       patienceMs,
@@ -181,7 +181,7 @@ describe("the recipe for GitOps", function () {
   it("leaves no Application out of sync, whatever the API server and the operator add", async () => {
     for (const name of ["gatewright", "platform", "shop"]) {
       const isSynced = async () => (assert.equal((await argo.statusOf(name)).sync?.status, "Synced"), true);
-      await until(`${name} is in sync`, isSynced, patienceMs);
+      await poll(`${name} is in sync`, isSynced, patienceMs);
       await argo.untilHealth(name, "Healthy");
     }
   });
@@ -248,7 +248,7 @@ describe("the recipe for GitOps", function () {
       await deploy({ platform: [...platform, ...site("shop", 1, 1, naming)] });
       // The lab lets a released address rest, and tries to assign it again only when the Service changes.
       const asking = ["annotate", "--overwrite", "service/web-gatewright", "--output=jsonpath={.status}"];
-      await until(
+      await poll(
         "the address",
         async () => (await lab.kubectl([...asking, `asked=${Date.now()}`])).includes(address) || undefined,
         patienceMs,

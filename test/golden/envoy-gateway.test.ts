@@ -11,6 +11,7 @@ import { fieldOf } from "../../operator/src/core/lib/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { importDocuments, settings } from "../import/support/envoy-gateway.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
+import { bareManifest } from "../support/manifest.ts";
 
 const folder = "envoy-gateway";
 
@@ -42,12 +43,9 @@ describe("import from Envoy Gateway", function () {
           ? Object.assign({}, each, { spec: Object.assign({}, fieldOf(each, "spec"), JSON.parse(patch).spec) })
           : each;
       });
-      const oldClass = {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "GatewayClass",
-        metadata: { name: "eg" },
-        spec: { controllerName: "gateway.envoyproxy.io/gatewayclass-controller" },
-      };
+      const oldClass = bareManifest("GatewayClass", "eg", {
+        controllerName: "gateway.envoyproxy.io/gatewayclass-controller",
+      });
       const values = [...manifests, ...patched.filter((each) => fieldOf(each, "kind") !== "GatewayClass"), oldClass];
       const options = {
         ...settings,

@@ -11,15 +11,16 @@ import { checkExtension, createXdsTables, dumpByType, xdsResourceTypes } from ".
 import { sharedEntries } from "../../operator/src/xds/filters/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { checkGolden, checkOrphans, goldenCases, parseDocuments } from "../support/golden.ts";
+import { manifest } from "../support/manifest.ts";
 import { openCaseWith } from "../support/translation-case.ts";
 import { conditionsIn } from "../support/translation-dump.ts";
 
-const secret = (name: string, entries: Readonly<Record<string, string>>) => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name, namespace: "shop" },
-  data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, btoa(value)])),
-});
+const secret = (name: string, entries: Readonly<Record<string, string>>) =>
+  manifest(
+    "Secret",
+    { name, namespace: "shop" },
+    { data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, btoa(value)])) },
+  );
 
 const [x, y] = ["vOy9FPiyTAtzvcUtpY-UHnpAAZWJC4l62NxyYzmF2M0", "6W4mxEVOPflJJZfEdPGimuY0sBohtuo6TwS-fubUALU"];
 const jwks = JSON.stringify({ keys: [{ kty: "EC", crv: "P-256", x, y }] });
@@ -41,7 +42,7 @@ const onGateway = {
 /** Returns the conditions of all objects, and Envoy's resources. */
 function translate(objects: readonly object[], ...specs: readonly object[]) {
   const metadata = { name: "filter", namespace: "shop" };
-  const filters = specs.map((spec) => ({ apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, spec }));
+  const filters = specs.map((spec) => manifest("HTTPFilter", metadata, { spec }));
   const { ir, statuses, tables } = openCaseWith([...surroundings, ...objects, ...filters], (graph, inputs) => {
     const translation = createTranslation(graph, { ...inputs, checkExtension });
     return { ...translation, tables: createXdsTables(graph, translation.ir) };

@@ -10,7 +10,8 @@ import { leavesOf, schemaAt, valueAt, valuesOf, withValue } from "../support/fie
 import { parseDocuments } from "../support/golden.ts";
 import { nameOf, openHealthyCluster } from "../support/healthy-cluster.ts";
 import { dumpTable } from "../support/translation-dump.ts";
-import { controllerName, type Manifest } from "../support/translation.ts";
+import { controllerName } from "../support/translation.ts";
+import { type Manifest } from "../support/manifest.ts";
 
 type Verdict = "translated" | "reported as unsupported" | "without effect" | "not reached";
 

@@ -50,10 +50,12 @@ describe("import of Envoy Gateway's settings for connections and paths", functio
 
   function withPolicy(kind: string, spec: object): string {
     const { files } = importDocuments([
-      manifest(`${group}/v1`, "Gateway", "web", {
+      manifest("Gateway", "web", {
+        apiVersion: `${group}/v1`,
         spec: { gatewayClassName: "eg", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] },
       }),
-      manifest("gateway.envoyproxy.io/v1alpha1", kind, "own", {
+      manifest(kind, "own", {
+        apiVersion: "gateway.envoyproxy.io/v1alpha1",
         spec: { targetRef: { group, kind: "Gateway", name: "web" }, ...spec },
       }),
     ]);

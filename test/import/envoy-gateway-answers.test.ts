@@ -7,7 +7,7 @@ import { importDocuments } from "./support/envoy-gateway.ts";
 
 const group = "gateway.envoyproxy.io";
 const ofGatewayApi = (kind: string, name: string, spec: object) =>
-  manifest("gateway.networking.k8s.io/v1", kind, name, { spec });
+  manifest(kind, name, { apiVersion: "gateway.networking.k8s.io/v1", spec });
 const gateway = ofGatewayApi("Gateway", "web", {
   gatewayClassName: "eg",
   listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
@@ -18,7 +18,8 @@ const route = (name: string, rule: object = {}) =>
     rules: [{ matches: [{ path: { value: `/${name}` } }], backendRefs: [{ name: "app", port: 80 }], ...rule }],
   });
 const policy = (kind: string, target: string, spec: object) =>
-  manifest(`${group}/v1alpha1`, kind, target, {
+  manifest(kind, target, {
+    apiVersion: `${group}/v1alpha1`,
     spec: { targetRefs: [{ kind: target === "web" ? "Gateway" : "HTTPRoute", name: target }], ...spec },
   });
 
@@ -65,7 +66,7 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
   it("keeps an API key from the backend, or asks if the input lacks its Secret", () => {
     const apiKeyAuth = { credentialRefs: [{ name: "keys" }], extractFrom: [{ headers: ["X-Key"] }], sanitize: true };
     const objects = [route("a"), policy("SecurityPolicy", "a", { apiKeyAuth })];
-    const secret = manifest("v1", "Secret", "keys", { data: { ann: btoa("key") } });
+    const secret = manifest("Secret", "keys", { data: { ann: btoa("key") } });
     assert.deepEqual(find(imported(...objects, secret).filters, "hideCredentials"), [true]);
     assert.match(imported(...objects).report, /sanitize: decide, the backend gets the header X-Key/);
   });
@@ -73,14 +74,15 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
   const toBackend = (hostname: string, more: object = {}, ...others: readonly object[]) =>
     imported(
       route("a", { backendRefs: [{ group, kind: "Backend", name: "far" }] }),
-      manifest(`${group}/v1alpha1`, "Backend", "far", {
+      manifest("Backend", "far", {
+        apiVersion: `${group}/v1alpha1`,
         spec: { endpoints: [{ fqdn: { hostname, port: 80 } }], ...more },
       }),
       ...others,
     );
 
   it("takes a name of two labels for a Service if it can be one", () => {
-    const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "team-b" } };
+    const namespace = manifest("Namespace", { name: "team-b" });
     const results = [toBackend("app.team-a"), toBackend("app.team-b", {}, namespace), toBackend("example.com")];
     assert.deepEqual(
       results.map(({ manifests }) => textAt(at(manifests, "spec", "rules", "backendRefs"), "name")),
@@ -128,7 +130,10 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
       { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/c" } } },
       { type: "ExtensionRef", extensionRef: { group, kind: "HTTPRouteFilter", name: "regex" } },
     ];
-    const regex = manifest(`${group}/v1alpha1`, "HTTPRouteFilter", "regex", { spec: { urlRewrite: { path } } });
+    const regex = manifest("HTTPRouteFilter", "regex", {
+      apiVersion: `${group}/v1alpha1`,
+      spec: { urlRewrite: { path } },
+    });
     assert.match(imported(route("a", { filters }), regex).report, /^a filters: blocked, .* would answer 500/m);
   });
 
@@ -153,7 +158,8 @@ describe("import from Envoy Gateway, where the answers would differ", () => {
 
 describe("import from Envoy Gateway, of objects as the API server stores them", () => {
   const envoyService = { loadBalancerSourceRanges: ["192.0.2.0/24"] };
-  const proxy = manifest(`${group}/v1alpha1`, "EnvoyProxy", "private", {
+  const proxy = manifest("EnvoyProxy", "private", {
+    apiVersion: `${group}/v1alpha1`,
     spec: { provider: { type: "Kubernetes", kubernetes: { envoyService } } },
   });
   const parametersRef = { group, kind: "EnvoyProxy", name: "private", namespace: "team-a" };
@@ -167,7 +173,7 @@ describe("import from Envoy Gateway, of objects as the API server stores them", 
   it("drops no settings of a load balancer in silence", () => {
     assert.match(imported(proxy).report, /^web gatewayClassName: blocked, .*EnvoyProxy team-a\/private/m);
     assert.match(imported(classWith({}), proxy).report, /^private kind: decide/m);
-    const file = manifest("v1", "ConfigMap", "config", {
+    const file = manifest("ConfigMap", "config", {
       data: { "envoy-gateway.yaml": "envoyProxy:\n  provider: {}" },
     });
     assert.match(imported(file).report, /^config envoyProxy: decide/m);

@@ -17,7 +17,7 @@ import { toYaml } from "./support/ingresses.ts";
 
 const group = "gateway.envoyproxy.io";
 const ofGatewayApi = (kind: string, name: string, spec: object) =>
-  manifest("gateway.networking.k8s.io/v1", kind, name, { spec });
+  manifest(kind, name, { apiVersion: "gateway.networking.k8s.io/v1", spec });
 const gateway = (name: string, port: number, proxy?: string) =>
   ofGatewayApi("Gateway", name, {
     gatewayClassName: "eg",
@@ -32,8 +32,12 @@ const route = (name: string, backends: readonly string[] = ["app"], parent = "we
     ],
   });
 const policy = (kind: string, name: string, spec: object, targetKind = "HTTPRoute") =>
-  manifest(`${group}/v1alpha1`, kind, name, { spec: { targetRefs: [{ kind: targetKind, name }], ...spec } });
-const proxy = (telemetry: object) => manifest(`${group}/v1alpha1`, "EnvoyProxy", "proxy", { spec: { telemetry } });
+  manifest(kind, name, {
+    apiVersion: `${group}/v1alpha1`,
+    spec: { targetRefs: [{ kind: targetKind, name }], ...spec },
+  });
+const proxy = (telemetry: object) =>
+  manifest("EnvoyProxy", "proxy", { apiVersion: `${group}/v1alpha1`, spec: { telemetry } });
 
 const key = makeSigningKey("first");
 const anyIssuer = policy("SecurityPolicy", "token", {
@@ -73,10 +77,10 @@ describe("import from Envoy Gateway asks", () => {
   ];
   const canaryBy = (name: string) => [
     route("a", ["app", "next"]),
-    ...["app", "next"].map((each) => manifest("v1", "Service", each, { spec: { ports: [{ port: 80 }] } })),
+    ...["app", "next"].map((each) => manifest("Service", each, { spec: { ports: [{ port: 80 }] } })),
     hashing("a", { type: "Headers", headers: [{ name }] }),
     policy("SecurityPolicy", "a", { basicAuth: { users: { name: "users" }, forwardUsernameHeader: "x-user" } }),
-    manifest("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n" } }),
+    manifest("Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n" } }),
   ];
   const sinks = (...all: readonly object[]) => [proxy({ accessLog: { settings: [{ sinks: all }] } })];
   const stdout = { type: "File", file: { path: "/dev/stdout" } };
@@ -152,7 +156,7 @@ describe("import from Envoy Gateway asks", () => {
   });
 
   it("for errorPages if a page has an error status, and for custom_response if it turns errors into successes", () => {
-    const page = manifest("v1", "ConfigMap", "page", { data: { "response.body": "sorry" } });
+    const page = manifest("ConfigMap", "page", { data: { "response.body": "sorry" } });
     const body = { type: "ValueRef", valueRef: { kind: "ConfigMap", name: "page" } };
     const withStatus = (statusCode: number) =>
       imported([
@@ -208,7 +212,7 @@ describe("features imported from Envoy Gateway, on a real Envoy", function () {
       route("canary", ["stable", "next"]),
       ...["one", "two"].map((name) => route(name, ["app"], "limited")),
     ];
-    const page = manifest("v1", "ConfigMap", "page", { data: { "response.body": "<p>sorry" } });
+    const page = manifest("ConfigMap", "page", { data: { "response.body": "<p>sorry" } });
     const rateLimit = {
       local: { rules: [limit(1, forQuery("local"))] },
       global: { rules: [limit(1, forQuery("each")), limit(1, { ...forQuery("all"), shared: true })] },

@@ -6,6 +6,7 @@ import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { send, type SendOptions } from "../support/http-client.ts";
+import { manifest } from "../support/manifest.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";
 import { ingress, toYaml } from "./support/ingresses.ts";
 import { createWorkspace, gatewright, type Workspace } from "./support/workspace.ts";
@@ -106,15 +107,17 @@ describe("gatewright import from Envoy Gateway", function () {
     });
 });
 
-const route = (name: string, path = `/${name}`) => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "HTTPRoute",
-  metadata: { name, namespace: "infra" },
-  spec: {
-    parentRefs: [{ name: "gw" }],
-    rules: [{ matches: [{ path: { value: path } }], backendRefs: [{ name: "app", port: 80 }] }],
-  },
-});
+const route = (name: string, path = `/${name}`) =>
+  manifest(
+    "HTTPRoute",
+    { name, namespace: "infra" },
+    {
+      spec: {
+        parentRefs: [{ name: "gw" }],
+        rules: [{ matches: [{ path: { value: path } }], backendRefs: [{ name: "app", port: 80 }] }],
+      },
+    },
+  );
 const policy = (kind: string, name: string, spec: object) => ({
   apiVersion: "gateway.envoyproxy.io/v1alpha1",
   kind,
@@ -124,7 +127,7 @@ const policy = (kind: string, name: string, spec: object) => ({
 
 describe("the exceptions of an imported Gateway's guard", () => {
   const namespaces = { from: "Selector", selector: { matchLabels: { public: "yes" } } };
-  const infra = (labels: object) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name: "infra", labels } });
+  const infra = (labels: object) => manifest("Namespace", { name: "infra", labels });
   for (const [name, isExcepted, allowedRoutes, ...others] of [
     ["that the listener selects", true, { namespaces }, infra({ public: "yes" })],
     ["that the listener does not select", false, { namespaces }, infra({})],

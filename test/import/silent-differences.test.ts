@@ -34,9 +34,10 @@ const withHeaders = (...more: Installation["ingresses"]) =>
 
 const key = makeSigningKey("first");
 const ofGatewayApi = (kind: string, name: string, spec: object) =>
-  manifest("gateway.networking.k8s.io/v1", kind, name, { spec });
+  manifest(kind, name, { apiVersion: "gateway.networking.k8s.io/v1", spec });
 const policy = (kind: string, spec: object) =>
-  manifest("gateway.envoyproxy.io/v1alpha1", kind, "app", {
+  manifest(kind, "app", {
+    apiVersion: "gateway.envoyproxy.io/v1alpha1",
     spec: { targetRefs: [{ kind: "HTTPRoute", name: "app" }], ...spec },
   });
 
@@ -114,7 +115,6 @@ describe("what an import keeps, on a real Envoy", () => {
     const services = ["shop", "team-a"].flatMap((namespace) => [
       service("main", 80, namespace),
       manifest(
-        "discovery.k8s.io/v1",
         "EndpointSlice",
         "main",
         { ...endpoints, endpoints: [{ addresses: ["127.0.0.1"] }] },

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { buildPrograms, findProgram } from "./build.ts";
 import type { GoProgram } from "./programs.ts";
 
@@ -19,7 +19,7 @@ describe("buildPrograms()", () => {
   let lines: string[];
   let heard: (line: string) => unknown;
   beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "lab-build-"));
+    folder = temporaryFolder("lab-build");
     lines = [];
     heard = () => undefined;
     await mkdir(path.join(folder, "module"));
@@ -34,7 +34,6 @@ describe("buildPrograms()", () => {
       coldMinutes: 7,
     };
   });
-  afterEach(() => rm(folder, { recursive: true }));
 
   const go = async (script: string) => {
     await writeFile(path.join(folder, "bin", "go"), fakeGo(script));

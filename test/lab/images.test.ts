@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { addImage, fillIn, type Image, writeImages } from "./images.ts";
 
 describe("fillIn()", () => {
@@ -25,7 +25,7 @@ describe("addImage()", () => {
   let folder: string;
   let file: string;
   beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "lab-images-"));
+    folder = temporaryFolder("lab-images");
     file = path.join(folder, "images.json");
     await writeImages(file, {
       "echo-basic": "/bin/echo",
@@ -36,7 +36,6 @@ describe("addImage()", () => {
       envoy: "/bin/envoy",
     });
   });
-  afterEach(() => rm(folder, { recursive: true }));
   const read = async () => JSON.parse(await readFile(file, "utf8")) as Image[];
 
   it("puts an image before all others, and in the place of an earlier one", async () => {

@@ -1,10 +1,11 @@
 // The lab itself.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { copyFile, mkdir, mkdtemp, readdir, readFile, readlink, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { copyFile, mkdir, readdir, readFile, readlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { makeCertificate } from "../support/certificates.ts";
+import { manifestText } from "../support/manifest.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { componentNames, kubectlSocket } from "./components.ts";
 import { callKubectl } from "./kubectl.ts";
 import { gatewayApiCrds, gatewayApiFolder } from "./gateway-api.ts";
@@ -15,7 +16,7 @@ import { mustRun } from "./run-command.ts";
 import { untilEstablished } from "./testing/established.ts";
 import { describeInLab } from "./testing/lab-mode.ts";
 import { podOf, shellImage } from "./testing/pod.ts";
-import { until } from "./testing/until.ts";
+import { poll } from "../support/wait.ts";
 
 describeInLab("the lab", function () {
   this.timeout(120_000);
@@ -24,20 +25,16 @@ describeInLab("the lab", function () {
 
 function describeLab(): void {
   let lab: Lab;
-  let folder: string;
+  const folder = temporaryFolder("lab-test");
 
   before(async function () {
     this.timeout(30 * 60_000);
     lab = openLab({ name: "test", report: (line) => console.error(`      ${line}`) });
-    folder = await mkdtemp(path.join(tmpdir(), "lab-test-"));
     await lab.down();
     await lab.up({ clusterTrustBundle: false });
     await lab.addImage(shellImage);
   });
-  after(async () => {
-    await lab.down();
-    await rm(folder, { recursive: true });
-  });
+  after(() => lab.down());
 
   const apply = (manifest: string) => lab.kubectl(["apply", "--filename=-"], manifest);
   const field = (kind: string, name: string, jsonpath: string) =>
@@ -56,7 +53,7 @@ function describeLab(): void {
   });
 
   it("answers in kubectl-server as the program kubectl does", async () => {
-    const misspelled = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, dota: {} });
+    const misspelled = manifestText("ConfigMap", { name: "a" }, { dota: {} });
     for (const line of [
       "get namespace/default --output=yaml",
       "get pod/absent",
@@ -103,7 +100,7 @@ function describeLab(): void {
         ]);
       // `kubectl wait` waits only for the pods that exist when it starts.
       const pods = () => lab.kubectl(["get", "pods", "--all-namespaces", "--output=name"]);
-      await until("all pods exist", async () => (await pods()).trim().split("\n").length >= 23 || undefined);
+      await poll("all pods exist", async () => (await pods()).trim().split("\n").length >= 23 || undefined);
       await lab.kubectl(["wait", "--for=condition=Ready", "pod", "--all-namespaces", "--all", "--timeout=120s"]);
     });
     after(() => lab.kubectl(["delete", `--filename=${base}`]));
@@ -122,7 +119,7 @@ function describeLab(): void {
         "--output=jsonpath={.spec.clusterIP}",
       ]);
       const curl = ["curl", "--silent", "--max-time", "10", `http://${address}:8080/hello`];
-      const stdout = await until("an answer", async () => (await lab.run(curl)).stdout || undefined);
+      const stdout = await poll("an answer", async () => (await lab.run(curl)).stdout || undefined);
       const answer = JSON.parse(stdout) as { path: string; namespace: string; pod: string };
       assert.equal(answer.path, "/hello");
       assert.equal(answer.namespace, infra);
@@ -154,11 +151,11 @@ function describeLab(): void {
       const last = (await started()).at(-1) ?? "";
       await lab.stop("node", "SIGKILL");
       await lab.start("node");
-      await until("all pods run again", async () => {
+      await poll("all pods run again", async () => {
         const [first = "", ...others] = await started();
         return others.length === 22 && first > last ? true : undefined;
       });
-      await until("all pods are ready again", async () => {
+      await poll("all pods are ready again", async () => {
         const status = await lab.status();
         return status.kind === "up" && status.pods?.ready === 23 ? true : undefined;
       });
@@ -169,10 +166,10 @@ function describeLab(): void {
     await apply(podOf({ name: "web", image: "gateway-api/conformance/echo-basic:v0", container: portOf(3000) }));
     await lab.kubectl(["expose", "pod", "web", "--type=LoadBalancer", "--port=80", "--target-port=3000"]);
     await isReady("web");
-    const address = await until("an address", async () => {
+    const address = await poll("an address", async () => {
       return (await field("service", "web", ".status.loadBalancer.ingress[0].ip")) || undefined;
     });
-    await until("an answer", async () => {
+    await poll("an answer", async () => {
       const { code } = await lab.run(["curl", "--silent", "--fail", "--max-time", "5", `http://${address}/`]);
       return code === 0 ? true : undefined;
     });
@@ -180,7 +177,7 @@ function describeLab(): void {
 
     // A connection to an address that is not assigned yet succeeds once it is.
     const early = lab.run(["curl", "--silent", "--fail", "--max-time", "60", "http://198.19.200.7/"]);
-    await until("a packet that was refused", async () => {
+    await poll("a packet that was refused", async () => {
       const { stdout } = await lab.run(["nft", "list", "chain", "inet", "gatewright-lab", "output"]);
       return /packets [1-9]/.test(stdout) ? true : undefined;
     });
@@ -194,7 +191,7 @@ function describeLab(): void {
   it("answers exec and logs as a kubelet does", async () => {
     await apply(podOf({ name: "shell", script: "echo one; echo two >&2; sleep infinity & trap 'exit 0' TERM; wait" }));
     await isReady("shell");
-    await until("both lines", async () => ((await logs("shell")) === "one\ntwo\n" ? true : undefined));
+    await poll("both lines", async () => ((await logs("shell")) === "one\ntwo\n" ? true : undefined));
     assert.equal(await logs("shell", "--tail=1"), "two\n");
     const exec = await lab.kubectlCommand(["exec", "-i", "shell", "--", "bash", "-c", "read x; echo got $x; exit 7"]);
     const result = await mustFail(exec, "hello\n");
@@ -207,7 +204,7 @@ function describeLab(): void {
     await apply(
       podOf({ name: "asker", script: "getent hosts kubernetes.default; getent hosts nobody.default || echo none" }),
     );
-    await until("answers", async () => ((await logs("asker")).includes("none") ? true : undefined));
+    await poll("answers", async () => ((await logs("asker")).includes("none") ? true : undefined));
     const [known, unknown] = (await logs("asker")).trim().split("\n");
     assert.match(known ?? "", /^198\.19\.0\.1 +kubernetes\.default\.svc\.cluster\.local/);
     assert.equal(unknown, "none");
@@ -258,7 +255,7 @@ function describeLab(): void {
   it("reports an unknown image", async () => {
     await apply(podOf({ name: "unknown", image: "example.com/unknown:v1" }));
     const waiting = ".status.containerStatuses[0].state.waiting";
-    await until("ErrImagePull", async () =>
+    await poll("ErrImagePull", async () =>
       (await field("pod", "unknown", `${waiting}.reason`)) === "ErrImagePull" ? true : undefined,
     );
     assert.match(await field("pod", "unknown", `${waiting}.message`), /matches image "example\.com\/unknown:v1"/);
@@ -282,14 +279,14 @@ function describeLab(): void {
     );
     // The pod is ready before its script has run.
     const hasStarted = (times: number) =>
-      until(
+      poll(
         "the script has started",
         async () => (await readFile(file, "utf8")).split("started").length > times || undefined,
       );
     await isReady("gentle");
     await hasStarted(1);
     await lab.kubectl(["exec", "gentle", "--", "rm", "/tmp/alive"]);
-    await until("a restart", async () =>
+    await poll("a restart", async () =>
       (await field("pod", "gentle", ".status.containerStatuses[0].restartCount")) === "1" ? true : undefined,
     );
     await isReady("gentle");
@@ -307,7 +304,7 @@ function describeLab(): void {
       const script = "ulimit -c 0; sleep infinity & kill -ABRT $BASHPID";
       await apply(podOf({ name, script, spec: { shareProcessNamespace, restartPolicy: "Never" } }));
       const ended = () => field("pod", name, ".status.containerStatuses[0].state.terminated.exitCode");
-      assert.equal(await until("the end", async () => (await ended()) || undefined), code);
+      assert.equal(await poll("the end", async () => (await ended()) || undefined), code);
       await remove(`pod/${name}`);
     }
   });
@@ -351,7 +348,7 @@ function describeLab(): void {
         spec: { volumes: [{ name: "trust", projected }], terminationGracePeriodSeconds: 0 },
       }),
     );
-    await until("the bundle in the pod", async () => ((await logs("trusting")) === certificate ? true : undefined));
+    await poll("the bundle in the pod", async () => ((await logs("trusting")) === certificate ? true : undefined));
     await remove("pod/trusting");
     // Asked for nothing, it stays as it is.
     await lab.up();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type Lab, openLab } from "./lab.ts";
 import { describeInLab } from "./testing/lab-mode.ts";
 import { podOf, shellImage } from "./testing/pod.ts";
-import { until } from "./testing/until.ts";
+import { poll } from "../support/wait.ts";
 
 describeInLab("the lab's node", function () {
   this.timeout(10 * 60_000);
@@ -21,7 +21,7 @@ function describeNode(): void {
     await lab.down();
     await lab.up();
     await lab.addImage(shellImage);
-    await until("the default account", () => lab.kubectl(["get", "serviceaccount/default"]));
+    await poll("the default account", () => lab.kubectl(["get", "serviceaccount/default"]));
   });
   after(() => lab.down());
 
@@ -129,7 +129,7 @@ function describeNode(): void {
 
     await map("ConfigMap", "files", { "a.yaml": "two", "b.yaml": "new" });
     await map("Secret", "secret", { "tls.key": "renewed" });
-    await until("the change", async () => {
+    await poll("the change", async () => {
       const now = await sh(
         "files",
         "cat /mnt/config/a.yaml /mnt/config/b.yaml /mnt/secret/tls.key /mnt/all/tls.key; true",
@@ -145,7 +145,7 @@ function describeNode(): void {
     const volumes = [{ name: "later", configMap: { name: "later" } }];
     const container = { volumeMounts: [{ name: "later", mountPath: "/mnt" }] };
     await apply(podOf({ name: "waits", script: untilEnded, container, spec: { volumes } }));
-    await until("the reason", async () =>
+    await poll("the reason", async () =>
       (await field("waits", ".status.containerStatuses[0].state.waiting.message")).includes('"later" not found')
         ? true
         : undefined,
@@ -170,7 +170,7 @@ function describeNode(): void {
       }),
     );
     await isReady("asked");
-    await until("all three", async () => {
+    await poll("all three", async () => {
       const text = await logs("asked");
       return ["started", "ready", "alive"].every((path) => text.includes(`/${path}`)) ? true : undefined;
     });
@@ -188,8 +188,8 @@ function describeNode(): void {
     // A pod whose probe always fails never becomes ready.
     const never = { exec: { command: ["/bin/bash", "-c", "touch /tmp/asked; exit 1"] }, periodSeconds: 1 };
     await apply(podOf({ name: "unready", script: untilEnded, container: { readinessProbe: never } }));
-    await until("it is asked", async () => ((await sh("unready", "ls /tmp")) === "asked" ? true : undefined));
-    const ready = await until(
+    await poll("it is asked", async () => ((await sh("unready", "ls /tmp")) === "asked" ? true : undefined));
+    const ready = await poll(
       "a status",
       async () => (await field("unready", ".status.containerStatuses[0].ready")) || undefined,
     );
@@ -201,7 +201,7 @@ function describeNode(): void {
     const exec = { command: ["/bin/bash", "-c", "echo $$ >>/tmp/asked; exec sleep infinity"] };
     await apply(podOf({ name: "mute", script: untilEnded, container: { readinessProbe: { exec, periodSeconds: 1 } } }));
     const firstIsGone = 'test -s /tmp/asked && ! test -e "/proc/$(head -1 /tmp/asked)" && echo gone';
-    await until("the first probe's end", () => sh("mute", firstIsGone));
+    await poll("the first probe's end", () => sh("mute", firstIsGone));
     await remove("pod/mute");
   });
 
@@ -217,7 +217,7 @@ function describeNode(): void {
     await apply(podOf({ name: "sleeps", script: untilEnded, container: { lifecycle: sleep }, ...spec(40) }));
     await apply(podOf({ name: "deaf", script: "trap '' TERM; echo deaf; while :; do sleep 1; done", ...spec(3) }));
     for (const name of ["told", "sleeps", "deaf"]) await isReady(name);
-    await until("it ignores the signal", async () => (await logs("deaf")).includes("deaf") || undefined);
+    await poll("it ignores the signal", async () => (await logs("deaf")).includes("deaf") || undefined);
     const ended = async (name: string) => {
       const startedMs = performance.now();
       await remove(`pod/${name}`);

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { needProgram } from "../support/needs.ts";
 import { identify, parseStat } from "./process-identity.ts";
-import { until } from "./testing/until.ts";
+import { poll } from "../support/wait.ts";
 
 const script = `import ctypes, threading, time
 threading.Thread(target=time.sleep, args=[120]).start()
@@ -16,7 +16,7 @@ ctypes.CDLL(None).pthread_exit(None)`;
     const child = spawn(needProgram("python3"), ["-c", script], { stdio: "ignore" });
     const pid = child.pid ?? 0;
     try {
-      await until(
+      await poll(
         "the end of its first thread",
         async () => parseStat(await readFile(`/proc/${pid}/stat`, "utf8")).state === "Z" || undefined,
       );

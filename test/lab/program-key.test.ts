@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { programKey } from "./program-key.ts";
 import type { GoProgram } from "./programs.ts";
 
@@ -12,14 +12,13 @@ describe("programKey()", () => {
     await writeFile(path.join(module, file), content);
   };
   beforeEach(async () => {
-    module = await mkdtemp(path.join(tmpdir(), "program-key-"));
+    module = temporaryFolder("program-key");
     await write("go.mod", "module example.com/one\n");
     await write("go.sum", "");
     await write("internal/a.go", "package internal\n");
     await write("internal/a_test.go", "package internal\n");
     await write("README.md", "about it\n");
   });
-  afterEach(() => rm(module, { recursive: true }));
 
   const program = (change: Partial<GoProgram> = {}): GoProgram => ({
     name: "one",

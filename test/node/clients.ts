@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LabError, mustRun } from "../lab/index.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { networks, ports, program, runFile } from "./places.ts";
 import { step } from "./progress.ts";
 
@@ -40,7 +40,7 @@ export async function guest(script: string): Promise<string> {
 /** Polls gently, since the emulator needs the CPU, until the result is neither undefined nor false. */
 export const waitFor = <T>(what: string, ask: () => Promise<T | undefined | false>, minutes = 10): Promise<T> =>
   step(`waiting for ${what}`, () =>
-    until(
+    poll(
       what,
       async () => {
         await sleep(1_500);

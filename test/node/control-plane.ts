@@ -3,6 +3,7 @@ import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { startInLab } from "../lab/component-process.ts";
 import { etcdUrl } from "../lab/index.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { apply, kubeconfigFile, kubectl, waitFor } from "./clients.ts";
 import type { Namespace } from "./namespace.ts";
 import { authorityOf, networks, nodeName, ports, program, runFile } from "./places.ts";
@@ -84,14 +85,11 @@ function dnsService({ family }: Namespace): readonly object[] {
   const name = "kube-dns";
   const both = (port: number) => ["UDP", "TCP"].map((protocol) => ({ name: protocol.toLowerCase(), port, protocol }));
   return [
-    { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { clusterIP: dns, ports: both(53) } },
-    {
-      apiVersion: "discovery.k8s.io/v1",
-      kind: "EndpointSlice",
-      metadata: { name, labels: { "kubernetes.io/service-name": name } },
-      addressType: family,
-      endpoints: [{ addresses: [host] }],
-      ports: both(ports.dns),
-    },
+    bareManifest("Service", name, { clusterIP: dns, ports: both(53) }),
+    manifest(
+      "EndpointSlice",
+      { name, labels: { "kubernetes.io/service-name": name } },
+      { addressType: family, endpoints: [{ addresses: [host] }], ports: both(ports.dns) },
+    ),
   ];
 }

@@ -1,17 +1,15 @@
 // Gatewright as users install it: the Helm chart of a release, in a namespace with the restricted level.
 import path from "node:path";
 import type { Pod } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../support/manifest.ts";
 import { apply, get, helm, kubectl, waitFor } from "./clients.ts";
 import { folders } from "./places.ts";
 import { step } from "./progress.ts";
 
 export const system = "gatewright-system";
 
-export const restrictedNamespace = (name: string) => ({
-  apiVersion: "v1",
-  kind: "Namespace",
-  metadata: { name, labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
-});
+export const restrictedNamespace = (name: string) =>
+  manifest("Namespace", { name, labels: { "pod-security.kubernetes.io/enforce": "restricted" } });
 
 export const rollout = (namespace: string, workload: string): Promise<string> =>
   step(`rolling out ${workload}`, () => kubectl(["rollout", "status", "-n", namespace, workload, "--timeout=20m"]));
@@ -47,7 +45,7 @@ export async function install(...values: readonly string[]): Promise<void> {
 /** Sets the MeshConfig of the class. Its webhook may need a moment after the operator is ready. */
 export async function configure(spec: { readonly proxy?: object; readonly [part: string]: unknown }): Promise<void> {
   const reference = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace: system };
-  const config = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: { name: "default" } };
+  const config = manifest("MeshConfig", { name: "default" });
   await waitFor("the MeshConfig", () =>
     apply(system, { ...config, spec: { ...spec, proxy: { replicas: 1, ...spec.proxy } } }),
   );

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { send, type Target } from "../support/http-client.ts";
+import { bareManifest } from "../support/manifest.ts";
 import { buildModule } from "../support/native-module.ts";
 import { apply, get, kubectl, waitFor } from "./clients.ts";
 import { system } from "./installation.ts";
@@ -23,12 +24,12 @@ export async function useModule(target: Target, greeting: string): Promise<void>
   const server = createServer((_, response) => response.end(bytes)).listen(ports.modules, networks.IPv4.host);
   try {
     await once(server, "listening");
-    await apply(system, {
-      apiVersion: "extensions.istio.io/v1alpha1",
-      kind: "TrafficExtension",
-      metadata: { name: "hello" },
-      spec: { dynamicModule: { filterName: "hello", url: `http://${host}/${greeting}.so`, sha256 } },
-    });
+    await apply(
+      system,
+      bareManifest("TrafficExtension", "hello", {
+        dynamicModule: { filterName: "hello", url: `http://${host}/${greeting}.so`, sha256 },
+      }),
+    );
     await waitFor(`the module ${greeting}`, async () => {
       const { headers } = await send(target, "/");
       if (String(headers["x-greeting"]).startsWith(greeting)) return true;

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { killInLab } from "../lab/component-process.ts";
 import { childrenOf, identify, isAlive, type ProcessIdentity } from "../lab/process-identity.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { type Family, folders, runFile } from "./places.ts";
 
 export type Namespace = { readonly init: ProcessIdentity; readonly family: Family };
@@ -22,7 +22,7 @@ export async function openNamespace(family: Family): Promise<Namespace> {
   // As the first process, the shell reaps the components that end.
   const parent = spawn("unshare", [...flags, "sh", "-c", "sleep infinity & wait"], { detached: true, stdio: "ignore" });
   parent.unref();
-  const init = await until("the namespaces", async () => {
+  const init = await poll("the namespaces", async () => {
     const [child] = await childrenOf(parent.pid ?? -1);
     return child === undefined ? undefined : await identify(child);
   });

@@ -2,6 +2,7 @@
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, Service } from "@gatewright/crd-types/core/v1";
 import { send, type Target } from "../support/http-client.ts";
+import { bareManifest, manifest } from "../support/manifest.ts";
 import { apply, get, waitFor } from "./clients.ts";
 import { busyboxImage } from "./images.ts";
 import { configure, podsOf, restrictedNamespace, rollout, untilNoneTerminates } from "./installation.ts";
@@ -10,45 +11,41 @@ export const shop = "shop";
 export const envoys = "deployment/edge-gatewright";
 export const envoyPods = (): Promise<readonly Pod[]> => podsOf(shop, "gateway.networking.k8s.io/gateway-name=edge");
 
-export const busyboxPod = (name: string, command: string) => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name, labels: { app: name } },
-  spec: {
-    terminationGracePeriodSeconds: 1,
-    automountServiceAccountToken: false,
-    securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: "RuntimeDefault" } },
-    containers: [
-      {
-        name,
-        image: busyboxImage,
-        command: command.split(" "),
-        securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+export const busyboxPod = (name: string, command: string) =>
+  manifest(
+    "Pod",
+    { name, labels: { app: name } },
+    {
+      spec: {
+        terminationGracePeriodSeconds: 1,
+        automountServiceAccountToken: false,
+        securityContext: { runAsNonRoot: true, runAsUser: 1000, seccompProfile: { type: "RuntimeDefault" } },
+        containers: [
+          {
+            name,
+            image: busyboxImage,
+            command: command.split(" "),
+            securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+          },
+        ],
       },
-    ],
-  },
-});
+    },
+  );
 
-export const httpRoute = (name: string, spec: object = {}) => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "HTTPRoute",
-  metadata: { name },
-  spec: { parentRefs: [{ name: "edge" }], rules: [{ backendRefs: [{ name: "web", port: 80 }] }], ...spec },
-});
+export const httpRoute = (name: string, spec: object = {}) =>
+  bareManifest("HTTPRoute", name, {
+    parentRefs: [{ name: "edge" }],
+    rules: [{ backendRefs: [{ name: "web", port: 80 }] }],
+    ...spec,
+  });
 
-export const webService = (name: string) => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name },
-  spec: { selector: { app: "web" }, ports: [{ name: "http", port: 80, targetPort: 8080 }] },
-});
+export const webService = (name: string) =>
+  bareManifest("Service", name, { selector: { app: "web" }, ports: [{ name: "http", port: 80, targetPort: 8080 }] });
 
-const gateway = {
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "Gateway",
-  metadata: { name: "edge" },
-  spec: { gatewayClassName: "gatewright", listeners: [{ name: "http", port: 80, protocol: "HTTP" }] },
-};
+const gateway = bareManifest("Gateway", "edge", {
+  gatewayClassName: "gatewright",
+  listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+});
 
 /** Waits until the Envoys of this MeshConfig serve the route, and returns their Service. */
 export async function openShop(config: Parameters<typeof configure>[0] = {}): Promise<Target> {

@@ -12,7 +12,6 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { Project, ts } from "ts-morph";
@@ -21,6 +20,7 @@ import { blocksIn, openReaderOnFreePorts, type Reader } from "../examples/reader
 import { envoyBinary } from "../support/envoy.ts";
 import { installOnce } from "../support/install-once.ts";
 import { needProgram } from "../support/needs.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { serveReadmeApp } from "./readme-app.ts";
 import { isOfOperator } from "./released/breaks.ts";
 import { isDeprecated } from "./released/exports.ts";
@@ -33,7 +33,7 @@ const templateScript = "test/packages/install-template.ts";
 
 describe("packages that are installed from tarballs", function () {
   this.timeout(600_000);
-  let folder: string;
+  const folder = temporaryFolder("packages");
   let project: string;
 
   const run = (command: string, args: readonly string[], cwd = project, env = process.env) => {
@@ -52,7 +52,6 @@ describe("packages that are installed from tarballs", function () {
   const cdk8s = (...args: readonly string[]) => tool("cdk8s", ...args, "--no-check-upgrade");
 
   before(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), "gatewright-packages-"));
     project = path.join(folder, "shop");
     run("npm", ["run", "--silent", "pack", "--", folder], root);
     const template = await installOnce(
@@ -65,8 +64,6 @@ describe("packages that are installed from tarballs", function () {
     );
     install(...tarballs.map((name) => path.join(folder, name)));
   });
-
-  after(() => rmSync(folder, { recursive: true, force: true }));
 
   it("contain the files for users, and none for development", () => {
     for (const name of ["crd-types", "check", "constructs", "charts", "middleware"]) {

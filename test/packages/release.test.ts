@@ -2,7 +2,6 @@
 // unless GATEWRIGHT_RELEASE=whole.
 import assert from "node:assert/strict";
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse } from "yaml";
 import { assembleImage } from "../../image/src/assemble.ts";
@@ -17,6 +16,7 @@ import { mustRun } from "../lab/run-command.ts";
 import { needProgram } from "../support/needs.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
 import { type NpmRegistry, needReleaseTools, releaseTools, startNpmRegistry } from "../support/release-tools.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const workflowFile = path.join(root, ".github/workflows/release.yaml");
@@ -50,7 +50,7 @@ async function buildSmallRelease(folder: string, registry: string): Promise<void
 describe("a release", function () {
   this.timeout(30 * 60_000);
   const ownPath = process.env["PATH"];
-  let work: string;
+  const work = temporaryFolder("release");
   let folder: string;
   let env: NodeJS.ProcessEnv;
   let oci: Registry | undefined;
@@ -74,7 +74,6 @@ describe("a release", function () {
     const tools = await needReleaseTools();
     needProgram("docker-registry");
     process.env["PATH"] = tools;
-    work = mkdtempSync(path.join(tmpdir(), "gatewright-release-"));
     folder = path.join(work, "release");
     [oci, npm] = await Promise.all([startRegistry(), startNpmRegistry(work)]);
     registry = `127.0.0.1:${await oci.serveOpenly({})}/gatewright`;

@@ -1,8 +1,7 @@
 // Manifests go to TypeScript and back: the apps compile against the built packages, and synthesize the same objects.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
@@ -10,6 +9,7 @@ import { buildPackages } from "../../packaging/src/build-packages.ts";
 import { compilerErrors, goModuleFolder } from "../codegen/support/generated.ts";
 import { blocksOf } from "../docs/examples.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const read = (folder: string, patterns: readonly string[]) =>
@@ -60,13 +60,11 @@ function objectsIn(texts: readonly string[]): readonly string[] {
 
 describe("gatewright to-typescript", function () {
   this.timeout(300_000);
-  let project: string;
+  const project = temporaryFolder("to-typescript");
   before(async () => {
     await buildPackages(["crd-types", "check", "constructs"]);
-    project = mkdtempSync(path.join(tmpdir(), "gatewright-to-typescript-"));
     symlinkSync(path.join(root, "node_modules"), path.join(project, "node_modules"));
   });
-  after(() => rmSync(project, { recursive: true, force: true }));
 
   /** Converts the texts to one app, compiles it and runs it. Returns the app's source. */
   async function roundTrip(name: string, texts: readonly string[], exitCode: number): Promise<string> {

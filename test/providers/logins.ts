@@ -12,7 +12,7 @@ import { tryProvider } from "../../operator/src/inspect/doctor/logins/try-provid
 import { launchBrowser } from "../dashboard/support/browser.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 import { type Echo, type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
@@ -31,7 +31,7 @@ const logins = {
 type Host = keyof typeof logins;
 const hosts = Object.keys(logins) as Host[];
 
-const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const rule = (path: string, ...filters: readonly string[]) => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -42,7 +42,7 @@ const rule = (path: string, ...filters: readonly string[]) => ({
 });
 const site = (host: Host, settings: object) => [
   filter(host, { oidc: { ...settings, ...logins[host], claimsToHeaders: [{ claim: "email", header: "x-email" }] } }),
-  manifestText("gateway.networking.k8s.io/v1", "HTTPRoute", host, {
+  manifestText("HTTPRoute", host, {
     spec: {
       parentRefs: [{ name: "a" }, { name: "b" }],
       hostnames: [`${host}.localhost`],
@@ -88,7 +88,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
       gatewayClass,
       ...envoys.map((each, index) => httpGateway(each, index === 0 ? "a" : "b")),
       service("app", [app]),
-      manifestText("v1", "Secret", "client", { stringData: { "client-secret": clientSecret, wrong: "wrong" } }),
+      manifestText("Secret", "client", { stringData: { "client-secret": clientSecret, wrong: "wrong" } }),
       filter("admins", {
         rbac: { policies: [{ name: "admins", principals: [{ claim: { name: "groups", value: "admins" } }] }] },
       }),
@@ -160,7 +160,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
     const overMs = Date.now() + 6_000;
     await provider.setLifetime(usualLifetime);
     await provider.forgetRefreshes();
-    await until("the tokens have expired", async () => Date.now() > overMs || undefined);
+    await poll("the tokens have expired", async () => Date.now() > overMs || undefined);
   }
 
   const sixCalls = () =>
@@ -226,7 +226,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
           Array.from({ length: count }, () => "granted"),
         );
         const overMs = Date.now() + 6_000;
-        await until("the new tokens have expired", async () => Date.now() > overMs || undefined);
+        await poll("the new tokens have expired", async () => Date.now() > overMs || undefined);
         assert.deepEqual(await sixCalls(), allServed);
         assert.deepEqual(
           await provider.refreshes(),

@@ -2,7 +2,7 @@
 import type { ChildProcessByStdio } from "node:child_process";
 import { once } from "node:events";
 import type { Readable } from "node:stream";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "../support/wait.ts";
 
 /** Each of these characters means something in a form. */
 export const clientSecret = "a+b%41/c=&d";
@@ -54,7 +54,7 @@ export async function serving(
     await ended;
   };
   try {
-    await until("it listens", async () => child.exitCode !== null || (await isReady(output)) || undefined, 720_000);
+    await poll("it listens", async () => child.exitCode !== null || (await isReady(output)) || undefined, 720_000);
     if (child.exitCode !== null) throw new Error("it has ended");
   } catch (error) {
     await stop();

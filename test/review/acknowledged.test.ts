@@ -1,6 +1,7 @@
 // docs/reference/commands/check.md#acknowledge-a-warning. `warnings.test.ts` acknowledges each warning in a status.
 import assert from "node:assert/strict";
 import { manifest, tablesOf } from "../explain/support/tables.ts";
+import { manifestText } from "../support/manifest.ts";
 import { acknowledging } from "./support/acknowledged.ts";
 import { gateway, route, rule, script } from "./support/site.ts";
 import { diffOf, findingsOf } from "./support/versions.ts";
@@ -14,7 +15,7 @@ const modifier = {
 const site = [
   gateway,
   ...["shop", "blog"].map((namespace) => manifest("Service", `${namespace}/app`, { ports: [{ port: 80 }] })),
-  JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "blog" } }),
+  manifestText("Namespace", { name: "blog" }),
   route("shop/cart", [rule("/", "app", [modifier]), rule("/empty", "")]),
   route("blog/posts", [rule("/", "app", [modifier])], "blog.io"),
 ].join("");

@@ -33,8 +33,7 @@ function invalidOverride(metadata = {}): string {
     manifest("TrafficExtension", `${root}/auth`, {
       phase: "AUTHZ",
       dynamicModule: { url: "oci://registry.test/auth:1", sha256: "a".repeat(64), filterName: "auth" },
-    }) +
-    manifestText("networking.istio.io/v1alpha3", "EnvoyFilter", "public", { spec }, { namespace: root, ...metadata })
+    }) + manifestText("EnvoyFilter", "public", { spec }, { namespace: root, ...metadata })
   );
 }
 
@@ -118,15 +117,16 @@ describe("the cause of a closed rule", () => {
         parentRefs: [{ group: "", kind: "Service", name: "front" }],
         rules: [{ backendRefs: [{ name: "app", port: 80 }] }],
       }) +
-      JSON.stringify({
-        apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
-        kind: "XMesh",
-        metadata: { name: "mesh" },
-        spec: {
-          controllerName: "gatewright.dev/gateway-controller",
-          parametersRef: { group: "config.aether.io", kind: "MeshConfig", namespace: root, name: "gatewright" },
+      manifestText(
+        "XMesh",
+        { name: "mesh" },
+        {
+          spec: {
+            controllerName: "gatewright.dev/gateway-controller",
+            parametersRef: { group: "config.aether.io", kind: "MeshConfig", namespace: root, name: "gatewright" },
+          },
         },
-      });
+      );
     const { problems = [] } = (await tablesOf(text)).statuses.get(`GRPCRoute ${root}/calls`) ?? {};
     assert.deepEqual(
       problems.map(({ message }) => message),

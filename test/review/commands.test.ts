@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { kinds } from "@gatewright/crd-types";
@@ -13,11 +12,12 @@ import { changeKinds } from "../../operator/src/inspect/review/index.ts";
 import { gatewayClass, joinDocuments } from "../e2e/support/manifests.ts";
 import { manifest } from "../explain/support/tables.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { release } from "./support/gitops.ts";
 import { gateway, login, route, rule, shop, takeover } from "./support/site.ts";
 
 describe("the commands diff and exposure", () => {
-  let folder: string;
+  const folder = temporaryFolder("review");
   let server: HttpServer;
 
   /** A word that starts with `@` names a file of the test. */
@@ -31,7 +31,6 @@ describe("the commands diff and exposure", () => {
   }
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-review-"));
     server = await startHttpServer();
     const others = [
       ...["shop", "blog"].map((namespace) => manifest("Service", `${namespace}/app`, { ports: [{ port: 80 }] })),

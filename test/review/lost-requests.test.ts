@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { classWith, manifest } from "../explain/support/tables.ts";
+import { manifestText } from "../support/manifest.ts";
 import { acknowledging } from "./support/acknowledged.ts";
 import { warningsOfBoth } from "./support/same-warnings.ts";
 import {
@@ -162,13 +163,11 @@ describe("a hostname that a route loses to a listener", () => {
 });
 
 describe("a route at a listener that is not served", () => {
-  const secret = JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "broken", namespace: "edge" },
-    type: "kubernetes.io/tls",
-    stringData: { "tls.crt": "none", "tls.key": "none" },
-  });
+  const secret = manifestText(
+    "Secret",
+    { name: "broken", namespace: "edge" },
+    { type: "kubernetes.io/tls", stringData: { "tls.crt": "none", "tls.key": "none" } },
+  );
   const secure = at("secure", "shop.io", {
     protocol: "HTTPS",
     port: 443,

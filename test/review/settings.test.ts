@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { run } from "../explain/support/command.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
+import { manifestText } from "../support/manifest.ts";
 import { filter, gateway, route, rule } from "./support/site.ts";
 import { diffOf } from "./support/versions.ts";
 
@@ -49,7 +50,7 @@ describe("the settings for connections", function () {
     const withPage = (page: string) =>
       site({}, rule("/shop", "app", ["sorry"])) +
       filter("sorry", { errorPages: { statuses: [503], bodyFrom: { name: "sorry", key: "page" } } }) +
-      `---\n${JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "sorry", namespace: "shop" }, data: { page } })}\n`;
+      `---\n${manifestText("ConfigMap", { name: "sorry", namespace: "shop" }, { data: { page } })}\n`;
     assert.equal(diffOf(withPage("old"), withPage("new")).changes.length, 1);
   });
 

@@ -3,6 +3,7 @@ import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { WarningRule } from "../../operator/src/core/ir/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { manifest } from "../explain/support/tables.ts";
+import { manifestText } from "../support/manifest.ts";
 import { acknowledging } from "./support/acknowledged.ts";
 import { document } from "./support/gitops.ts";
 import {
@@ -443,20 +444,21 @@ describeRule("literal-variable", {
 
 const withClass = (spec: object) =>
   manifest("MeshConfig", "gatewright-system/settings", spec) +
-  `\n---\n${JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "GatewayClass",
-    metadata: { name: "gatewright" },
-    spec: {
-      controllerName: "gatewright.dev/gateway-controller",
-      parametersRef: {
-        group: "config.aether.io",
-        kind: "MeshConfig",
-        name: "settings",
-        namespace: "gatewright-system",
+  `\n---\n${manifestText(
+    "GatewayClass",
+    { name: "gatewright" },
+    {
+      spec: {
+        controllerName: "gatewright.dev/gateway-controller",
+        parametersRef: {
+          group: "config.aether.io",
+          kind: "MeshConfig",
+          name: "settings",
+          namespace: "gatewright-system",
+        },
       },
     },
-  })}\n---\n`;
+  )}\n---\n`;
 
 const fingerprinting = onRule({
   headerMutation: { request: { set: [{ name: "x-ja4", value: "%TLS_JA4_FINGERPRINT%" }] } },

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { mustRun } from "../lab/run-command.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { allTests, findTests, isQuick, planTests } from "./plan.ts";
 import { readResults, resultsVariable, type TestResult } from "./results.ts";
 
@@ -14,7 +14,7 @@ describe("the choice of tests", function () {
   const isGated = ({ outcome }: TestResult) => outcome === "passed";
 
   before(async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), "gatewright-gate-"));
+    const folder = temporaryFolder("gate");
     const results = path.join(folder, "results.json");
     const env = { ...process.env, GATEWRIGHT_LAB: "auto", [resultsVariable]: results };
     await mustRun([process.execPath, "node_modules/mocha/bin/mocha.js", "--dry-run", "--exit", ...allTests], { env });

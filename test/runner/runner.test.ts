@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { runCommand } from "../lab/run-command.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { allTests, findTests, inOrder, isQuick, planTests } from "./plan.ts";
 import { formatSummary } from "./results.ts";
 
@@ -16,8 +16,7 @@ const inLab = [
 describe("the runner", function () {
   this.timeout(60_000);
   let cwd: string;
-  beforeEach(() => (cwd = mkdtempSync(path.join(tmpdir(), "gatewright-runner-"))));
-  afterEach(() => rmSync(cwd, { recursive: true }));
+  beforeEach(() => (cwd = temporaryFolder("runner")));
 
   /** The cache is empty, so the lab has not been built. */
   async function run(files: Readonly<Record<string, string>>, variables: NodeJS.ProcessEnv = {}) {

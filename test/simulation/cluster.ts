@@ -6,6 +6,7 @@ import { runOperator } from "../../operator/src/commands/operator/index.ts";
 import { nodeClusterOf } from "../../operator/src/core/ir/index.ts";
 import { type Logger, messageOf, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { healthOf } from "../../operator/src/core/telemetry/health.ts";
+import { manifest } from "../support/manifest.ts";
 import { SimulatedApiServer } from "./api-server.ts";
 import { SimulatedEnvoy } from "./envoy.ts";
 import { Network } from "./network.ts";
@@ -177,21 +178,17 @@ export class Cluster {
   }
 }
 
-const podOf = (
-  host: Host,
-  namespace: string,
-  labels: Record<string, string>,
-  spec: object,
-  isReady: boolean,
-): Given => ({
-  apiVersion: "v1",
-  kind: "Pod",
-  metadata: { name: host.name, namespace, labels },
-  spec: { containers: [], ...spec, nodeName: "node" },
-  status: {
-    phase: "Running",
-    podIP: host.address,
-    podIPs: [{ ip: host.address }],
-    conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
-  },
-});
+const podOf = (host: Host, namespace: string, labels: Record<string, string>, spec: object, isReady: boolean): Given =>
+  manifest(
+    "Pod",
+    { name: host.name, namespace, labels },
+    {
+      spec: { containers: [], ...spec, nodeName: "node" },
+      status: {
+        phase: "Running",
+        podIP: host.address,
+        podIPs: [{ ip: host.address }],
+        conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
+      },
+    },
+  );

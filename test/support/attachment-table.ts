@@ -8,7 +8,8 @@ import { checkExtension } from "../../operator/src/xds/index.ts";
 import { allFeatures, diceOf, type Feature, isValid } from "../e2e/support/features.ts";
 import { randomFrom } from "../e2e/support/tenant-objects.ts";
 import { schemaAt, withValue } from "./fields.ts";
-import { admit, controllerName, createWorld, type Manifest, rootNamespace } from "./translation.ts";
+import { admit, controllerName, createWorld, rootNamespace } from "./translation.ts";
+import { type Manifest } from "./manifest.ts";
 
 const [config, gatewayApi] = ["config.aether.io/v1", "gateway.networking.k8s.io/v1"];
 

@@ -8,7 +8,7 @@ export const toXBackend = (name: string) => ({ group: xGroup, kind: "XBackend", 
 export const toImport = (name: string) => ({ group: importGroup, kind: "ServiceImport", name });
 export const toService = (name: string) => ({ group: "", kind: "Service", name });
 
-const xbackend = (name: string, spec: object) => manifest(`${xGroup}/v1alpha1`, "XBackend", name, { spec });
+const xbackend = (name: string, spec: object) => manifest("XBackend", name, { apiVersion: `${xGroup}/v1alpha1`, spec });
 
 /** Selects the pods with the label `app: <name>`, unless `more` says otherwise. */
 export const podBackend = (name: string, number: number, more: object = {}) =>
@@ -23,18 +23,21 @@ export const hostBackend = (name: string, hostname: string, number: number, more
   xbackend(name, { type: "ExternalHostname", externalHostname: { hostname }, port: { number }, ...more });
 
 export const pod = (name: string, labels: object, podIP: string, ready = "True") =>
-  manifest("v1", "Pod", name, { status: { podIP, conditions: [{ type: "Ready", status: ready }] } }, { labels });
+  manifest("Pod", name, { status: { podIP, conditions: [{ type: "Ready", status: ready }] } }, { labels });
 
 export const trafficPolicy = (name: string, target: object, spec: object) =>
-  manifest(`${xGroup}/v1alpha1`, "XBackendTrafficPolicy", name, { spec: { targetRefs: [target], ...spec } });
+  manifest("XBackendTrafficPolicy", name, {
+    apiVersion: `${xGroup}/v1alpha1`,
+    spec: { targetRefs: [target], ...spec },
+  });
 
 /** With the port `http`, 80, and one endpoint. */
 export const serviceImport = (name: string, address: string, port: number) => [
-  manifest(`${importGroup}/v1beta1`, "ServiceImport", name, {
+  manifest("ServiceImport", name, {
+    apiVersion: `${importGroup}/v1beta1`,
     spec: { type: "Headless", ports: [{ name: "http", port: 80 }] },
   }),
   manifest(
-    "discovery.k8s.io/v1",
     "EndpointSlice",
     `imported-${name}`,
     { addressType: "IPv4", ports: [{ name: "http", port }], endpoints: [{ addresses: [address] }] },
@@ -48,7 +51,7 @@ export const toPool = (name: string) => ({ group: "inference.networking.k8s.io",
 
 /** Selects the pods with the label `app: <name>`, and asks the Service `picker`, unless `more` says otherwise. */
 export const inferencePool = (name: string, ports: readonly number[], picker: object = {}, more: object = {}) =>
-  manifest("inference.networking.k8s.io/v1", "InferencePool", name, {
+  manifest("InferencePool", name, {
     spec: {
       selector: { matchLabels: { app: name } },
       targetPorts: ports.map((number) => ({ number })),
@@ -59,11 +62,10 @@ export const inferencePool = (name: string, ports: readonly number[], picker: ob
 
 /** With the port 9002, and an endpoint on loopback if `port` is set. */
 export const pickerService = (name: string, port?: number, appProtocol?: string) => [
-  manifest("v1", "Service", name, {
+  manifest("Service", name, {
     spec: { ports: [{ name: "grpc", port: 9002, ...(appProtocol && { appProtocol }) }] },
   }),
   manifest(
-    "discovery.k8s.io/v1",
     "EndpointSlice",
     name,
     {
@@ -75,7 +77,7 @@ export const pickerService = (name: string, port?: number, appProtocol?: string)
   ),
 ];
 
-export const httpFilter = (name: string, spec: object) => manifest("config.aether.io/v1", "HTTPFilter", name, { spec });
+export const httpFilter = (name: string, spec: object) => manifest("HTTPFilter", name, { spec });
 
 /** Refuses requests for `/admin`. */
 export const guard = (name: string, targetRefs: readonly object[]) =>
@@ -86,7 +88,8 @@ export const guard = (name: string, targetRefs: readonly object[]) =>
 
 /** For the host `<name>.example.com` of the Gateway `gw`. */
 export const routeTo = (name: string, backendRef: object, rule: object = {}, kind = "HTTPRoute") =>
-  manifest("gateway.networking.k8s.io/v1", kind, name, {
+  manifest(kind, name, {
+    apiVersion: "gateway.networking.k8s.io/v1",
     spec: {
       parentRefs: [{ name: "gw" }],
       ...(/^(HTTP|GRPC)/.test(kind) && { hostnames: [`${name}.example.com`] }),

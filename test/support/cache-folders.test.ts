@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { temporaryFolder } from "./temporary-folder.ts";
 
 describe("the cache of a test process", () => {
   let user: string;
   beforeEach(() => {
-    user = realpathSync(mkdtempSync(path.join(tmpdir(), "gatewright-user-")));
+    user = realpathSync(temporaryFolder("user"));
   });
   afterEach(() => rmSync(user, { recursive: true }));
 

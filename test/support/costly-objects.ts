@@ -3,9 +3,9 @@ import { mock } from "node:test";
 import { RE2JS } from "re2js";
 import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables, xdsResourceTypes, type XdsTables } from "../../operator/src/xds/index.ts";
-import { manifest } from "./manifest.ts";
+import { manifest, type Manifest } from "./manifest.ts";
 import { openCaseWith } from "./translation-case.ts";
-import { controllerName, type Manifest, rootNamespace, type World } from "./translation.ts";
+import { controllerName, rootNamespace, type World } from "./translation.ts";
 
 const [api, group] = ["gateway.networking.k8s.io/v1", "config.aether.io"];
 
@@ -27,12 +27,13 @@ export function sharedGateway(configuration: string | undefined, port = 80): rea
       metadata: { name: "gatewright" },
       spec: { controllerName, parametersRef },
     },
-    manifest(`${group}/v1`, "MeshConfig", "class", { spec }, { namespace: rootNamespace }),
-    manifest(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners } }),
+    manifest("MeshConfig", "class", { apiVersion: `${group}/v1`, spec }, { namespace: rootNamespace }),
+    manifest("Gateway", "gw", { apiVersion: api, spec: { gatewayClassName: "gatewright", listeners } }),
   ];
 }
 
-export const filterOf = (name: string, spec: object) => manifest(`${group}/v1`, "HTTPFilter", name, { spec });
+export const filterOf = (name: string, spec: object) =>
+  manifest("HTTPFilter", name, { apiVersion: `${group}/v1`, spec });
 
 export const pageOf = (bytes: number) => filterOf("page", { directResponse: { status: 503, body: "x".repeat(bytes) } });
 
@@ -50,7 +51,12 @@ export function routeOf(
   { year = 2020, namespace = "team-a" } = {},
 ) {
   const spec = { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames, rules };
-  return manifest(api, "HTTPRoute", name, { spec }, { namespace, creationTimestamp: `${year}-01-01T00:00:00Z` });
+  return manifest(
+    "HTTPRoute",
+    name,
+    { apiVersion: api, spec },
+    { namespace, creationTimestamp: `${year}-01-01T00:00:00Z` },
+  );
 }
 
 /** Translates objects with the real checks of filters, and builds Envoy's resources. */

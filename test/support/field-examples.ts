@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { makeCertificate } from "./certificates.ts";
 import { parseDocuments } from "./golden.ts";
 import { healthyObjects } from "./healthy-cluster.ts";
-import { controllerName, type Manifest } from "./translation.ts";
+import { bareManifest, type Manifest } from "./manifest.ts";
+import { controllerName } from "./translation.ts";
 
 const { certificate } = makeCertificate({ dnsNames: ["ca.test"], authority: true });
 
@@ -43,12 +44,7 @@ export const addresses = [
 ] as const;
 
 /** It would turn on the mesh for all users of the healthy cluster. */
-const xmesh = {
-  apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
-  kind: "XMesh",
-  metadata: { name: "mesh" },
-  spec: { controllerName },
-};
+const xmesh = bareManifest("XMesh", "mesh", { controllerName });
 
 /** The object whose fields the walk changes. */
 export const subjectOf = (kind: string): Manifest =>

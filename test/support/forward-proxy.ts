@@ -6,7 +6,7 @@ import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "./wait.ts";
 import { freePort } from "./free-port.ts";
 import { needProgram } from "./needs.ts";
 
@@ -62,7 +62,7 @@ export async function startForwardProxy({ address = "127.0.0.1", hosts }: Forwar
   await writeFile(join(folder, "squid.conf"), configOf(folder, `${address}:${port}`, Object.entries(hosts).flat()));
   const squid = spawn(program, ["-N", "-n", `test${port}`, "-f", join(folder, "squid.conf")], { stdio: "ignore" });
   const exited = once(squid, "exit");
-  await until("Squid listens", async () => {
+  await poll("Squid listens", async () => {
     const socket = connect(port, address);
     await once(socket, "connect");
     return socket.destroy();

@@ -7,7 +7,8 @@ import { explain, parseQuestion, type TranslationTables } from "../../operator/s
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
 import { makeCertificate } from "./certificates.ts";
 import { parseDocuments } from "./golden.ts";
-import { createWorld, type Manifest, type World } from "./translation.ts";
+import { createWorld, type World } from "./translation.ts";
+import { type Manifest } from "./manifest.ts";
 
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["secure.test"], authority: true });
 const base64 = (text: string) => Buffer.from(text).toString("base64");

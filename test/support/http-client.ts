@@ -2,7 +2,7 @@ import { Agent, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
 import type { Echo } from "./echo-backend.ts";
-import { patienceMs } from "./patience.ts";
+import { patienceMs } from "./wait.ts";
 
 export type Target = {
   readonly address?: string;

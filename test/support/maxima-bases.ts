@@ -2,7 +2,7 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { withValue } from "./fields.ts";
 import { healthy } from "./healthy-cluster.ts";
-import type { Manifest } from "./translation.ts";
+import type { Manifest } from "./manifest.ts";
 
 const backendRef = { name: "server", port: 80 };
 const asking = [

@@ -3,7 +3,7 @@ import { type Path, type Schema, validate } from "@gatewright/crd-types/schema";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
 import { range } from "./costly-objects.ts";
 import { schemaAt, valueAt, valuesOf, withValue } from "./fields.ts";
-import type { Manifest } from "./translation.ts";
+import type { Manifest } from "./manifest.ts";
 
 /** What etcd stores. */
 const maxObjectBytes = 1_500_000;

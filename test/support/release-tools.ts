@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { until } from "../lab/testing/until.ts";
+import { poll } from "./wait.ts";
 import { freePort } from "./free-port.ts";
 import { fromCondaForge, installOnce } from "./install-once.ts";
 import { findInPath, skipWithout } from "./needs.ts";
@@ -51,7 +51,7 @@ export async function startNpmRegistry(folder: string): Promise<NpmRegistry> {
   const ended = once(server, "close");
   const stop = () => (server.kill(), ended);
   try {
-    await until("the npm registry", async () => (await fetch(`${url}-/ping`)).ok || undefined, 120_000);
+    await poll("the npm registry", async () => (await fetch(`${url}-/ping`)).ok || undefined, 120_000);
   } catch (error) {
     await stop();
     throw error;

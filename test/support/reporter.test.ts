@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { temporaryFolder } from "./temporary-folder.ts";
 
 const mocha = path.resolve(import.meta.dirname, "../../node_modules/mocha/bin/mocha.js");
 const reporter = path.join(import.meta.dirname, "reporter.ts");
 
 function run(bodies: Readonly<Record<string, string>>, graceMs: number) {
-  const cwd = mkdtempSync(path.join(tmpdir(), "gatewright-reporter-"));
+  const cwd = temporaryFolder("reporter");
   for (const [name, body] of Object.entries(bodies))
     writeFileSync(path.join(cwd, name), `describe("${name}", () => { it("runs", function () { ${body} }); });`);
   const env = { ...process.env, GATEWRIGHT_TEST_GRACE_MS: String(graceMs) };

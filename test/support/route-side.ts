@@ -21,6 +21,7 @@ import type {
 import { routeTableKey, virtualHostKey } from "../../operator/src/core/ir/index.ts";
 import { createGraph } from "../../operator/src/core/lib/index.ts";
 import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
+import { manifest } from "./manifest.ts";
 
 const namespace = "team-a";
 
@@ -32,43 +33,39 @@ export const httpRoute = (
   name: string,
   rules: readonly HTTPRouteRule[],
   options: Partial<Pick<HTTPRoute["spec"], "hostnames">> & { readonly metadata?: HTTPRoute["metadata"] } = {},
-): HTTPRoute => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "HTTPRoute",
-  metadata: { name, namespace, generation: 1, creationTimestamp: "2026-01-01T00:00:00Z", ...options.metadata },
-  spec: {
-    parentRefs: [{ name: "gw" }],
-    rules,
-    ...(options.hostnames !== undefined && { hostnames: options.hostnames }),
-  },
-});
+): HTTPRoute =>
+  manifest(
+    "HTTPRoute",
+    { name, namespace, generation: 1, creationTimestamp: "2026-01-01T00:00:00Z", ...options.metadata },
+    {
+      spec: {
+        parentRefs: [{ name: "gw" }],
+        rules,
+        ...(options.hostnames !== undefined && { hostnames: options.hostnames }),
+      },
+    },
+  );
 
-export const httpService = (
-  name: string,
-  port: Partial<ServicePort> = {},
-  metadata?: Service["metadata"],
-): Service => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name, namespace, ...metadata },
-  spec: { ports: [{ name: "http", port: 80, targetPort: 8000, ...port }] },
-});
+export const httpService = (name: string, port: Partial<ServicePort> = {}, metadata?: Service["metadata"]): Service =>
+  manifest(
+    "Service",
+    { name, namespace, ...metadata },
+    { spec: { ports: [{ name: "http", port: 80, targetPort: 8000, ...port }] } },
+  );
 
-export const endpointSlice = (service: string, ...addresses: readonly string[]): EndpointSlice => ({
-  apiVersion: "discovery.k8s.io/v1",
-  kind: "EndpointSlice",
-  metadata: { name: `${service}-1`, namespace, labels: { "kubernetes.io/service-name": service } },
-  addressType: "IPv4",
-  ports: [{ name: "http", port: 8000 }],
-  endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
-});
+export const endpointSlice = (service: string, ...addresses: readonly string[]): EndpointSlice =>
+  manifest(
+    "EndpointSlice",
+    { name: `${service}-1`, namespace, labels: { "kubernetes.io/service-name": service } },
+    {
+      addressType: "IPv4",
+      ports: [{ name: "http", port: 8000 }],
+      endpoints: addresses.map((address) => ({ addresses: [address], conditions: { ready: true } })),
+    },
+  );
 
-export const httpFilter = (name: string, spec: HTTPFilter["spec"]): HTTPFilter => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name, namespace, generation: 1 },
-  spec,
-});
+export const httpFilter = (name: string, spec: HTTPFilter["spec"]): HTTPFilter =>
+  manifest("HTTPFilter", { name, namespace, generation: 1 }, { spec });
 
 /** Accepts every filter whose configuration does not say `bad`. */
 const checkExtension: ExtensionCheck = ({ filter, typedConfig }) =>

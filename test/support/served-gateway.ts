@@ -3,6 +3,7 @@ import { createTranslation, type Translation } from "../../operator/src/gatewaya
 import type { Binding } from "../../operator/src/core/ir/index.ts";
 import { createXdsTables, staticConfig, type XdsTables } from "../../operator/src/xds/index.ts";
 import { freePort } from "./free-port.ts";
+import { manifestText } from "./manifest.ts";
 import { type RunningEnvoy, runEnvoy } from "./running-envoy.ts";
 import { createWorld, placed, type World } from "./translation.ts";
 
@@ -80,10 +81,8 @@ export const secretOf = (
   name: string,
   { certificate, privateKey }: { readonly certificate: string; readonly privateKey: string },
 ): string =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace: "infra", name },
-    type: "kubernetes.io/tls",
-    stringData: { "tls.crt": certificate, "tls.key": privateKey },
-  });
+  manifestText(
+    "Secret",
+    { namespace: "infra", name },
+    { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } },
+  );

@@ -1,8 +1,8 @@
 // The objects of teams that share the Gateway team-a/gw. Each team has the Services `app` and `tls`, and a Secret `cert`.
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { makeCertificate } from "./certificates.ts";
-import { manifest } from "./manifest.ts";
-import { admit, controllerName, type Manifest, rootNamespace } from "./translation.ts";
+import { bareManifest, manifest, type Manifest } from "./manifest.ts";
+import { admit, controllerName, rootNamespace } from "./translation.ts";
 
 const api = "gateway.networking.k8s.io/v1";
 const config = "config.aether.io/v1";
@@ -32,7 +32,7 @@ const listenersOf = (all: readonly TeamListener[]) =>
 const settingsRef = { group: "config.aether.io", kind: "MeshConfig", name: "settings" };
 
 export const settingsWith = (hostOwners: readonly HostOwner[] | undefined, namespace = rootNamespace): Manifest =>
-  admit(manifest(config, "MeshConfig", "settings", { spec: hostOwners ? { hostOwners } : {} }, { namespace }));
+  admit(manifest("MeshConfig", "settings", { spec: hostOwners ? { hostOwners } : {} }, { namespace }));
 
 /** The class and the Gateway, each with a MeshConfig. */
 export const sharedGateway = (
@@ -40,16 +40,16 @@ export const sharedGateway = (
   ofClass: readonly HostOwner[] | undefined,
   ofGateway?: readonly HostOwner[],
 ): readonly Manifest[] => [
-  admit({
-    apiVersion: api,
-    kind: "GatewayClass",
-    metadata: { name: "gatewright" },
-    spec: { controllerName, parametersRef: { ...settingsRef, namespace: rootNamespace } },
-  }),
+  admit(
+    bareManifest("GatewayClass", "gatewright", {
+      controllerName,
+      parametersRef: { ...settingsRef, namespace: rootNamespace },
+    }),
+  ),
   settingsWith(ofClass),
   settingsWith(ofGateway, platform),
   admit(
-    manifest(api, "Gateway", "gw", {
+    manifest("Gateway", "gw", {
       spec: {
         gatewayClassName: "gatewright",
         infrastructure: { parametersRef: settingsRef },
@@ -63,7 +63,7 @@ export const sharedGateway = (
 /** `key` is `namespace/name`. An object of an earlier `year` is older. */
 function objectOf(apiVersion: string, kind: string, key: string, spec: object, year = 2020): Manifest {
   const [namespace = "", name = ""] = key.split("/");
-  return admit(manifest(apiVersion, kind, name, { spec }, { namespace, creationTimestamp: `${year}-01-01T00:00:00Z` }));
+  return admit(manifest(kind, name, { apiVersion, spec }, { namespace, creationTimestamp: `${year}-01-01T00:00:00Z` }));
 }
 
 const gatewayRef = { name: "gw", namespace: platform };
@@ -106,14 +106,13 @@ export function basicsOf(
 ) {
   const data = { "tls.crt": btoa(shown.certificate), "tls.key": btoa(shown.privateKey) };
   const services = Object.entries(ports).flatMap(([name, port]) => [
-    manifest("v1", "Service", name, { spec: { ports: [{ name: "p", port: 80 }] } }, { namespace }),
+    manifest("Service", name, { spec: { ports: [{ name: "p", port: 80 }] } }, { namespace }),
     manifest(
-      "discovery.k8s.io/v1",
       "EndpointSlice",
       name,
       { addressType: "IPv4", ports: [{ name: "p", port }], endpoints: [{ addresses: ["127.0.0.1"] }] },
       { namespace, labels: { "kubernetes.io/service-name": name } },
     ),
   ]);
-  return [manifest("v1", "Secret", "cert", { type: "kubernetes.io/tls", data }, { namespace }), ...services].map(admit);
+  return [manifest("Secret", "cert", { type: "kubernetes.io/tls", data }, { namespace }), ...services].map(admit);
 }

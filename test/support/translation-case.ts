@@ -7,7 +7,8 @@ import type {
 } from "../../operator/src/gatewayapi/inputs.ts";
 import { createTranslation, type Translation } from "../../operator/src/gatewayapi/index.ts";
 import { type CertificateOptions, type KeyKind, makeCertificate } from "./certificates.ts";
-import { admit, createWorld, type Manifest, placed, type World } from "./translation.ts";
+import { bareManifest, manifest, type Manifest } from "./manifest.ts";
+import { admit, createWorld, placed, type World } from "./translation.ts";
 
 /** The options of a golden case, in a document of `kind: Case`. */
 export type CaseOptions = {
@@ -47,12 +48,9 @@ type CasePlacement = Pick<Placement, "addresses" | "furtherAddresses"> & {
   readonly unavailablePorts?: Readonly<Record<string, string>>;
 };
 
-const defaultClass = admit({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "GatewayClass",
-  metadata: { name: "gatewright" },
-  spec: { controllerName: "gatewright.dev/gateway-controller" },
-});
+const defaultClass = admit(
+  bareManifest("GatewayClass", "gatewright", { controllerName: "gatewright.dev/gateway-controller" }),
+);
 
 /** Sets the scene that a golden input describes. There is a GatewayClass `gatewright` unless the input has classes of its own. */
 export const openCase = (documents: readonly unknown[]): World<Translation> =>
@@ -95,16 +93,19 @@ function secretOf({ secret, dnsNames, key, notBefore, notAfter, mixed = false }:
   const made = makeCertificate({ dnsNames, ...dates, ...(key !== undefined && { key }) });
   const other = mixed ? makeCertificate({ dnsNames: ["another.example.com"] }) : made;
   const [namespace = "", name = ""] = secret.split("/");
-  return admit({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace, name },
-    type: "kubernetes.io/tls",
-    data: {
-      "tls.crt": Buffer.from(made.certificate).toString("base64"),
-      "tls.key": Buffer.from(other.privateKey).toString("base64"),
-    },
-  });
+  return admit(
+    manifest(
+      "Secret",
+      { namespace, name },
+      {
+        type: "kubernetes.io/tls",
+        data: {
+          "tls.crt": Buffer.from(made.certificate).toString("base64"),
+          "tls.key": Buffer.from(other.privateKey).toString("base64"),
+        },
+      },
+    ),
+  );
 }
 
 function authorityOf(reference: string): Manifest {
@@ -119,15 +120,12 @@ function authorityOf(reference: string): Manifest {
 /** `example.com:signer:v1` is a bundle of the signer `example.com/signer`. */
 function bundleOf(name: string): Manifest {
   const signer = name.split(":").slice(0, -1).join("/");
-  return admit({
-    apiVersion: "certificates.k8s.io/v1",
-    kind: "ClusterTrustBundle",
-    metadata: { name },
-    spec: {
+  return admit(
+    bareManifest("ClusterTrustBundle", name, {
       ...(signer !== "" && { signerName: signer }),
       trustBundle: makeCertificate({ dnsNames: [name], authority: true }).certificate,
-    },
-  });
+    }),
+  );
 }
 
 function placementOf(stated: CasePlacement | undefined): Placement {

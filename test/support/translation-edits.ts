@@ -3,6 +3,7 @@ import type { Placement, ProxyState, RejectedConfig, Unavailability } from "../.
 import type { Translation } from "../../operator/src/gatewayapi/index.ts";
 import type { SourceTable } from "../../operator/src/core/lib/index.ts";
 import { makeCertificate } from "./certificates.ts";
+import { manifest, type Manifest } from "./manifest.ts";
 import {
   bundleRef,
   bundles,
@@ -14,7 +15,7 @@ import {
   rules,
   selector,
 } from "./translation-parts.ts";
-import { admit, type Manifest, placed, type World } from "./translation.ts";
+import { admit, placed, type World } from "./translation.ts";
 
 /** Creates, updates or (without a value) deletes an object or a proxy's state. */
 export type Edit =
@@ -105,14 +106,15 @@ const secret = (key: string, certificate: string, privateKey: string): Edit =>
 /** Of the Service `app` beside it. */
 function endpointSlice(key: string, stating: { addresses: string[]; ready: boolean; port: number }): Edit {
   const [namespace = "", name = ""] = key.split("/");
-  const value = {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { namespace, name, labels: { "kubernetes.io/service-name": "app" } },
-    addressType: "IPv4",
-    ports: [{ name: "http", port: stating.port, protocol: "TCP" }],
-    endpoints: stating.addresses.map((address) => ({ addresses: [address], conditions: { ready: stating.ready } })),
-  };
+  const value = manifest(
+    "EndpointSlice",
+    { namespace, name, labels: { "kubernetes.io/service-name": "app" } },
+    {
+      addressType: "IPv4",
+      ports: [{ name: "http", port: stating.port, protocol: "TCP" }],
+      endpoints: stating.addresses.map((address) => ({ addresses: [address], conditions: { ready: stating.ready } })),
+    },
+  );
   return { of: "object", kind: "EndpointSlice", key, value: admit(value) };
 }
 
@@ -255,7 +257,7 @@ const edits: readonly fc.Arbitrary<Edit>[] = [
       );
     }),
   fc.record({ name: fc.constantFrom(...namespaces), team: fc.constantFrom("blue", "red") }).map(({ name, team }) => {
-    const value = { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: { team } } };
+    const value = manifest("Namespace", { name, labels: { team } });
     return { of: "object", kind: "Namespace", key: name, value: admit(value) } as const;
   }),
   fc

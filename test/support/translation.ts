@@ -19,19 +19,7 @@ import {
   storeKeyOf,
 } from "../../operator/src/core/store/index.ts";
 import { parseDocuments } from "./golden.ts";
-
-/** An object as a file has it. */
-export type Manifest = {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: {
-    readonly namespace?: string;
-    readonly name: string;
-    readonly generation?: number;
-    readonly labels?: object;
-  };
-  readonly [field: string]: unknown;
-};
+import type { Manifest } from "./manifest.ts";
 
 export type World<T> = T & {
   readonly graph: Graph;

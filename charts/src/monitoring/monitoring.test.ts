@@ -1,11 +1,11 @@
 // Prometheus itself evaluates the queries: https://prometheus.io/docs/prometheus/latest/configuration/unit_testing_rules/
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Testing } from "cdk8s";
 import { needProgram } from "../../../test/support/needs.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { OperatorAlerts } from "../operator-monitoring.ts";
 import { GrafanaDashboards } from "./dashboards.ts";
 import { errorShare } from "./queries.ts";
@@ -34,7 +34,7 @@ function assertLines(expr: string, label: string, series: Record<string, string>
       },
     ],
   };
-  const folder = mkdtempSync(join(tmpdir(), "gatewright-promql-"));
+  const folder = temporaryFolder("promql");
   writeFileSync(join(folder, "test.json"), JSON.stringify({ tests: [{ interval: "1m", ...test }] }));
   const { status, stdout, stderr } = spawnSync(needProgram("promtool"), ["test", "rules", join(folder, "test.json")], {
     encoding: "utf8",

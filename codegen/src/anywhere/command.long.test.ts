@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { root } from "../root.ts";
 import { runCodegen } from "./command.ts";
 
@@ -72,10 +72,9 @@ describe("gatewright-codegen", function () {
   const read = (file: string) => readFileSync(at(file), "utf8");
 
   beforeEach(() => {
-    folder = mkdtempSync(path.join(tmpdir(), "gw-codegen-"));
+    folder = temporaryFolder("codegen");
     writeFileSync(at("crontab.yaml"), `# A file may hold other things too.\n---\nkind: ConfigMap\n---\n${crd}`);
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   describe("arguments", () => {
     it("prints its help", async () => {

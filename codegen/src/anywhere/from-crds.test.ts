@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse } from "yaml";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { readCrds } from "./from-crds.ts";
 import { readInputFiles } from "./input-files.ts";
 
@@ -26,10 +26,7 @@ describe("readCrds()", () => {
   const at = (name: string) => path.join(folder, name);
   const read = async (...places: readonly string[]) => readCrds(await readInputFiles(places.map(at), at("out")));
   const pluralsOf = async (...places: readonly string[]) => (await read(...places)).map(({ plural }) => plural);
-  beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gw-crds-"));
-  });
-  afterEach(() => rm(folder, { recursive: true }));
+  beforeEach(() => (folder = temporaryFolder("crds")));
 
   it("reads UTF-8, and UTF-16 with a byte order mark", async () => {
     const text = `\uFEFF${crdOf("as", "Grüße, 東京")}`;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import type { CodegenArguments } from "./arguments.ts";
 import { hashInputs } from "./hash-inputs.ts";
 
@@ -24,12 +24,11 @@ describe("hashInputs() for a Go module in a folder", () => {
     hashInputs({ ...args, ...more }, { name: "x", folder: path.join(folder, "api"), version: undefined });
 
   beforeEach(() => {
-    folder = mkdtempSync(path.join(tmpdir(), "gw-codegen-"));
+    folder = temporaryFolder("codegen");
     write("go.mod", "module example.com/x\n");
     write("api/v1/types.go", "package v1\n");
     write("shared/shared.go", "package shared\n");
   });
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   it("depends on all Go sources of the module and nothing else", async () => {
     const first = await hash();

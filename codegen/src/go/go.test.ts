@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { buildGoCommand, runWithGo } from "./go.ts";
 
 describe("runWithGo()", () => {
@@ -30,12 +31,11 @@ describe("buildGoCommand()", function () {
   let folder: string;
   let oldPath: string | undefined;
   beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "go-"));
+    folder = temporaryFolder("go");
     oldPath = process.env["PATH"];
   });
   afterEach(async () => {
     if (oldPath !== undefined) process.env["PATH"] = oldPath;
-    await rm(folder, { recursive: true, force: true });
   });
 
   it("says what to install if Go is missing", async () => {

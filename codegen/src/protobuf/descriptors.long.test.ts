@@ -1,16 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { readDescriptors } from "./descriptors.ts";
 
 describe("readDescriptors()", function () {
   this.timeout(120_000);
   let folder: string;
-  beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "descriptors-"));
-  });
-  afterEach(() => rm(folder, { recursive: true }));
+  beforeEach(() => (folder = temporaryFolder("descriptors")));
 
   it("returns every file after its imports, and the same bytes each time", async () => {
     const [one, other] = [path.join(folder, "one"), path.join(folder, "other")];

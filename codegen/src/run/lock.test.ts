@@ -1,18 +1,17 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { withLock } from "./lock.ts";
 
 describe("withLock()", () => {
   let folder: string;
   let file: string;
   beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "lock-"));
+    folder = temporaryFolder("lock");
     file = path.join(folder, "deep/lock");
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   const never = () => assert.fail("nobody holds the lock");
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { CodegenError, type CodegenStep } from "../step.ts";
 import { runSteps } from "./run-steps.ts";
 
@@ -11,7 +11,7 @@ describe("runSteps()", () => {
   let step: CodegenStep;
 
   beforeEach(async () => {
-    root = await mkdtemp(path.join(tmpdir(), "codegen-"));
+    root = temporaryFolder("codegen");
     runs = 0;
     await write("in/a.go", "a");
     step = {
@@ -26,7 +26,6 @@ describe("runSteps()", () => {
       },
     };
   });
-  afterEach(() => rm(root, { recursive: true, force: true }));
 
   const write = async (file: string, text: string) => {
     await mkdir(path.dirname(path.join(root, file)), { recursive: true });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtemp, readFile, readlink, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, readlink, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { complete, type Entry, file, folder, link } from "../entry.ts";
 import { ImageError } from "../image-error.ts";
 import { readTar, writeTar } from "./tar.ts";
@@ -23,8 +23,7 @@ const plain = (all: readonly Entry[]) =>
 
 describe("tar archives", () => {
   let work: string;
-  beforeEach(async () => (work = await mkdtemp(path.join(tmpdir(), "tar-"))));
-  afterEach(() => rm(work, { recursive: true }));
+  beforeEach(async () => (work = temporaryFolder("tar")));
   const tar = (...args: readonly string[]) => {
     const { status, stderr } = spawnSync("tar", args, { cwd: work, encoding: "utf8" });
     assert.equal(status, 0, stderr);

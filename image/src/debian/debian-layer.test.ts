@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
-import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { needProgram } from "../../../test/support/needs.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { writeTar } from "../archive/tar.ts";
 import { sha256 } from "../download.ts";
 import { complete, type Entry, file } from "../entry.ts";
@@ -66,11 +66,10 @@ describe("the Debian layer", () => {
   });
   after(() => server.close());
   beforeEach(async () => {
-    work = await mkdtemp(path.join(tmpdir(), "debian-"));
+    work = temporaryFolder("debian");
     asked = [];
     served.clear();
   });
-  afterEach(() => rm(work, { recursive: true }));
 
   const pin = (name: string, deb: Buffer): Pin => {
     served.set(`/pool/${name}.deb`, deb);

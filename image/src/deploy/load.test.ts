@@ -1,9 +1,9 @@
 // The real programs need Docker. Scripts take their place, which note their arguments and unpack the archive.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { sha256 } from "../download.ts";
 import { file } from "../entry.ts";
 import { blobPath } from "../layout.ts";
@@ -12,16 +12,14 @@ import { type Loader, openLoader } from "./load.ts";
 
 describe("loading the image into a local cluster", () => {
   const ownPath = process.env["PATH"];
-  let work: string;
+  const work = temporaryFolder("load");
   before(async () => {
-    work = await mkdtemp(path.join(tmpdir(), "load-"));
     const script = `#!/bin/sh\ncd '${work}'\necho "$@" >arguments\n[ -z "$3" ] || tar -xf "$3"\n[ "$2" != --profile=prod ]\n`;
     for (const name of ["kind", "k3d", "minikube"]) await writeFile(path.join(work, name), script, { mode: 0o755 });
     process.env["PATH"] = `${work}:${ownPath}`;
   });
   after(async () => {
     process.env["PATH"] = ownPath;
-    await rm(work, { recursive: true });
   });
 
   const read = (name: string) => readFile(path.join(work, name));

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
+import { manifest } from "../../../test/support/manifest.ts";
 import { createGraph } from "../core/lib/index.ts";
 import type { RejectedConfig } from "./inputs.ts";
 import { ignoredPart } from "./mesh-config.ts";
 
 const neglected = (extensionFilters: NonNullable<MeshConfig["spec"]>["extensionFilters"]) =>
   ignoredPart(
-    {
-      apiVersion: "config.aether.io/v1",
-      kind: "MeshConfig",
-      metadata: { name: "mesh", namespace: "gatewright-system" },
-      spec: { ...(extensionFilters && { extensionFilters }) },
-    },
+    manifest(
+      "MeshConfig",
+      { name: "mesh", namespace: "gatewright-system" },
+      { spec: { ...(extensionFilters && { extensionFilters }) } },
+    ),
     createGraph().source<RejectedConfig>("quarantine"),
   )?.message;
 

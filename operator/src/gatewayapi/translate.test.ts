@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { createWorld, type Manifest } from "../../../test/support/translation.ts";
+import { manifest, type Manifest } from "../../../test/support/manifest.ts";
+import { createWorld } from "../../../test/support/translation.ts";
 import { createTranslation } from "./translate.ts";
 
 describe("createTranslation()", () => {
@@ -33,12 +34,8 @@ const httpRoute = (index: number, path: string, generation = 1): Manifest => ({
   },
 });
 
-const service = (index: number): Manifest => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name: `app${index}`, namespace: "infra" },
-  spec: { ports: [{ port: 80 }] },
-});
+const service = (index: number): Manifest =>
+  manifest("Service", { name: `app${index}`, namespace: "infra" }, { spec: { ports: [{ port: 80 }] } });
 
 const gateway = (generation: number, annotation = ""): Manifest => ({
   apiVersion: `${group}/v1`,
@@ -74,12 +71,11 @@ function openWorld(size: number, sets: number) {
       spec: { controllerName: "gatewright.dev/gateway-controller" },
     },
     // The table is built the same way above and below the VHDS threshold.
-    {
-      apiVersion: "config.aether.io/v1",
-      kind: "MeshConfig",
-      metadata: { name: "mesh", namespace: "gatewright-system" },
-      spec: { virtualHostDiscovery: { threshold: 5 } },
-    },
+    manifest(
+      "MeshConfig",
+      { name: "mesh", namespace: "gatewright-system" },
+      { spec: { virtualHostDiscovery: { threshold: 5 } } },
+    ),
     gateway(1),
     ...upTo(size).map((index) => service(index)),
     ...upTo(size).map((index) => httpRoute(index, "/")),

@@ -2,16 +2,16 @@ import assert from "node:assert/strict";
 import crypto from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
+import { readdir, writeFile } from "node:fs/promises";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { buildModule, type NativeModule, sha256Of } from "../../../test/support/native-module.ts";
 import { packLayer } from "../../../test/support/push-image.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { type Clock, Sensitive, silentLogger, systemClock } from "../core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "./create-store.ts";
 import type { ModulePolicy, ModuleRequest, WantedModule } from "./types.ts";
@@ -42,13 +42,12 @@ describe("Modules from HTTP servers and files", () => {
     }).listen(0, "127.0.0.1");
     await once(server, "listening");
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/module`;
-    folder = await mkdtemp(join(tmpdir(), "gatewright-modules-"));
+    folder = temporaryFolder("modules");
     store = createModuleStore({ logger: silentLogger, cacheFolder: folder, allowsLoopback: true, clock });
   });
   afterEach(async () => {
     await store.close();
     server.close().closeAllConnections();
-    await rm(folder, { recursive: true });
   });
 
   function serve(bytes: Buffer): void {

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtemp, open, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { open, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { fuzz, fuzzSettings, textOf } from "../../../test/support/fuzz.ts";
 import { buildModule } from "../../../test/support/native-module.ts";
 import { packLayer } from "../../../test/support/push-image.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { readSharedLibrary } from "./elf/elf-file.ts";
 import { ModuleFault } from "./fault.ts";
 import { parseChallenge } from "./oci/authorization.ts";
@@ -19,11 +19,7 @@ import { parseEnvoyVersion } from "./version/index.ts";
 const refusal = (error: unknown): void => assert.ok(error instanceof ModuleFault, String(error));
 
 describe("A module's content", () => {
-  let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-modules-"));
-  });
-  after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder("modules");
 
   /** Good content with some bytes changed, and cut off somewhere. */
   async function damage(good: Buffer, spots: fc.Arbitrary<number>, read: (path: string) => Promise<unknown>) {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync, gzipSync, zstdCompressSync } from "node:zlib";
 import { buildModule, forArm64, type NativeModule, sha256Of } from "../../../test/support/native-module.ts";
 import { packLayer, pushImage, pushIndex, type TestImage } from "../../../test/support/push-image.ts";
 import { type Registry, startRegistry } from "../../../test/support/registry.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { Sensitive, silentLogger } from "../core/lib/index.ts";
 import { createModuleStore, type RunningModuleStore } from "./create-store.ts";
 import type { ModulePolicy, ModuleRequest, ModuleState } from "./types.ts";
@@ -31,17 +31,12 @@ describe("Modules in a registry with TLS and passwords", function () {
     registry = await startRegistry();
     policy = { ...basePolicy, fetch: { caCertificates: registry.authority } };
   });
-  after(async () => {
-    await registry?.remove();
-  });
+  after(() => registry?.remove());
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-modules-"));
+    folder = temporaryFolder("modules");
     store = open();
   });
-  afterEach(async () => {
-    await store.close();
-    await rm(folder, { recursive: true });
-  });
+  afterEach(() => store.close());
 
   const open = (architecture = "amd64"): RunningModuleStore =>
     createModuleStore({

@@ -2,15 +2,14 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sha256Of } from "../../../test/support/native-module.ts";
 import { needProgram } from "../../../test/support/needs.ts";
 import { pushImage } from "../../../test/support/push-image.ts";
 import { type Registry, startRegistry } from "../../../test/support/registry.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { Sensitive, systemClock } from "../core/lib/index.ts";
 import { ModuleFault } from "./fault.ts";
 import { fetchFromSource } from "./fetch-module.ts";
@@ -63,7 +62,7 @@ describe("A pull of a module", function () {
 
   /** `pulled`, or the failure. */
   async function pull(url: string, insecureHosts: readonly string[] = [], more: Partial<ModuleRequest> = {}) {
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-pull-"));
+    const folder = temporaryFolder("pull");
     const client = createHttpClient({
       insecureHosts,
       authorities: [registry.authority],
@@ -81,7 +80,6 @@ describe("A pull of a module", function () {
       if (!(error instanceof ModuleFault)) throw error;
       return `${error.reason}: ${error.message}`;
     } finally {
-      await rm(folder, { recursive: true });
     }
   }
 

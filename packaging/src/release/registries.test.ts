@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { startHttpServer } from "../../../test/support/http-server.ts";
+import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { npmOptions, publishPackage, untilPublished } from "./registries.ts";
 import { fileIn } from "./release-folder.ts";
 
@@ -12,14 +12,13 @@ describe("a package that npm hides while it scans it", function () {
   this.timeout(60_000);
   const [name, version, file] = ["@gatewright/check", "1.0.0", "check.tgz"];
   const release = { version, packages: [{ name, file }] };
-  let folder: string;
+  const folder = temporaryFolder("npm");
   let server: Awaited<ReturnType<typeof startHttpServer>>;
   /** How many more reads the registry answers with 404. */
   let hiddenReads: number;
   const url = () => `http://127.0.0.1:${server.port}/`;
 
   before(async () => {
-    folder = mkdtempSync(path.join(tmpdir(), "gatewright-npm-"));
     for (const each of [fileIn(folder), path.join(folder, "package")]) mkdirSync(each);
     writeFileSync(path.join(folder, "package/package.json"), JSON.stringify({ name, version }));
     execFileSync("tar", ["czf", fileIn(folder, file), "-C", folder, "package"]);
@@ -36,7 +35,6 @@ describe("a package that npm hides while it scans it", function () {
   });
   after(() => {
     server.close();
-    rmSync(folder, { recursive: true });
   });
 
   it("is waited for", async () => {

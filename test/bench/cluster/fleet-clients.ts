@@ -1,5 +1,6 @@
 // The proxies of a fleet, in a process of their own: its CPU and memory are not the control plane's.
 import { type ResourceType, resourceTypes } from "../../../operator/src/serve/ads/index.ts";
+import { until } from "../../support/wait.ts";
 import { serveParent } from "./fleet-child.ts";
 import { type Counts, FleetProxy, type FleetTarget, type Manner } from "./fleet-proxy.ts";
 
@@ -42,15 +43,6 @@ let isArmed = false;
 const refusedSends = new Map<string, number>();
 
 const now = () => performance.timeOrigin + performance.now();
-
-/** Polls a condition. The polling delay is not part of any measurement. */
-async function until(isSo: () => boolean, withinMs: number, state: () => string): Promise<void> {
-  const end = performance.now() + withinMs;
-  while (!isSo()) {
-    if (performance.now() > end) throw new Error(`not so within ${withinMs} ms: ${state()}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
 
 serveParent<ClientCalls>({
   connect: ({ target, count, manner, prefix, refused }) => {

@@ -1,6 +1,7 @@
 // `npm run bench -- fleet`: one control plane and a fleet of proxies, without a cluster.
 import { parseArgs } from "node:util";
 import path from "node:path";
+import { until } from "../../support/wait.ts";
 import { cpuMs, memory } from "../process-usage.ts";
 import { round, spread } from "../statistics.ts";
 import { startChild } from "./fleet-child.ts";
@@ -168,13 +169,8 @@ async function measureRefusal(clientCount: number, routes: number): Promise<void
   }
 }
 
-async function untilStreams(plane: ReturnType<typeof startChild<ControlPlaneCalls>>, count: number): Promise<void> {
-  const end = performance.now() + patienceMs;
-  while ((await plane.call("held", { collect: false })).streams < count) {
-    if (performance.now() > end) throw new Error("not all have come back");
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
+const untilStreams = (plane: ReturnType<typeof startChild<ControlPlaneCalls>>, count: number) =>
+  until(async () => (await plane.call("held", { collect: false })).streams >= count, patienceMs);
 
 const sum = ({ types }: FleetTotals, what: "bytes" | "messages"): number =>
   Object.values(types).reduce((total, counts) => total + counts[what], 0);

@@ -1,4 +1,5 @@
 // The objects that all implementations get; only the class differs.
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { hostAddress } from "./own-network.ts";
 
 export const namespace = "bench";
@@ -22,69 +23,63 @@ export type KubernetesObject = {
   readonly [field: string]: unknown;
 };
 
-export const gatewayClass = (
-  name: string,
-  controllerName: string,
-  parameters?: KubernetesObject,
-): KubernetesObject => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "GatewayClass",
-  metadata: { name },
-  spec: {
+export const gatewayClass = (name: string, controllerName: string, parameters?: KubernetesObject): KubernetesObject =>
+  bareManifest("GatewayClass", name, {
     controllerName,
     ...(parameters && {
       parametersRef: { group: parameters.apiVersion.split("/")[0], kind: parameters.kind, ...parameters.metadata },
     }),
-  },
-});
+  });
 
-export const secret = (certificate: string, privateKey: string): KubernetesObject => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name: "certificate", namespace },
-  type: "kubernetes.io/tls",
-  data: {
-    "tls.crt": Buffer.from(certificate).toString("base64"),
-    "tls.key": Buffer.from(privateKey).toString("base64"),
-  },
-});
-
-export const gateway = (className: string): KubernetesObject => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "Gateway",
-  metadata: { name: gatewayName, namespace },
-  spec: {
-    gatewayClassName: className,
-    listeners: [
-      { name: "http", port: httpPort, protocol: "HTTP" },
-      {
-        name: "https",
-        port: httpsPort,
-        protocol: "HTTPS",
-        hostname: secureHost,
-        tls: { certificateRefs: [{ name: "certificate" }] },
+export const secret = (certificate: string, privateKey: string): KubernetesObject =>
+  manifest(
+    "Secret",
+    { name: "certificate", namespace },
+    {
+      type: "kubernetes.io/tls",
+      data: {
+        "tls.crt": Buffer.from(certificate).toString("base64"),
+        "tls.key": Buffer.from(privateKey).toString("base64"),
       },
-    ],
-  },
-});
+    },
+  );
+
+export const gateway = (className: string): KubernetesObject =>
+  manifest(
+    "Gateway",
+    { name: gatewayName, namespace },
+    {
+      spec: {
+        gatewayClassName: className,
+        listeners: [
+          { name: "http", port: httpPort, protocol: "HTTP" },
+          {
+            name: "https",
+            port: httpsPort,
+            protocol: "HTTPS",
+            hostname: secureHost,
+            tls: { certificateRefs: [{ name: "certificate" }] },
+          },
+        ],
+      },
+    },
+  );
 
 export const services = ["app-a", "app-b"] as const;
 
-export const service = (name: string): KubernetesObject => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name, namespace },
-  spec: { ports: [{ name: "http", port: 80 }] },
-});
+export const service = (name: string): KubernetesObject =>
+  manifest("Service", { name, namespace }, { spec: { ports: [{ name: "http", port: 80 }] } });
 
-export const endpointSlice = (name: string, port: number): KubernetesObject => ({
-  apiVersion: "discovery.k8s.io/v1",
-  kind: "EndpointSlice",
-  metadata: { name: `${name}-1`, namespace, labels: { "kubernetes.io/service-name": name } },
-  addressType: "IPv4",
-  ports: [{ name: "http", port, protocol: "TCP" }],
-  endpoints: [{ addresses: [hostAddress], conditions: { ready: true } }],
-});
+export const endpointSlice = (name: string, port: number): KubernetesObject =>
+  manifest(
+    "EndpointSlice",
+    { name: `${name}-1`, namespace, labels: { "kubernetes.io/service-name": name } },
+    {
+      addressType: "IPv4",
+      ports: [{ name: "http", port, protocol: "TCP" }],
+      endpoints: [{ addresses: [hostAddress], conditions: { ready: true } }],
+    },
+  );
 
 export const hostOf = (name: string): string => `${name}.example.com`;
 export const routeName = (index: number): string => `r${index}`;
@@ -119,10 +114,9 @@ export function route(name: string, options: RouteOptions = {}): KubernetesObjec
   const rule = { matches: [{ path: { type: "PathPrefix", value: "/" } }], filters, backendRefs };
   const extra = { matches: [{ path: { type: "PathPrefix", value: "/extra" } }], filters, backendRefs };
   const rules = options.extraFirst === undefined ? [rule] : options.extraFirst ? [extra, rule] : [rule, extra];
-  return {
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name, namespace },
-    spec: { parentRefs: [{ name: gatewayName }], hostnames: [host], rules },
-  };
+  return manifest(
+    "HTTPRoute",
+    { name, namespace },
+    { spec: { parentRefs: [{ name: gatewayName }], hostnames: [host], rules } },
+  );
 }

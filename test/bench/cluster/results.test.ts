@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import type { Cell } from "./cell.ts";
 import { openResults, readResults, thisMachine } from "./results.ts";
 import { runRounds } from "./run.ts";
@@ -26,10 +26,7 @@ const ours = { name: "ours", version: "1" } as unknown as Side;
 
 describe("results of the cluster benchmark", () => {
   let folder: string;
-  beforeEach(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gatewright-results-"));
-  });
-  afterEach(() => rm(folder, { recursive: true }));
+  beforeEach(() => (folder = temporaryFolder("results")));
 
   const open = (version: string, isFresh = false) =>
     openResults(folder, thisMachine("command", { ours: version }), isFresh);

@@ -2,6 +2,7 @@
 import { createServer } from "node:https";
 import { connect, type TLSSocket } from "node:tls";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
+import { manifest } from "../../support/manifest.ts";
 import { spread } from "../statistics.ts";
 import { askUntil, NotSeen } from "./asking.ts";
 import { perChange, spreadFigures } from "./figures.ts";
@@ -118,12 +119,7 @@ type Authority = {
 
 const configMap: Authority = {
   reference: { group: "", kind: "ConfigMap", name: "authority" },
-  object: (certificate) => ({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "authority", namespace },
-    data: { "ca.crt": certificate },
-  }),
+  object: (certificate) => manifest("ConfigMap", { name: "authority", namespace }, { data: { "ca.crt": certificate } }),
 };
 
 const trustBundle: Authority = {
@@ -180,15 +176,17 @@ async function rotateAuthority(session: Session, changes: number, { object, refe
   }
 }
 
-const backendPolicy = (reference: Authority["reference"]): KubernetesObject => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "BackendTLSPolicy",
-  metadata: { name: tlsName, namespace },
-  spec: {
-    targetRefs: [{ group: "", kind: "Service", name: tlsName }],
-    validation: { hostname: `${tlsName}.example.com`, caCertificateRefs: [reference] },
-  },
-});
+const backendPolicy = (reference: Authority["reference"]): KubernetesObject =>
+  manifest(
+    "BackendTLSPolicy",
+    { name: tlsName, namespace },
+    {
+      spec: {
+        targetRefs: [{ group: "", kind: "Service", name: tlsName }],
+        validation: { hostname: `${tlsName}.example.com`, caCertificateRefs: [reference] },
+      },
+    },
+  );
 
 /** Closes each connection after one request, so that every request needs a handshake. */
 async function startTlsBackend({ certificate, privateKey }: Certificate) {

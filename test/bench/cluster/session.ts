@@ -1,6 +1,7 @@
 // One implementation in a cluster of its own, with its Envoy and two backends, and what is measured of them.
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { makeCertificate } from "../../support/certificates.ts";
+import { manifest } from "../../support/manifest.ts";
 import { cpuMs, memory, type Memory, readBytes } from "../process-usage.ts";
 import { type ApiBed, readsIn, startApiBed, writesBetween } from "./api-bed.ts";
 import { type ClusterWriter, createWriter } from "./cluster-writer.ts";
@@ -211,7 +212,7 @@ async function furnish(side: Side, bed: ApiBed, writer: ClusterWriter): Promise<
   const parameters = side.parameters?.();
   if (parameters !== undefined) await writer.create(parameters);
   for (const object of [
-    { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
+    manifest("Namespace", { name: namespace }),
     gatewayClass(side.className, side.controllerName, parameters),
     secret(certificate, privateKey),
     ...services.map(service),

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import path from "node:path";
 import { describeInLab } from "../../lab/testing/lab-mode.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import type { Cell } from "./cell.ts";
 import { readResults } from "./results.ts";
 import type { Figures } from "./workload.ts";
@@ -16,7 +16,7 @@ describeInLab("the operator in a cluster", function () {
   let cells: readonly Cell[] = [];
 
   before(async () => {
-    folder = await mkdtemp(path.join(tmpdir(), "gatewright-smoke-"));
+    folder = temporaryFolder("smoke");
     const main = path.resolve(import.meta.dirname, "../main.ts");
     const args = ["--conditions=source", main, "cluster", "--smoke", "--sources", `--out=${folder}`];
     const child = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });

@@ -5,6 +5,7 @@ import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { fieldOf, isFields, parseJson } from "../../../operator/src/core/lib/index.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
+import { manifest } from "../../support/manifest.ts";
 import { gatewayClass, type KubernetesObject } from "../cluster/objects.ts";
 import { at, decoded, find, mapScalars, nameOf, ofKind, textAt, textsAt } from "./fields.ts";
 
@@ -113,12 +114,11 @@ export function withKnownUser(object: KubernetesObject): KubernetesObject {
 
 /** Objects that the tests create in Go, or that Envoy Gateway's add-ons install. */
 const madeByTests: readonly KubernetesObject[] = [
-  {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "otel-collector", namespace: "monitoring" },
-    spec: { ports: [4317, 8126, 9000, 9411].map((port) => ({ name: `port-${port}`, port })) },
-  },
+  manifest(
+    "Service",
+    { name: "otel-collector", namespace: "monitoring" },
+    { spec: { ports: [4317, 8126, 9000, 9411].map((port) => ({ name: `port-${port}`, port })) } },
+  ),
   {
     apiVersion: "gateway.envoyproxy.io/v1alpha1",
     kind: "Backend",

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse } from "yaml";
 import { fieldsOf, messageOf } from "../../../operator/src/core/lib/index.ts";
+import { manifest } from "../../support/manifest.ts";
 import { startRateLimitService } from "../../support/rate-limit-service.ts";
 import { type ApiBed, startApiBed } from "../cluster/api-bed.ts";
 import { type ClusterWriter, createWriter, inParallel, objectPath } from "../cluster/cluster-writer.ts";
@@ -89,7 +90,7 @@ async function store(one: Case, writer: ClusterWriter, standIns: StandIns): Prom
     typeof value === "string" && /^name(?:space)?$/.test(key) ? value.replace(testNamespace, namespaceOf(one)) : value,
   ).filter(({ kind }) => !["Deployment", "Namespace"].includes(kind));
   const namespaces = [...new Set(textsAt(objects, "metadata", "namespace"))].map(
-    (name): KubernetesObject => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }),
+    (name): KubernetesObject => manifest("Namespace", { name }),
   );
   for (const object of [...namespaces, ...objects])
     await writer.create(object).catch((error: unknown) => {

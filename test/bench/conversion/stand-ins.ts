@@ -10,6 +10,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { fromBinary, fromJson, type JsonValue, toBinary, toJson } from "@bufbuild/protobuf";
 import { protoRegistry } from "../../../operator/src/core/proto/index.ts";
 import { mustRun } from "../../lab/run-command.ts";
+import { manifest } from "../../support/manifest.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { type Case, deploymentOf, type KeyPair, keyPairsOf, signingKey } from "./cases.ts";
 import { at, find, ofKind, textAt, textsAt } from "./fields.ts";
@@ -118,17 +119,20 @@ export async function startStandIns(cases: readonly Case[], folder: string): Pro
     serveAt,
     expect: (behaviour = {}) => (expected = { behaviour, arrivals: [] }).arrivals,
     slicesOf: (one) =>
-      ofKind(one.objects, "Service").map(({ metadata, ...service }) => ({
-        apiVersion: "discovery.k8s.io/v1",
-        kind: "EndpointSlice",
-        metadata: { ...metadata, labels: { "kubernetes.io/service-name": metadata.name } },
-        addressType: "IPv4",
-        ports: portsOf({ metadata, ...service }).map(({ name, targetPort }) => ({ name, port: targetPort })),
-        endpoints: (metadata.name === "without-pods" ? [] : podsOf(one)).map((pod) => ({
-          addresses: [addressOf(metadata.name, pod)],
-          conditions: { ready: true },
-        })),
-      })),
+      ofKind(one.objects, "Service").map(({ metadata, ...service }) =>
+        manifest(
+          "EndpointSlice",
+          { ...metadata, labels: { "kubernetes.io/service-name": metadata.name } },
+          {
+            addressType: "IPv4",
+            ports: portsOf({ metadata, ...service }).map(({ name, targetPort }) => ({ name, port: targetPort })),
+            endpoints: (metadata.name === "without-pods" ? [] : podsOf(one)).map((pod) => ({
+              addresses: [addressOf(metadata.name, pod)],
+              conditions: { ready: true },
+            })),
+          },
+        ),
+      ),
   };
 }
 

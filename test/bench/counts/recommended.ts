@@ -6,6 +6,7 @@ import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/intern
 import { joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { gatewayClass, gatewayName, hostOf, type KubernetesObject } from "../cluster/objects.ts";
 import { allOfExample, commonObjects, exampleRoute, ofExample, wildcard, withSpec } from "../production/example.ts";
 import { password } from "../production/requests.ts";
@@ -36,12 +37,7 @@ function withOidc(object: KubernetesObject, issuer: string): readonly Kubernetes
   if (object.metadata.name !== "login") return [object];
   const claimsToHeaders = [{ claim: "sub", header: "x-user" }];
   const oidc = { issuer, clientID: "app", clientSecretFrom: { name: "sso" }, claimsToHeaders };
-  const secret = {
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "sso" },
-    stringData: { "client-secret": "secret" },
-  };
+  const secret = manifest("Secret", { name: "sso" }, { stringData: { "client-secret": "secret" } });
   return [withSpec(object, { basicAuth: undefined, oidc }), secret];
 }
 

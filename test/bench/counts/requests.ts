@@ -7,6 +7,7 @@ import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/suppor
 import { eventually } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
 import { startLogin, warmUpSession } from "./login.ts";
@@ -42,7 +43,7 @@ function manifests(port: number, backendPort: number, issuer: string): string {
     }),
     route("listener"),
     service("app", [{ port: backendPort }]),
-    JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata, stringData: { "client-secret": "secret" } }),
+    manifestText("Secret", metadata, { stringData: { "client-secret": "secret" } }),
     route("plain"),
     ...Object.entries(filters).flatMap(([name, spec]) => [typedFilter(name, spec), route(name, filterRef(name))]),
   );

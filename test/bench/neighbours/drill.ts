@@ -6,6 +6,7 @@ import type { MoverCommand, MoverReport } from "../../cluster/support/endpoint-m
 import { type FaultLab, openFaultLab, processesOf, steadyGateway } from "../../cluster/support/fault-lab.ts";
 import { route, systemNamespace } from "../../cluster/support/manifests.ts";
 import { addresses } from "../../lab/index.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { pullSecret } from "../../support/module-manifests.ts";
 import { pushImage } from "../../support/push-image.ts";
 import { refusingPlugin } from "../../support/refusing-plugin.ts";
@@ -18,15 +19,12 @@ const namespace = "team";
 const backends = { address: addresses.node, app: 3001, stuck: 3002 };
 
 const serviceAt = (name: string, address: string, port: number) => [
-  { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 8080 }] } },
-  {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name, labels: { "kubernetes.io/service-name": name } },
-    addressType: "IPv4",
-    ports: [{ port }],
-    endpoints: [{ addresses: [address] }],
-  },
+  bareManifest("Service", name, { ports: [{ port: 8080 }] }),
+  manifest(
+    "EndpointSlice",
+    { name, labels: { "kubernetes.io/service-name": name } },
+    { addressType: "IPv4", ports: [{ port }], endpoints: [{ addresses: [address] }] },
+  ),
 ];
 
 /** Returns 1 if something has restarted, or if the neighbour has lost a request or a second. */
@@ -186,12 +184,7 @@ async function hangInWasm(cluster: FaultLab, opened: AsyncDisposableStack): Prom
   await lab.kubectl(["apply", "--server-side", "--force-conflicts", `--filename=${crds}`]);
   await lab.kubectl(["wait", "--for=condition=Established", "crd/trafficextensions.extensions.istio.io"]);
   const wasm = { url: `oci://${host}/hang:v1`, imagePullSecret: "pull", failStrategy: "FAIL_OPEN" };
-  const extension = {
-    apiVersion: "extensions.istio.io/v1alpha1",
-    kind: "TrafficExtension",
-    metadata: { name: "hang" },
-    spec: { wasm },
-  };
+  const extension = bareManifest("TrafficExtension", "hang", { wasm });
   await cluster.applyTo(systemNamespace, pullSecret(registry.dockerConfig.replace(registry.host, host)), extension);
   const says = (reason: string) =>
     lab.kubectl([

@@ -1,5 +1,6 @@
 // Many namespaces whose applications each have a route, a Service and a pod, while routes and pods keep changing.
 import { fieldsOf } from "../../../operator/src/core/lib/index.ts";
+import { manifest } from "../../support/manifest.ts";
 import { ask, askUntil, isOk } from "../cluster/asking.ts";
 import { inParallel } from "../cluster/cluster-writer.ts";
 import {
@@ -42,8 +43,7 @@ async function createApps({ writer, side }: Session, apps: readonly number[]): P
     { name: "http", port: httpPort, protocol: "HTTP", allowedRoutes: { namespaces: { from: "All" } } },
   ];
   await writer.merge({ ...gateway(side.className), spec: { listeners } });
-  for (const name of new Set(apps.map(namespaceOf)))
-    await writer.create({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
+  for (const name of new Set(apps.map(namespaceOf))) await writer.create(manifest("Namespace", { name }));
   await inParallel(apps, 8, async (app) => {
     for (const object of [ofApp(app, service(appName(app))), sliceOf(app, backendPorts[0]), routeOf(app)])
       await writer.create(object);

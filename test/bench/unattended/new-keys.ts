@@ -1,15 +1,11 @@
 // Fifty teams have five limits each on one listener, and every request brings a new key.
 import { connect } from "node:net";
+import { manifest } from "../../support/manifest.ts";
 
 const [teams, limitsOfTeam] = [50, 5];
 
 function objectsOf(namespace: string): readonly object[] {
-  const filter = (name: string, spec: object) => ({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace },
-    spec,
-  });
+  const filter = (name: string, spec: object) => manifest("HTTPFilter", { name, namespace }, { spec });
   const use = (name: string) => ({
     type: "ExtensionRef",
     extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -20,16 +16,20 @@ function objectsOf(namespace: string): readonly object[] {
     ...names.map((name) =>
       filter(name, { localRateLimit: { requests: 100, per: "1m", keys: { headers: ["x-key"] } } }),
     ),
-    {
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "HTTPRoute",
-      metadata: { name: "api", namespace },
-      spec: {
-        parentRefs: [{ name: "gw", namespace: "team-a", sectionName: "http" }],
-        hostnames: [`${namespace}.test`],
-        rules: names.map((name) => ({ matches: [{ path: { value: `/${name}` } }], filters: [use(name), use("app")] })),
+    manifest(
+      "HTTPRoute",
+      { name: "api", namespace },
+      {
+        spec: {
+          parentRefs: [{ name: "gw", namespace: "team-a", sectionName: "http" }],
+          hostnames: [`${namespace}.test`],
+          rules: names.map((name) => ({
+            matches: [{ path: { value: `/${name}` } }],
+            filters: [use(name), use("app")],
+          })),
+        },
       },
-    },
+    ),
   ];
 }
 

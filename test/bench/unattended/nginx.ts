@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 
 /** Starts nginx with one server, in a folder with these files. `server` continues its directive `listen`. */
@@ -21,6 +21,6 @@ export async function startNginx(
     await writeFile(join(folder, name), content);
   const nginx = spawn("nginx", ["-p", folder, "-e", "stderr", "-c", "nginx.conf"], { stdio: "inherit" });
   started.defer(() => void nginx.kill());
-  await until("nginx listens", () => once(connect(port, "127.0.0.1").end().resume(), "close"));
+  await poll("nginx listens", () => once(connect(port, "127.0.0.1").end().resume(), "close"));
   return { port, folder };
 }

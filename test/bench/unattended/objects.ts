@@ -1,12 +1,8 @@
 import { httpRoute } from "../../e2e/support/manifests.ts";
+import { manifestText } from "../../support/manifest.ts";
 
 export const httpFilter = (name: string, spec: object): string =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec,
-  });
+  manifestText("HTTPFilter", { name, namespace: "team-a" }, { spec });
 
 /** The route for the host `NAME.test`, with the HTTPFilter of that name. */
 export function usingFilter(name: string): string {

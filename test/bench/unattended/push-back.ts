@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { installOnce } from "../../support/install-once.ts";
 
@@ -40,12 +40,12 @@ async function copyBehindLock({ started, folder, own, gateway, seconds }: Place)
   serve(started, "postgres", ["-D", "data", "-h", "127.0.0.1", "-p", String(own), "-k", ""], user);
   const sql = (port: number, command: string) =>
     run("psql", ["-XAt", `postgres://bench@127.0.0.1:${port}/postgres`, "-c", command]);
-  await until("PostgreSQL", () => sql(gateway, "create table u (id int primary key, x text)"), patienceMs);
+  await poll("PostgreSQL", () => sql(gateway, "create table u (id int primary key, x text)"), patienceMs);
   const rows = Array.from({ length: 30_000 }, (_, id) => `${id}\t${"x".repeat(1_000)}\n`);
   await writeFile(join(folder, "rows"), rows.join(""));
   const lock = sql(own, `begin; insert into u values (0); select pg_sleep(${seconds}); rollback`);
   const sleeping = "select 1 from pg_stat_activity where wait_event = 'PgSleep'";
-  await until("the lock", async () => (await sql(own, sleeping)).stdout || undefined);
+  await poll("the lock", async () => (await sql(own, sleeping)).stdout || undefined);
   const startMs = performance.now();
   const [{ stdout }] = await Promise.all([sql(gateway, `\\copy u from '${join(folder, "rows")}'`), lock]);
   console.log(
@@ -91,7 +91,7 @@ async function publishDuringAlarm({ started, folder, own, gateway, seconds }: Pl
   serve(started, "epmd", [], { env });
   serve(started, "rabbitmq-server", [], { env });
   const connecting = `import pika; pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", ${gateway})).close()`;
-  await until("RabbitMQ", () => sleep(5_000).then(() => run("python3", ["-c", connecting], { env })), patienceMs);
+  await poll("RabbitMQ", () => sleep(5_000).then(() => run("python3", ["-c", connecting], { env })), patienceMs);
   const startMs = performance.now();
   const publishing = run("python3", ["-c", publisher, String(gateway)], { env });
   const waitedMs = publishing.then(() => performance.now() - startMs);

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { RequestListener } from "node:http";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -36,7 +36,7 @@ async function ofClients() {
     const [before, answered] = [await usage(), await statistic("^http.tls.*downstream_rq_2xx$")];
     for (let index = 0; index < count; index++) add();
     let last = "";
-    await until("the transfers stand still", async () => {
+    await poll("the transfers stand still", async () => {
       const [previous, responses] = [last, await statistic("^http.tls.*downstream_rq_2xx$")];
       last = `${await statistic("^cluster.team-a.*upstream_cx_rx_bytes_total$")}`;
       return (responses >= answered + count && last === previous) || undefined;

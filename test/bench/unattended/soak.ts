@@ -9,6 +9,7 @@ import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { startStrictProvider } from "../../support/strict-provider.ts";
 import { slopeOf } from "../cluster/slope.ts";
 import { memory } from "../process-usage.ts";
@@ -18,12 +19,11 @@ const issuer = "https://id.test";
 const key = makeSigningKey("key");
 
 const secret = (name: string, entries: Readonly<Record<string, string>>) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name, namespace: "team-a" },
-    data: Object.fromEntries(Object.entries(entries).map(([entry, value]) => [entry, btoa(value)])),
-  });
+  manifestText(
+    "Secret",
+    { name, namespace: "team-a" },
+    { data: Object.fromEntries(Object.entries(entries).map(([entry, value]) => [entry, btoa(value)])) },
+  );
 
 const filtersWith = (loginIssuer: string) => ({
   address: { localRateLimit: { requests: 10, perClient: { ipv6PrefixLength: 64 } } },

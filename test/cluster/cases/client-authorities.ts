@@ -3,20 +3,17 @@ import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
+import { manifest } from "../../support/manifest.ts";
 import { makePlace, patienceMs, type Place } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, httpsListener, route, secret } from "../support/manifests.ts";
 
 const host = "mutual.example";
 
-const trust = (authority: Certificate) => ({
-  apiVersion: "v1",
-  kind: "ConfigMap",
-  metadata: { name: "clients" },
-  data: { "ca.crt": authority.certificate },
-});
+const trust = (authority: Certificate) =>
+  manifest("ConfigMap", { name: "clients" }, { data: { "ca.crt": authority.certificate } });
 
 export function describeClientAuthorities(lab: () => FaultLab): void {
   const old = makeCertificate({ dnsNames: ["old"], authority: true });
@@ -67,12 +64,12 @@ export function describeClientAuthorities(lab: () => FaultLab): void {
     return stdout.trim();
   }
   const admits = (issuer: Certificate) =>
-    until(`${issuer.commonName} is trusted`, async () => (await ask(issuer, "/")) === "200" || undefined, patienceMs);
+    poll(`${issuer.commonName} is trusted`, async () => (await ask(issuer, "/")) === "200" || undefined, patienceMs);
 
   it("finishes the running request of a removed CA's client, and rejects its next one", async () => {
     await admits(old);
     const statuses = ask(old, "/slow?delay=12s", "/");
-    await until("it runs", async () => (await place.kubectl("logs", "deployment/echo")).includes("/slow") || undefined);
+    await poll("it runs", async () => (await place.kubectl("logs", "deployment/echo")).includes("/slow") || undefined);
     await place.apply(trust(next));
     await admits(next);
     assert.equal(await statuses, "200 000");

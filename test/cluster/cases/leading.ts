@@ -1,6 +1,6 @@
 // With several replicas, all serve and one writes. A replica that hangs or dies causes no outage.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { backend, gateway, route } from "../support/manifests.ts";
@@ -56,7 +56,7 @@ export function describeLeading(lab: () => FaultLab): void {
           await lab().answers("led.example", "500", { address });
           const servedMs = performance.now() - strickenMs;
           assert.ok(servedMs < 60_000, `served after ${servedMs} ms`);
-          await until(
+          await poll(
             "another process leads",
             async () => {
               const found = await leaders();
@@ -76,7 +76,7 @@ export function describeLeading(lab: () => FaultLab): void {
         }
         const { metadata } = await place.read("httproute/led");
         if (signal === "SIGSTOP")
-          await until("the one that hung follows", async () => {
+          await poll("the one that hung follows", async () => {
             const found = await leaders();
             seen.push(found);
             return (await isAwake(leader)) && !found.includes(leader) ? true : undefined;

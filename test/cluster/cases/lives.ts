@@ -1,19 +1,14 @@
 // The lifecycle of Gateways, classes and namespaces, with the operator up or down, and beside another implementation.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
+import { bareManifest } from "../../support/manifest.ts";
 import { makePlace, ours, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, gatewayClass, httpListener, route, systemNamespace } from "../support/manifests.ts";
 
-const gatewayApi = "gateway.networking.k8s.io/v1";
 const theirController = "example.com/other";
 const inUse = "gateway-exists-finalizer.gateway.networking.k8s.io";
-const classOf = (name: string, controllerName: string) => ({
-  apiVersion: gatewayApi,
-  kind: "GatewayClass",
-  metadata: { name },
-  spec: { controllerName },
-});
+const classOf = (name: string, controllerName: string) => bareManifest("GatewayClass", name, { controllerName });
 const ofClass = (name: string, gatewayClassName: string) => {
   const made = gateway(name);
   return { ...made, spec: { ...made.spec, gatewayClassName } };
@@ -35,7 +30,7 @@ const theirEntry = (name: string, message = "") => ({
 export function describeLives(lab: () => FaultLab): void {
   const address = (value: string) => ({ address: value });
   const isEmpty = (place: Place) =>
-    until("nothing is left of what was made", async () => {
+    poll("nothing is left of what was made", async () => {
       const made = await place.made();
       if (made.length > 0) throw new Error(made.join(" "));
       return true;
@@ -46,7 +41,7 @@ export function describeLives(lab: () => FaultLab): void {
     const deployment = ["deployment/gatewright", `--namespace=${systemNamespace}`];
     await lab().lab.kubectl(["scale", ...deployment, `--replicas=${replicas}`]);
     if (replicas > 0) return lab().rollout("deployment/gatewright", systemNamespace);
-    await until("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined), patienceMs);
+    await poll("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined), patienceMs);
   };
   const deleteInUse = async (name: string) => {
     await lab().becomes(`gatewayclass/${name}`, ".metadata.finalizers", new RegExp(inUse));
@@ -118,7 +113,7 @@ export function describeLives(lab: () => FaultLab): void {
       await lab().answers("moves.example", "200", address(await place.serves("moves")));
       await place.apply(ofClass("moves", "other"));
       await isEmpty(place);
-      await until("our entry is gone", async () => ((await entriesOf(place, "moves")).length === 0 ? true : undefined));
+      await poll("our entry is gone", async () => ((await entriesOf(place, "moves")).length === 0 ? true : undefined));
       // The operator's last write resets the conditions, and would replace the other controller's.
       await place.when("gateway/moves", ({ status }) =>
         (status?.conditions ?? []).some((each) => each.type === "Accepted" && each.status === "Unknown"),
@@ -195,7 +190,7 @@ export function describeLives(lab: () => FaultLab): void {
       await place.kubectl("delete", "gateway", "goes");
       await place.apply(ofClass("moved", "other"), ofClass("new", gatewayClass));
       await scaleOperator(2);
-      await until(
+      await poll(
         "only what belongs to those that stay is left",
         async () => {
           const made = await place.made();
@@ -205,7 +200,7 @@ export function describeLives(lab: () => FaultLab): void {
         patienceMs,
       );
       for (const name of ["goes", "moved"])
-        await until(`our entry in ${name} is gone`, async () =>
+        await poll(`our entry in ${name} is gone`, async () =>
           (await entriesOf(place, name)).length === 0 ? true : undefined,
         );
       await place.serves("new");
@@ -234,7 +229,7 @@ export function describeLives(lab: () => FaultLab): void {
   it("leaves a foreign Service with the needed name alone, and proceeds when it is deleted", () =>
     inPlace("taken", async (place) => {
       const name = `web-${gatewayClass}`;
-      const foreign = { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 1 }] } };
+      const foreign = bareManifest("Service", name, { ports: [{ port: 1 }] });
       await place.apply(foreign, gateway("web"), route("web", { gateway: "web" }));
       await place.when("gateway/web", says("Programmed", "False", undefined, /exists already/));
       const { metadata } = await place.read(`service/${name}`);
@@ -251,7 +246,7 @@ export function describeLives(lab: () => FaultLab): void {
     const place = await makePlace(lab(), "restored");
     async function deleteGateway(): Promise<void> {
       await place.kubectl("delete", "gateway/web");
-      await until("its objects are gone", async () => (await place.made()).length === 0 || undefined, patienceMs);
+      await poll("its objects are gone", async () => (await place.made()).length === 0 || undefined, patienceMs);
     }
     const second = { ...httpListener, name: "second", port: 81 };
     await place.apply(gateway("web", [httpListener, second]), route("web", { gateway: "web" }));
@@ -269,7 +264,7 @@ export function describeLives(lab: () => FaultLab): void {
     await place.kubectl("patch", "deployment/web-gatewright", `--patch=${JSON.stringify(volume)}`);
     await place.kubectl("patch", "gateway/web", "--type=json", '--patch=[{"op":"remove","path":"/spec/listeners/1"}]');
     const becomes = (what: string, path: string, wanted: string) =>
-      until(
+      poll(
         `${wanted} at ${path}`,
         async () => (await place.kubectl("get", what, `--output=jsonpath=${path}`)) === wanted || undefined,
         patienceMs,

@@ -1,12 +1,11 @@
 // Many objects, large objects, and conflicts.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { type Found, listenerSays, makePlace, ours, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, httpListener, meshConfig, route, secret, systemNamespace } from "../support/manifests.ts";
-
-const gatewayApi = "gateway.networking.k8s.io/v1";
 
 export function describeMany(lab: () => FaultLab): void {
   let place: Place;
@@ -34,25 +33,19 @@ export function describeMany(lab: () => FaultLab): void {
       const { spec, ...rest } = gateway("any");
       const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "imageless" } };
       await place.apply(
-        { apiVersion: "v1", kind: "Service", metadata: { name: "shared" }, spec: { ports: [{ port: 8080 }] } },
-        {
-          apiVersion: "v1",
-          kind: "ConfigMap",
-          metadata: { name: "ca" },
-          data: { "ca.crt": makeCertificate({ dnsNames: ["ca"], authority: true }).certificate },
-        },
-        {
-          apiVersion: gatewayApi,
-          kind: "BackendTLSPolicy",
-          metadata: { name: "shared" },
-          spec: {
-            targetRefs: [{ group: "", kind: "Service", name: "shared" }],
-            validation: {
-              hostname: "shared.example",
-              caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }],
-            },
+        bareManifest("Service", "shared", { ports: [{ port: 8080 }] }),
+        manifest(
+          "ConfigMap",
+          { name: "ca" },
+          { data: { "ca.crt": makeCertificate({ dnsNames: ["ca"], authority: true }).certificate } },
+        ),
+        bareManifest("BackendTLSPolicy", "shared", {
+          targetRefs: [{ group: "", kind: "Service", name: "shared" }],
+          validation: {
+            hostname: "shared.example",
+            caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }],
           },
-        },
+        }),
         ...names.map((name) => ({ ...rest, metadata: { name }, spec: { ...spec, infrastructure } })),
         ...names.map((name) => route(name, { gateway: name, backend: "shared" })),
       );
@@ -73,12 +66,7 @@ export function describeMany(lab: () => FaultLab): void {
         ],
       };
       await place.report("backendtlspolicy/shared", { ancestors: [foreign, foreign, ...ancestors(first).slice(2)] });
-      await place.apply({
-        apiVersion: "v1",
-        kind: "ConfigMap",
-        metadata: { name: "ca" },
-        data: { "ca.crt": "not pem" },
-      });
+      await place.apply(manifest("ConfigMap", { name: "ca" }, { data: { "ca.crt": "not pem" } }));
       const found = await place.when("backendtlspolicy/shared", says("ResolvedRefs", "False"));
       assert.equal(ancestors(found).length, 16);
       assert.equal(ancestors(found).filter(({ controllerName }) => controllerName === ours).length, 14);
@@ -92,17 +80,13 @@ export function describeMany(lab: () => FaultLab): void {
 
   it("gives a port and host to the older ListenerSet, and to the newer when the older is deleted", () =>
     lab().steadily(async () => {
-      const set = (name: string, secretName: string, hostname = "contended.example") => ({
-        apiVersion: gatewayApi,
-        kind: "ListenerSet",
-        metadata: { name },
-        spec: {
+      const set = (name: string, secretName: string, hostname = "contended.example") =>
+        bareManifest("ListenerSet", name, {
           parentRef: { name: "many" },
           listeners: [
             { name: "web", port: 443, protocol: "HTTPS", hostname, tls: { certificateRefs: [{ name: secretName }] } },
           ],
-        },
-      });
+        });
       const toSet = (name: string) => ({
         ...route(name, { gateway: "many" }),
         spec: {
@@ -134,7 +118,7 @@ export function describeMany(lab: () => FaultLab): void {
         return /x-of: (\w+)/.exec(stdout)?.[1];
       };
       const isServedBy = (name: string | undefined) =>
-        until(`it is served by ${name}`, async () => ((await servedBy()) === name ? true : undefined));
+        poll(`it is served by ${name}`, async () => ((await servedBy()) === name ? true : undefined));
       const certificate = makeCertificate({ dnsNames: ["contended.example"] });
       await place.apply(secret("contended", certificate), set("winner", "contended"), toSet("winner"), toSet("loser"));
       await isServedBy("winner");
@@ -192,7 +176,7 @@ export function describeMany(lab: () => FaultLab): void {
       return /x-of: ([\w-]+)/.exec(stdout)?.[1];
     };
     const settles = (name: string) =>
-      until(`${name} answers`, async () => ((await servedBy()) === name ? true : undefined));
+      poll(`${name} answers`, async () => ((await servedBy()) === name ? true : undefined));
     const open = gateway("many", [
       { ...httpListener, allowedRoutes: { namespaces: { from: "All" } } } as typeof httpListener,
     ]);
@@ -273,7 +257,7 @@ export function describeMany(lab: () => FaultLab): void {
       // Server-side apply keeps it once: the last-applied annotation would double it.
       await place.apply(large, route("beside", { gateway: "many" }));
       await lab().answers("beside.example", "200", at());
-      await until(
+      await poll(
         "its small rule is served",
         async () => {
           const { stdout } = await lab().lab.run([
@@ -304,5 +288,5 @@ export function describeMany(lab: () => FaultLab): void {
 /** Waits for the next second, the resolution of creation timestamps. */
 function anotherSecond(): Promise<true> {
   const second = Math.floor(Date.now() / 1_000);
-  return until("another second", async () => (Math.floor(Date.now() / 1_000) > second + 1 ? true : undefined));
+  return poll("another second", async () => (Math.floor(Date.now() / 1_000) > second + 1 ? true : undefined));
 }

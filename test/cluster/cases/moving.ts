@@ -1,6 +1,6 @@
 // Changes endpoints and rules while constant load goes through the Gateway to `echo`.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { patienceMs } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { backend, route } from "../support/manifests.ts";
@@ -16,7 +16,7 @@ export function describeMoving(lab: () => FaultLab): void {
 
   /** Waits for the desired number of pods, with none terminating. */
   const settled = (name: string) =>
-    until(
+    poll(
       `the old pods of ${name} are gone`,
       async () => {
         const pods = await lab().kubectl("get", "pods", `--selector=app=${name}`, "--output=name");
@@ -47,7 +47,7 @@ export function describeMoving(lab: () => FaultLab): void {
   it("fails no request while rules are prepended and backends are swapped or added", () =>
     lab().steadily(async () => {
       await apply("second", true);
-      await until("its Service has an endpoint", async () => {
+      await poll("its Service has an endpoint", async () => {
         const selector = "--selector=kubernetes.io/service-name=second";
         const ready = "--output=jsonpath={.items[*].endpoints[*].conditions.ready}";
         return (await lab().kubectl("get", "endpointslices", selector, ready)).includes("true") || undefined;
@@ -87,7 +87,7 @@ export function describeMoving(lab: () => FaultLab): void {
     await lab().apply(deployment, service, route("ending", { gateway: "steady", backend: "ending" }));
     await lab().answers("ending.example", "200");
     await lab().kubectl("scale", "deployment/ending", "--replicas=0");
-    await until("it is ending", async () => {
+    await poll("it is ending", async () => {
       const found = await lab().kubectl(
         "get",
         "endpointslices",

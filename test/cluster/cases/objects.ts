@@ -1,12 +1,12 @@
 // Invalid objects beside valid ones: their effect on traffic and statuses, before and after a restart.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { type Found, listenerSays, makePlace, ours, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { backend, gateway, httpListener, httpsListener, route, secret, systemNamespace } from "../support/manifests.ts";
 
-const gatewayApi = "gateway.networking.k8s.io/v1";
 const extension = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -55,7 +55,7 @@ export function describeObjects(lab: () => FaultLab): void {
   async function goodTakesAnEdit(): Promise<void> {
     const value = String(++markers);
     await place.apply(route("good", { gateway: "objects", filters: [marker(value)] }));
-    await until(
+    await poll(
       `marker ${value}`,
       async () => ((await shows("good.example")).includes(`x-marker: ${value}\r`) ? true : undefined),
       patienceMs,
@@ -68,7 +68,7 @@ export function describeObjects(lab: () => FaultLab): void {
     await lab().rollout("deployment/gatewright", systemNamespace);
     await place.kubectl("rollout", "restart", "deployment/objects-gatewright");
     await lab().rollout("deployment/objects-gatewright", "objects");
-    await until("the old Envoy is gone", async () =>
+    await poll("the old Envoy is gone", async () =>
       (
         await place.kubectl(
           "get",
@@ -124,13 +124,13 @@ export function describeObjects(lab: () => FaultLab): void {
         await areRefused();
         // The listener `ok` serves its last usable certificate, also with new operators and a new Envoy.
         await place.apply(secret("ok", { ...ok, privateKey: sound.privateKey }));
-        await until("a copy of the certificate", async () => (await copies()) === 1 || undefined, patienceMs);
+        await poll("a copy of the certificate", async () => (await copies()) === 1 || undefined, patienceMs);
         await goodTakesAnEdit();
         await everythingAnew();
         await areRefused();
         await goodTakesAnEdit();
         await place.apply(secret("ok", ok));
-        await until("the copy is deleted", async () => (await copies()) === 0 || undefined, patienceMs);
+        await poll("the copy is deleted", async () => (await copies()) === 0 || undefined, patienceMs);
         const texts = [await lab().log(), await place.kubectl("get", "gateways,events", "--output=yaml")];
         for (const text of texts) assert.doesNotMatch(text, /PRIVATE KEY/);
         for (const name of names)
@@ -151,7 +151,7 @@ export function describeObjects(lab: () => FaultLab): void {
         for (let times = 0; times < 5; times++) {
           const next: Certificate = makeCertificate({ dnsNames: ["ok.example"] });
           await place.apply(secret("ok", next));
-          await until("the new one is shown", async () =>
+          await poll("the new one is shown", async () =>
             (await shown("ok.example")) === bare(next.certificate) ? true : undefined,
           );
         }
@@ -181,12 +181,9 @@ export function describeObjects(lab: () => FaultLab): void {
   });
 
   describe("filters", () => {
-    const filter = {
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "late" },
-      spec: { headerToMetadata: { rules: [{ header: "x-tenant", metadataNamespace: "demo", metadataKey: "tenant" }] } },
-    };
+    const filter = bareManifest("HTTPFilter", "late", {
+      headerToMetadata: { rules: [{ header: "x-tenant", metadataNamespace: "demo", metadataKey: "tenant" }] },
+    });
     const at_ = (path: string, filters: readonly object[]) => ({
       matches: [{ path: { type: "PathPrefix", value: path } }],
       filters,
@@ -199,7 +196,7 @@ export function describeObjects(lab: () => FaultLab): void {
       await place.apply({ ...filter, metadata: { name: "office" }, spec }, route("admin", { gateway: "objects" }));
       await lab().answers("admin.example", "403", at());
       await place.kubectl("delete", "httpfilter", "office");
-      await until("a warning", async () => /Warning GuardLost/.test(await eventsOf("admin")) || undefined, patienceMs);
+      await poll("a warning", async () => /Warning GuardLost/.test(await eventsOf("admin")) || undefined, patienceMs);
       await place.kubectl("delete", "httproute", "admin");
     });
 
@@ -208,7 +205,7 @@ export function describeObjects(lab: () => FaultLab): void {
         const base = route("filtered", { gateway: "objects" });
         await place.apply({ ...base, spec: { ...base.spec, rules: [at_("/a", [extension("late")]), at_("/b", [])] } });
         const answers = (a: string) =>
-          until(`${a} of /a`, async () => {
+          poll(`${a} of /a`, async () => {
             const [ofA, ofB] = [await shows("filtered.example", "/a"), await shows("filtered.example", "/b")];
             assert.match(ofB, /^HTTP\/1\.1 200/);
             return ofA.startsWith(`HTTP/1.1 ${a}`) ? true : undefined;
@@ -217,7 +214,7 @@ export function describeObjects(lab: () => FaultLab): void {
         for (let times = 0; times < 2; times++) {
           await answers("500");
           await place.when("httproute/filtered", says("ResolvedRefs", "False"));
-          await until("a warning", async () => /Warning \w+ gatewright/.test(await eventsOf("filtered")) || undefined);
+          await poll("a warning", async () => /Warning \w+ gatewright/.test(await eventsOf("filtered")) || undefined);
           await goodTakesAnEdit();
           if (times === 1) await everythingAnew();
           await answers("500");
@@ -237,21 +234,12 @@ export function describeObjects(lab: () => FaultLab): void {
     const [first, second] = cas;
     assert.ok(first && second);
     const shownBy = (issuer: Certificate) => secret("app-tls", makeCertificate({ dnsNames: names, issuer }));
-    const ca = (text: string, key = "ca.crt") => ({
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: { name: "app-ca" },
-      data: { [key]: text },
-    });
-    const policy = (...refs: readonly object[]) => ({
-      apiVersion: gatewayApi,
-      kind: "BackendTLSPolicy",
-      metadata: { name: "app" },
-      spec: {
+    const ca = (text: string, key = "ca.crt") => manifest("ConfigMap", { name: "app-ca" }, { data: { [key]: text } });
+    const policy = (...refs: readonly object[]) =>
+      bareManifest("BackendTLSPolicy", "app", {
         targetRefs: [{ group: "", kind: "Service", name: "app" }],
         validation: { hostname: names[0], caCertificateRefs: refs },
-      },
-    });
+      });
     const reference = (name: string, kind = "ConfigMap") => ({ group: "", kind, name });
     const secureBackend = () => backend("app", 1, { tlsSecret: "app-tls" });
     const appAnswers = (status: string) => lab().answers("app.example", status, at());

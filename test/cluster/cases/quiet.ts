@@ -1,6 +1,6 @@
 // An idle cluster, a restart of the operator and no-op edits must cause no writes.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, route, systemNamespace } from "../support/manifests.ts";
@@ -39,7 +39,7 @@ export function describeQuiet(lab: () => FaultLab): void {
   /** Waits until two consecutive readings have the same versions. */
   async function rest(): Promise<readonly string[]> {
     let last: readonly string[] = [];
-    return until(
+    return poll(
       "nothing is under way",
       async () => {
         const now = await versions();
@@ -52,7 +52,7 @@ export function describeQuiet(lab: () => FaultLab): void {
   }
   async function idle(): Promise<void> {
     const endMs = performance.now() + idleMs;
-    await until("time has passed", async () => (performance.now() > endMs ? true : undefined), 2 * idleMs);
+    await poll("time has passed", async () => (performance.now() > endMs ? true : undefined), 2 * idleMs);
   }
 
   it("writes nothing and sends nothing while nothing happens", async () => {
@@ -91,7 +91,7 @@ export function describeQuiet(lab: () => FaultLab): void {
     const path = "/apis/gateway.networking.k8s.io/v1/namespaces/quiet/httproutes/quiet-0";
     const edits = async (count: number) =>
       lab().against({ paths: [path], does: { kind: "annotate" } }, (rival) =>
-        until(`${count} edits`, async () => ((await rival()).writes >= count ? true : undefined), patienceMs),
+        poll(`${count} edits`, async () => ((await rival()).writes >= count ? true : undefined), patienceMs),
       );
     const memory = () => lab().metric("process_resident_memory_bytes");
     await edits(200);

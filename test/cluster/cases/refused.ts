@@ -1,6 +1,7 @@
 // Configuration that passes validation but that Envoy rejects, with several operator replicas.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
+import { bareManifest } from "../../support/manifest.ts";
 import { makePlace, ours, patienceMs, type Place } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, meshConfig, route, systemNamespace } from "../support/manifests.ts";
@@ -44,7 +45,7 @@ export function describeRefused(lab: () => FaultLab): void {
   };
   /** Releases the Lease until another replica holds it. */
   const leadsNot = (pod: string) =>
-    until(
+    poll(
       `${pod} does not lead`,
       async () => {
         if ((await lab().leader()) !== pod) return true;
@@ -73,11 +74,8 @@ export function describeRefused(lab: () => FaultLab): void {
           "--output=jsonpath={.status.conditions[?(@.type=='Accepted')].message}",
         ]);
       await inSystem(logging({ path: "/nowhere/at/all.log" }));
-      await cluster({
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "GatewayClass",
-        metadata: { name: "logging" },
-        spec: {
+      await cluster(
+        bareManifest("GatewayClass", "logging", {
           controllerName: ours,
           parametersRef: {
             group: "config.aether.io",
@@ -85,22 +83,22 @@ export function describeRefused(lab: () => FaultLab): void {
             name: "logging",
             namespace: systemNamespace,
           },
-        },
-      });
+        }),
+      );
       const own = gateway("logs");
       const { gatewayClassName: _, infrastructure: __, ...spec } = own.spec;
       await place.apply({ ...own, spec: { ...spec, gatewayClassName: "logging" } }, route("logs", { gateway: "logs" }));
       const address = await place.serves("logs");
       await lab().answers("logs.example", "200", { address });
       const isSaid = () =>
-        until(
+        poll(
           "it is said",
           async () => ((await message()).includes("unable to open file") ? message() : undefined),
           patienceMs,
         );
       const said = await isSaid();
       assert.ok(said.length < 1_000 && !/typed_config \{/.test(said), said);
-      const events = await until("an event", async () => {
+      const events = await poll("an event", async () => {
         const found = await lab().lab.kubectl([
           "get",
           "events.v1.events.k8s.io",
@@ -112,21 +110,21 @@ export function describeRefused(lab: () => FaultLab): void {
       });
       assert.match(events, /unable to open file/);
       assert.ok((await lab().metric("gatewright_ads_nacks_total")) > 0);
-      await until("it is logged", async () => /unable to open file/.test(await lab().log()) || undefined);
+      await poll("it is logged", async () => /unable to open file/.test(await lab().log()) || undefined);
       // The rejected configuration is not sent repeatedly.
       const nacks = await lab().metric("gatewright_ads_nacks_total");
       await lab().takesChanges("after-a-refusal");
       assert.equal(await lab().metric("gatewright_ads_nacks_total"), nacks);
       await inSystem(logging({ format: "%RESPONSE_CODE%\n" }));
-      const isTaken = () => until("it is taken", async () => ((await message()).includes("unable") ? undefined : true));
+      const isTaken = () => poll("it is taken", async () => ((await message()).includes("unable") ? undefined : true));
       const nobodyTells = () =>
-        until("nobody refuses anything", async () => ((await teller()) === undefined ? true : undefined), patienceMs);
+        poll("nobody refuses anything", async () => ((await teller()) === undefined ? true : undefined), patienceMs);
       await isTaken();
       await lab().answers("logs.example", "200", { address });
       await nobodyTells();
       // Envoy is connected to a follower.
       await inSystem(logging({ path: "/nowhere/again.log" }));
-      const knows = await until("somebody tells", teller, patienceMs);
+      const knows = await poll("somebody tells", teller, patienceMs);
       await isSaid();
       await inSystem(logging({ format: "%RESPONSE_CODE%\n" }));
       await isTaken();
@@ -141,7 +139,7 @@ export function describeRefused(lab: () => FaultLab): void {
       // If the replica that saw the rejection exits, the others keep the quarantine without trying Envoy again.
       const refusedBefore = await nacksOf(leader);
       await lab().lab.kubectl(["delete", "pod", knows, `--namespace=${systemNamespace}`]);
-      await until("another tells", async () => ((await teller()) === leader ? true : undefined), patienceMs);
+      await poll("another tells", async () => ((await teller()) === leader ? true : undefined), patienceMs);
       await lab().rollout("deployment/gatewright", systemNamespace);
       await lab().takesChanges("after-who-knew");
       await isSaid();

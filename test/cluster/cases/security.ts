@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { blocksOf } from "../../docs/examples.ts";
 import { slow } from "../../lab/testing/lab-mode.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, httpListener, httpsListener, route, secret, systemNamespace } from "../support/manifests.ts";
@@ -90,12 +91,10 @@ export function describeSecurity(lab: () => FaultLab): void {
     let theirs: Place;
     before(async () => {
       theirs = await makePlace(lab(), "theirs");
-      await theirs.apply(secret("secret", makeCertificate({ dnsNames: ["theirs.example"] })), {
-        apiVersion: "v1",
-        kind: "ConfigMap",
-        metadata: { name: "ca" },
-        data: { "ca.crt": mine.authority },
-      });
+      await theirs.apply(
+        secret("secret", makeCertificate({ dnsNames: ["theirs.example"] })),
+        manifest("ConfigMap", { name: "ca" }, { data: { "ca.crt": mine.authority } }),
+      );
     });
     after(() => theirs?.delete());
 
@@ -133,12 +132,12 @@ export function describeSecurity(lab: () => FaultLab): void {
         }
         await theirs.apply(grant(gateways, { group: "", kind: "Secret", name: "secret" }));
         await place.when("gateway/secure", listenerSays("theirs", "ResolvedRefs", "True"));
-        await until("it shakes hands", async () =>
+        await poll("it shakes hands", async () =>
           (await lab().ask("theirs.example", { address: stands, tls: true })) === "404" ? true : undefined,
         );
         await theirs.kubectl("delete", "referencegrant", "grant");
         await place.when("gateway/secure", isRefused());
-        await until("it shakes hands no more", async () =>
+        await poll("it shakes hands no more", async () =>
           (await lab().ask("theirs.example", { address: stands, tls: true })) === "000" ? true : undefined,
         );
       }));
@@ -181,18 +180,13 @@ export function describeSecurity(lab: () => FaultLab): void {
         const name = `filter-${index}`;
         const mutation = { append: { header: { key: "x-leak", value } } };
         await place.apply(
-          {
-            apiVersion: "config.aether.io/v1",
-            kind: "HTTPFilter",
-            metadata: { name },
-            spec: {
-              filter: "envoy.filters.http.header_mutation",
-              typedConfig: {
-                "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
-                mutations: { responseMutations: [mutation] },
-              },
+          bareManifest("HTTPFilter", name, {
+            filter: "envoy.filters.http.header_mutation",
+            typedConfig: {
+              "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
+              mutations: { responseMutations: [mutation] },
             },
-          },
+          }),
           route("leak", {
             gateway: "secure",
             filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }],
@@ -248,7 +242,7 @@ export function describeSecurity(lab: () => FaultLab): void {
         const before = await serialOf();
         for (const breakIt of breaks) {
           await breakIt();
-          await until(
+          await poll(
             "it is good again",
             async () => {
               const { resources } = await asks({ ...(await proofOf("secure")), cluster: "secure/secure" });
@@ -274,7 +268,7 @@ export function describeSecurity(lab: () => FaultLab): void {
           ]);
         const [authority, before] = [await held(), await serialOf()];
         await lab().lab.kubectl(["delete", "secret", authoritySecret, `--namespace=${systemNamespace}`]);
-        await until("its last content was restored", async () => ((await held()) === authority ? true : undefined));
+        await poll("its last content was restored", async () => ((await held()) === authority ? true : undefined));
         await allServed();
         await lab().lab.kubectl(["rollout", "restart", "deployment/gatewright", `--namespace=${systemNamespace}`]);
         await lab().rollout("deployment/gatewright", systemNamespace);
@@ -332,13 +326,13 @@ export function describeSecurity(lab: () => FaultLab): void {
         };
         const { authority: old } = await proofOf("secure");
         await put(authority, old + authority.certificate);
-        await until("Envoys have its", async () => {
+        await poll("Envoys have its", async () => {
           const { authority: believed } = await proofOf("secure");
           return believed.includes(authority.certificate.trim()) ? true : undefined;
         });
         await allServed();
         await put(leaf, leaf.certificate);
-        await until("it is said", async () => (/not a CA certificate/.test(await lab().log()) ? true : undefined));
+        await poll("it is said", async () => (/not a CA certificate/.test(await lab().log()) ? true : undefined));
         await allServed();
         await put(authority, authority.certificate);
         await allServed();

@@ -6,7 +6,8 @@ import { cp, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { slow } from "../../lab/testing/lab-mode.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { startAskedProgram } from "./asked-program.ts";
 import type { FaultLab } from "./fault-lab.ts";
 import { backend, gateway, route, systemNamespace } from "./manifests.ts";
@@ -19,12 +20,8 @@ const officeOnly = {
   rbac: { action: "ALLOW", policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] },
 };
 
-const guard = (name: string, spec: object = officeOnly) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name },
-  spec: { ...spec, targetRefs: [{ kind: "HTTPRoute", name }] },
-});
+const guard = (name: string, spec: object = officeOnly) =>
+  bareManifest("HTTPFilter", name, { ...spec, targetRefs: [{ kind: "HTTPRoute", name }] });
 
 const onSteady = { gateway: "steady" };
 
@@ -70,9 +67,9 @@ export function describeAccidents(lab: () => FaultLab): void {
     it("a Secret gets an empty value: the user whom it loses is refused", () =>
       lab().steadily(async () => {
         const line = (user: string) => `${user}:{SHA}${createHash("sha1").update("secret").digest("base64")}`;
-        const users = (data: object) => ({ apiVersion: "v1", kind: "Secret", metadata: { name: "users" }, data });
+        const users = (data: object) => manifest("Secret", { name: "users" }, { data });
         const logsIn = (user: string, status: string) =>
-          until(`${status} for ${user}`, async () => {
+          poll(`${status} for ${user}`, async () => {
             const options = [
               "--silent",
               "--output",
@@ -136,7 +133,7 @@ export function describeAccidents(lab: () => FaultLab): void {
       await lab().answers("team.example", "403", { address });
       const deleteNamespace = async () => {
         await lab().lab.kubectl(["delete", "namespace", "team", "--wait=false"]);
-        await until("both replicas keep the guard", async () =>
+        await poll("both replicas keep the guard", async () =>
           (await lab().log()).split("HTTPFilter team/team stays in force").length > 2 ? true : undefined,
         );
         assert.equal(await lab().ask("team.example", { address }), "403");
@@ -158,7 +155,7 @@ export function describeAccidents(lab: () => FaultLab): void {
           try {
             await lab().apply(guard("cut"));
             await lab().allAnswer("cut.example", "403");
-            await until(
+            await poll(
               "it hands over",
               async () => /handing the Envoys over/.exec(await lab().logOf(pod)) ?? undefined,
             );
@@ -227,26 +224,26 @@ export function describeAccidents(lab: () => FaultLab): void {
       await createGuarded("kept");
       await only(["403"], "kept.example", async () => {
         await inSystem("delete", crd);
-        await until("the guard is saved", saved);
+        await poll("the guard is saved", saved);
         await lab().becomes("events.events.k8s.io", ".items[*].reason", /GuardKept/);
         await inSystem("rollout", "restart", "deployment/gatewright");
         await lab().rollout("deployment/gatewright", systemNamespace);
         await lab().takesChanges("without-the-crd");
         await lab().counts("gatewright_kept_guards", /^/, (sum) => sum === 2);
       });
-      await inSystem("delete", await until("the guard is saved", saved));
+      await inSystem("delete", await poll("the guard is saved", saved));
       await lab().allAnswer("kept.example", "200");
       const definition = { apiVersion, kind, metadata: { name, labels, annotations }, spec };
       const restore = async () => {
         await lab().lab.kubectl(["create", "--filename=-"], JSON.stringify(definition));
-        await until("the kind is served", () => lab().apply(guard("kept")));
+        await poll("the kind is served", () => lab().apply(guard("kept")));
         await lab().allAnswer("kept.example", "403");
       };
       await restore();
       await only(["403", "500"], "kept.example", async () => {
         await lab().says("httproute/kept", { HTTPFilterAffected: "True" });
         await inSystem("scale", "deployment/gatewright", "--replicas=0");
-        await until("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined));
+        await poll("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined));
         await inSystem("delete", crd);
         await inSystem("scale", "deployment/gatewright", "--replicas=2");
         await lab().rollout("deployment/gatewright", systemNamespace);
@@ -264,7 +261,7 @@ export function describeAccidents(lab: () => FaultLab): void {
         await createGuarded("restored");
         await lab().lab.signal("etcd", "SIGSTOP");
         await cp(data, backup, { recursive: true }).finally(() => lab().lab.signal("etcd", "SIGCONT"));
-        const filler = (n: number) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: `filler-${n}` } });
+        const filler = (n: number) => manifest("ConfigMap", { name: `filler-${n}` });
         await lab().apply(...Array.from({ length: 500 }, (_, n) => filler(n)));
         await lab().remove("httpfilter/restored");
         await lab().allAnswer("restored.example", "200");

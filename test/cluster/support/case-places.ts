@@ -1,6 +1,6 @@
 // Namespaces for test cases, with common queries.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import type { FaultLab } from "./fault-lab.ts";
 import { backend, meshConfig } from "./manifests.ts";
 
@@ -62,7 +62,7 @@ export async function makePlace({ lab }: Pick<FaultLab, "lab">, namespace: strin
     );
   const read = async (what: string) => JSON.parse(await kubectl("get", what, "--output=json")) as Found;
   const when = (what: string, isSo: (found: Found) => boolean) =>
-    until(
+    poll(
       `${what} is as wanted`,
       async () => {
         const found = await read(what);
@@ -74,9 +74,7 @@ export async function makePlace({ lab }: Pick<FaultLab, "lab">, namespace: strin
   await lab.kubectl(["create", "namespace", namespace]);
   // The Service of the webhook leads to a new operator only a moment after its rollout.
   if (!empty)
-    await until("the webhook answers", () =>
-      apply(...backend("echo", 1), meshConfig({ replicas: 1, drainSeconds: 1 })),
-    );
+    await poll("the webhook answers", () => apply(...backend("echo", 1), meshConfig({ replicas: 1, drainSeconds: 1 })));
   return {
     namespace,
     apply,

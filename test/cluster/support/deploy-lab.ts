@@ -9,7 +9,7 @@ import { unpackImage } from "../../../image/src/unpack.ts";
 import { imageName } from "../../conformance/installation.ts";
 import { addresses } from "../../lab/index.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Registry, startRegistry } from "../../support/registry.ts";
 import { systemNamespace } from "./manifests.ts";
 
@@ -36,7 +36,7 @@ export function useDeployLab(name: string, host: string) {
     let ended: string | undefined;
     const running = deploy(...args).then((result) => ((ended = result.stderr), result));
     const imageOfPods = ["get", "deployment/gatewright", `--namespace=${systemNamespace}`, "-o=jsonpath={..image}"];
-    const image = await until(
+    const image = await poll(
       "the operator is applied",
       () => Promise.resolve(ended ?? lab.kubectl(imageOfPods)),
       600_000,

@@ -2,7 +2,7 @@
 // show that all of them have it.
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 
 type GatewayName = { readonly namespace: string; readonly name: string };
 
@@ -26,7 +26,7 @@ export const untilEachEnvoy = (
   ask: (envoy: string) => Promise<string>,
   timeoutMs = 120_000,
 ): Promise<true> =>
-  until(
+  poll(
     `${expected} from each Envoy of ${gateway.namespace}/${gateway.name}`,
     async () => {
       for (const envoy of await envoysOf(lab, gateway)) assert.equal(await ask(envoy), expected);

@@ -1,6 +1,6 @@
 // Faults of single Envoys that no request shows at first. Statuses, events, metrics and `doctor` must all tell of them.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { gatewrightMain } from "../../support/commands.ts";
 import type { FaultLab } from "./fault-lab.ts";
 import { meshConfig, route, systemNamespace } from "./manifests.ts";
@@ -17,7 +17,7 @@ export function describeEnvoyFaults(open: () => FaultLab): void {
     const reasons = await open().kubectl("get", "events", selector, "--output=jsonpath={.items[*].reason}");
     return reasons.split(" ").filter((reason) => pattern.test(reason));
   }
-  const hasEvent = (pattern: RegExp) => until(`an event ${pattern.source}`, async () => (await eventsLike(pattern))[0]);
+  const hasEvent = (pattern: RegExp) => poll(`an event ${pattern.source}`, async () => (await eventsLike(pattern))[0]);
 
   it("an Envoy that is cut off from the operator is named, also across a rollout of the operator", () => {
     const faults = open();

@@ -5,7 +5,7 @@ import path from "node:path";
 import { installGatewright } from "../../conformance/installation.ts";
 import { addresses, type Lab } from "../../lab/index.ts";
 import { pkiFiles } from "../../lab/pki.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { type AskedProgram, startAskedProgram } from "./asked-program.ts";
 import { untilEachEnvoy } from "./each-envoy.ts";
@@ -182,7 +182,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
     return stdout;
   };
   const answers = (host: string, status: string, options?: AskOptions) =>
-    until(
+    poll(
       `${status} from ${host}`,
       async () => {
         const found = await ask(host, options);
@@ -194,7 +194,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
   const allAnswer: FaultLab["allAnswer"] = (host, status, options) =>
     untilEachEnvoy(lab, steadyGateway, status, (envoy) => ask(host, { ...options, address: envoy }));
   const says = (what: string, expected: Readonly<Record<string, string>>) =>
-    until(
+    poll(
       `${what} says ${JSON.stringify(expected)}`,
       async () => {
         const { metadata, status } = await read(what);
@@ -273,7 +273,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
     },
     leaseHolder,
     leader: () =>
-      until(
+      poll(
         "a leader that runs",
         async () => {
           const holder = await leaseHolder();
@@ -283,7 +283,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
       ),
     metric,
     counts: (metricName, labels, isSo) =>
-      until(
+      poll(
         `${metricName} ${labels.source}`,
         async () => {
           const sum = await metric(metricName, labels);
@@ -293,7 +293,7 @@ async function openIn({ lab, folder, startLab, removeLab }: OwnLab): Promise<Fau
         patienceMs,
       ),
     becomes: (what, jsonpath, wanted) =>
-      until(
+      poll(
         `${what} ${jsonpath} ${wanted.source}`,
         async () => {
           const found = await field(what, jsonpath);

@@ -6,7 +6,7 @@ import { root } from "../../examples/reader.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";
 import { slow } from "../../lab/testing/lab-mode.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Found, makePlace, patienceMs, type Place, says } from "./case-places.ts";
 import { untilEachEnvoy } from "./each-envoy.ts";
 import { gateway, route, systemNamespace } from "./manifests.ts";
@@ -67,7 +67,7 @@ export function describeFullBudget(commit: string): void {
 
   slow.it("accepts and serves the same routes, and warns of their cost", async () => {
     await place.when(`httproute/${routes.at(-1)?.metadata.name}`, says("Accepted", "False", "OverBudget"));
-    const earlier = await until("each route has a status", readStatuses, patienceMs);
+    const earlier = await poll("each route has a status", readStatuses, patienceMs);
     await allAnswer(earlier.accepted, "200");
 
     const image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;

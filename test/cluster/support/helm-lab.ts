@@ -3,7 +3,7 @@ import path from "node:path";
 import { copyRelease } from "../../conformance/charts-command.ts";
 import { imageName, loadImage } from "../../conformance/installation.ts";
 import { buildPrograms, helmProgram, type Lab, mustRun, type UpOptions } from "../../lab/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
@@ -47,7 +47,7 @@ export function useHelmLab(name: string, options: UpOptions = {}): HelmLab {
       await untilNoPodTerminates(lab, namespace);
     },
     answers: (address, host, status) =>
-      until(
+      poll(
         `${status} from ${host}`,
         async () => {
           const flags = ["--silent", "--max-time", "3", "--output", "/dev/null", "--write-out", "%{http_code}"];

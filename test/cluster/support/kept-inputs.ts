@@ -4,9 +4,10 @@ import { charts } from "../../conformance/charts-command.ts";
 import { imageName, loadImage, waitUntilAccepted } from "../../conformance/installation.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { gatewrightMain } from "../../support/commands.ts";
+import { bareManifest } from "../../support/manifest.ts";
 import { makePlace, patienceMs, type Place, says } from "./case-places.ts";
 import { untilEachEnvoy } from "./each-envoy.ts";
 import { backend, gateway, httpsListener, meshConfig, route, secret, systemNamespace } from "./manifests.ts";
@@ -31,24 +32,19 @@ const guard = (name: string) => ({
   },
 });
 /** It runs only with the class's settings. */
-const script = {
-  apiVersion: "extensions.istio.io/v1alpha1",
-  kind: "TrafficExtension",
-  metadata: { name: "deny" },
-  spec: {
-    targetRefs: [{ group: "", kind: "Service", name: "scripted" }],
-    atGateways: true,
-    phase: "AUTHZ",
-    lua: { inlineCode: 'function envoy_on_request(h) h:respond({[":status"] = "401"}, "") end' },
-  },
-};
+const script = bareManifest("TrafficExtension", "deny", {
+  targetRefs: [{ group: "", kind: "Service", name: "scripted" }],
+  atGateways: true,
+  phase: "AUTHZ",
+  lua: { inlineCode: 'function envoy_on_request(h) h:respond({[":status"] = "401"}, "") end' },
+});
 
 export function describeKeptInputs(commit: string): void {
   const { lab, startLab, removeLab } = ownLab("kept");
   const apply = (text: string) => lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], text);
   const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
   const shows = (read: () => Promise<string>, ...patterns: readonly RegExp[]) =>
-    until(
+    poll(
       "the output",
       async () => {
         const text = (await read()).replaceAll(/\s+/g, " ");
@@ -142,7 +138,7 @@ export function describeKeptInputs(commit: string): void {
 
   it("loses no guard in the rollback", async () => {
     await replaceFilterCrd();
-    await until("the field is known", () => place.apply(script, own, web));
+    await poll("the field is known", () => place.apply(script, own, web));
     await shows(copies, /gatewright-guards-.*gatewright-guards-/);
     await replacing(lab, [operatorPods], () => apply(earlier));
     const guarded = { later: "403", kept: "403", scripted: "401", lost: "200" };

@@ -1,4 +1,6 @@
 // Objects for the fault tests.
+import { bareManifest, manifest } from "../../support/manifest.ts";
+
 const gatewayApi = "gateway.networking.k8s.io";
 
 export const systemNamespace = "gatewright-system";
@@ -13,12 +15,8 @@ export const gatewayClass = "gatewright";
 const drainSeconds = 12;
 
 /** Two Envoys with a short drain time. */
-export const meshConfig = (proxy: object = {}) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "proxies" },
-  spec: { proxy: { replicas: 2, drainSeconds, ...proxy } },
-});
+export const meshConfig = (proxy: object = {}) =>
+  bareManifest("MeshConfig", "proxies", { proxy: { replicas: 2, drainSeconds, ...proxy } });
 
 export type Listener = { readonly name: string; readonly port: number; readonly protocol: string };
 
@@ -61,13 +59,12 @@ export const route = (name: string, { gateway: parent, backend = "echo", filters
   },
 });
 
-export const secret = (name: string, { certificate, privateKey }: { certificate: string; privateKey: string }) => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name },
-  type: "kubernetes.io/tls",
-  data: { "tls.crt": base64(certificate), "tls.key": base64(privateKey) },
-});
+export const secret = (name: string, { certificate, privateKey }: { certificate: string; privateKey: string }) =>
+  manifest(
+    "Secret",
+    { name },
+    { type: "kubernetes.io/tls", data: { "tls.crt": base64(certificate), "tls.key": base64(privateKey) } },
+  );
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
@@ -80,43 +77,36 @@ export type BackendOptions = {
 
 /** A backend that answers everything with 200, and its Service. */
 export const backend = (name: string, replicas = 2, { tlsSecret, drains = false }: BackendOptions = {}) => [
-  {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name },
-    spec: {
-      replicas,
-      selector: { matchLabels: { app: name } },
-      template: {
-        metadata: { labels: { app: name } },
-        spec: {
-          terminationGracePeriodSeconds: drains ? 20 : 1,
-          containers: [
-            {
-              name: "echo",
-              image: "gateway-api/conformance/echo-basic:v1",
-              env: [
-                { name: "POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
-                { name: "NAMESPACE", value: "faults" },
-                ...(tlsSecret === undefined ? [] : tlsEnvironment),
-              ],
-              // Without it a pod counts as ready before it listens.
-              readinessProbe: { tcpSocket: { port: tlsSecret === undefined ? 3000 : 8443 }, periodSeconds: 1 },
-              ...(drains && { lifecycle: { preStop: { sleep: { seconds: drainSeconds } } } }),
-              volumeMounts: tlsSecret === undefined ? [] : [{ name: "tls", mountPath: "/tls" }],
-            },
-          ],
-          volumes: tlsSecret === undefined ? [] : [{ name: "tls", secret: { secretName: tlsSecret } }],
-        },
+  bareManifest("Deployment", name, {
+    replicas,
+    selector: { matchLabels: { app: name } },
+    template: {
+      metadata: { labels: { app: name } },
+      spec: {
+        terminationGracePeriodSeconds: drains ? 20 : 1,
+        containers: [
+          {
+            name: "echo",
+            image: "gateway-api/conformance/echo-basic:v1",
+            env: [
+              { name: "POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
+              { name: "NAMESPACE", value: "faults" },
+              ...(tlsSecret === undefined ? [] : tlsEnvironment),
+            ],
+            // Without it a pod counts as ready before it listens.
+            readinessProbe: { tcpSocket: { port: tlsSecret === undefined ? 3000 : 8443 }, periodSeconds: 1 },
+            ...(drains && { lifecycle: { preStop: { sleep: { seconds: drainSeconds } } } }),
+            volumeMounts: tlsSecret === undefined ? [] : [{ name: "tls", mountPath: "/tls" }],
+          },
+        ],
+        volumes: tlsSecret === undefined ? [] : [{ name: "tls", secret: { secretName: tlsSecret } }],
       },
     },
-  },
-  {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name },
-    spec: { selector: { app: name }, ports: [{ port: 8080, targetPort: tlsSecret === undefined ? 3000 : 8443 }] },
-  },
+  }),
+  bareManifest("Service", name, {
+    selector: { app: name },
+    ports: [{ port: 8080, targetPort: tlsSecret === undefined ? 3000 : 8443 }],
+  }),
 ];
 
 const tlsEnvironment = [

@@ -6,7 +6,7 @@ import { imageName, loadImage, meshSettings } from "../../conformance/installati
 import { route } from "../../e2e/support/mesh-shop.ts";
 import { podOf, shellImage } from "../../lab/testing/pod.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { systemNamespace } from "./manifests.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
 import { buildReleasedVersion, releases } from "./released-version.ts";
@@ -34,7 +34,7 @@ export function describeMeshUpgrade(): void {
     await change();
     await kubectl(namespace, "rollout", "status", workload, `--timeout=${patienceMs}ms`);
     const areGone = async () => !(await pods(namespace, selector)).some((pod) => old.includes(pod)) || undefined;
-    await until("the old pods have gone", areGone, patienceMs);
+    await poll("the old pods have gone", areGone, patienceMs);
   }
   const replaceOperator = (manifests: string) =>
     replace(systemNamespace, "deployment", ofOperator, () => apply(manifests, `--selector=${ofOperator}`));
@@ -42,7 +42,7 @@ export function describeMeshUpgrade(): void {
   const replaceNodes = (manifests: string) => changeNodes(() => apply(manifests, `--selector=${ofNodes}`));
   const restartNodes = () => kubectl(nodes, "rollout", "restart", daemonSet);
   const logs = (namespace: string, selector: string, pattern: RegExp) =>
-    until(
+    poll(
       String(pattern),
       async () => pattern.exec(await kubectl(namespace, "logs", `--selector=${selector}`, "--tail=-1")) ?? undefined,
       patienceMs,
@@ -51,10 +51,10 @@ export function describeMeshUpgrade(): void {
   /** A new pod follows its namespace's route only if the operator tells the node of it. */
   async function learnsOfPods(): Promise<string> {
     const name = `client-${clients++}`;
-    await until("the default account", () => apply(client(name), "--namespace=blog"), patienceMs);
+    await poll("the default account", () => apply(client(name), "--namespace=blog"), patienceMs);
     const isRouted = async () =>
       (await kubectl("blog", "exec", name, "--", "bash", "-c", send)).trim() === "200 consumer" || undefined;
-    await until(`${name} follows its route`, isRouted, patienceMs);
+    await poll(`${name} follows its route`, isRouted, patienceMs);
     return name;
   }
 
@@ -86,10 +86,10 @@ export function describeMeshUpgrade(): void {
     await kubectl(systemNamespace, "rollout", "status", "deployment", `--timeout=${patienceMs}ms`);
     // The CRD of that release lacks `ordering`.
     const settings = meshSettings.replace(", extensionFilters: { ordering: AsWritten }", "");
-    await until("the webhook answers", () => apply(settings), patienceMs);
+    await poll("the webhook answers", () => apply(settings), patienceMs);
     for (const namespace of ["shop", "blog"]) await lab.kubectl(["create", "namespace", namespace]);
     const cart = { name: "cart", image: "gateway-api/conformance/echo-advanced", container: { args: ["--port=8080"] } };
-    await until("the default account", () => apply(podOf(cart), "--namespace=shop"), patienceMs);
+    await poll("the default account", () => apply(podOf(cart), "--namespace=shop"), patienceMs);
     await kubectl("shop", "expose", "pod/cart", "--port=80", "--target-port=8080");
     await apply(route("shop", "cart", "producer"), "--namespace=shop");
     await apply(route("blog", "cart", "consumer"), "--namespace=blog");

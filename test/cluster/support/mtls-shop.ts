@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
 import { podOf } from "../../lab/testing/pod.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 
 export const client = (name: string, nodeName: string) => `
 { apiVersion: v1, kind: ServiceAccount, metadata: { name: ${name} } }
@@ -26,7 +26,7 @@ export const account = (name: string) => `{ type: ServiceAccount, serviceAccount
 export const edge = "{ type: Gateway, gateway: { name: edge } }";
 
 export const matches = (read: () => Promise<string>, pattern: RegExp, timeoutMs?: number) =>
-  until(
+  poll(
     String(pattern),
     async () => {
       const text = await read();

@@ -4,7 +4,7 @@ import { charts } from "../../conformance/charts-command.ts";
 import { imageName, loadImage, waitUntilAccepted } from "../../conformance/installation.ts";
 import { openReader, type Place } from "../../examples/reader.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { gatewrightMain } from "../../support/commands.ts";
 import { systemNamespace } from "./manifests.ts";
 
@@ -17,7 +17,7 @@ export function readerLab(name: string) {
     ...own,
     field,
     gatewayAddress: () =>
-      until("an address", async () => (await field("gateway/web", ".status.addresses[0].value")) || undefined),
+      poll("an address", async () => (await field("gateway/web", ".status.addresses[0].value")) || undefined),
     startLab: async (options?: Parameters<typeof own.startLab>[0]) => {
       await own.startLab(options);
       const kubectl = (await lab.kubectlCommand([])).find((word) => word.endsWith("/kubectl"));
@@ -29,7 +29,7 @@ export function readerLab(name: string) {
     install: async () => {
       const tag = await loadImage(lab, { version: "test" });
       const manifests = await charts("install", `--image=${imageName}:${tag}`, "--replicas=1");
-      await until("the installation", () => lab.kubectl(["apply", "--server-side", "--filename=-"], manifests));
+      await poll("the installation", () => lab.kubectl(["apply", "--server-side", "--filename=-"], manifests));
       const operator = ["deployment/gatewright", `--namespace=${systemNamespace}`];
       await lab.kubectl(["rollout", "status", ...operator, "--timeout=240s"]);
       await waitUntilAccepted(lab, "gatewright");

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { addresses, type Lab } from "../../lab/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
-import { bareManifest } from "../../support/manifest.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { moduleExtension, pullSecret } from "../../support/module-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
@@ -32,7 +32,7 @@ const filters = Object.entries({
   tokens: { jwt: { providers: [{ name: "id", ...provider }] } },
   compressed: { compression: {} },
   limited: { bodyLimit: { maxSize: "1Mi" } },
-}).map(([name, spec]) => bareManifest("config.aether.io/v1", "HTTPFilter", name, spec));
+}).map(([name, spec]) => bareManifest("HTTPFilter", name, spec));
 
 const routes = filters.map(({ kind, metadata: { name } }) =>
   route(name, {
@@ -44,37 +44,59 @@ const routes = filters.map(({ kind, metadata: { name } }) =>
 const objects = [
   ...filters,
   ...routes,
-  bareManifest("config.aether.io/v1", "ServicePolicy", "echo", { targetRefs: [echo], tcpKeepalive: "30s" }),
-  bareManifest(`${experimental}/v1alpha1`, "XBackendTrafficPolicy", "echo", {
-    targetRefs: [echo],
-    retryConstraint: { budget: { percent: 5 } },
-  }),
-  bareManifest(`${experimental}/v1alpha1`, "XTelemetryPolicy", "steady", {
-    targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "steady" }],
-    tracing: { mode: "Disabled" },
-  }),
-  bareManifest(`${experimental}/v1alpha1`, "XBackend", "pods", {
-    type: "EndpointSelector",
-    endpointSelector: { matchLabels: { app: "echo" } },
-    port: { number: 3000 },
-  }),
-  bareManifest("gateway.networking.k8s.io/v1", "HTTPRoute", "pods", {
+  bareManifest("ServicePolicy", "echo", { targetRefs: [echo], tcpKeepalive: "30s" }),
+  manifest(
+    "XBackendTrafficPolicy",
+    { name: "echo" },
+    {
+      apiVersion: `${experimental}/v1alpha1`,
+      spec: {
+        targetRefs: [echo],
+        retryConstraint: { budget: { percent: 5 } },
+      },
+    },
+  ),
+  manifest(
+    "XTelemetryPolicy",
+    { name: "steady" },
+    {
+      apiVersion: `${experimental}/v1alpha1`,
+      spec: {
+        targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "steady" }],
+        tracing: { mode: "Disabled" },
+      },
+    },
+  ),
+  manifest(
+    "XBackend",
+    { name: "pods" },
+    {
+      apiVersion: `${experimental}/v1alpha1`,
+      spec: {
+        type: "EndpointSelector",
+        endpointSelector: { matchLabels: { app: "echo" } },
+        port: { number: 3000 },
+      },
+    },
+  ),
+  bareManifest("HTTPRoute", "pods", {
     ...route("pods", { gateway: "steady" }).spec,
     rules: [{ backendRefs: [{ group: experimental, kind: "XBackend", name: "pods" }] }],
   }),
 ];
 
 const providerObjects = [
-  bareManifest("v1", "Service", "id", { ports: [{ name: "http", port: 80 }] }),
-  {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name: "id", labels: { "kubernetes.io/service-name": "id" } },
-    addressType: "IPv4",
-    ports: [{ name: "http", port: providerPort }],
-    endpoints: [{ addresses: [addresses.node] }],
-  },
-  { apiVersion: "v1", kind: "Secret", metadata: { name: "client" }, stringData: { "client-secret": "right" } },
+  bareManifest("Service", "id", { ports: [{ name: "http", port: 80 }] }),
+  manifest(
+    "EndpointSlice",
+    { name: "id", labels: { "kubernetes.io/service-name": "id" } },
+    {
+      addressType: "IPv4",
+      ports: [{ name: "http", port: providerPort }],
+      endpoints: [{ addresses: [addresses.node] }],
+    },
+  ),
+  manifest("Secret", { name: "client" }, { stringData: { "client-secret": "right" } }),
 ];
 
 /** One document serves as key set and as token response. The server ends with its input. */
@@ -114,7 +136,7 @@ export function createReleasedState(lab: Lab, place: Place, address: string): Re
     return (await lab.run(["curl", "-sim10", ...options, `http://${address}${path}`])).stdout;
   }
   const answers = (expected: RegExp, ...request: Parameters<typeof headOf>) =>
-    until(
+    poll(
       `${expected} from ${request[0]}`,
       async () => {
         const head = await headOf(...request);
@@ -147,11 +169,7 @@ export function createReleasedState(lab: Lab, place: Place, address: string): Re
       const callback = `/oauth2/sso/callback?code=1&state=${/state=([^&\s]+)/.exec(start)?.[1]}`;
       session = cookiesOf(await answers(/^HTTP\S+ 302/, "sso", callback, `cookie: ${cookiesOf(start)}`));
       await answers(/^HTTP\S+ 200/, "tokens", "/", `authorization: Bearer ${token}`);
-      await until(
-        "saved keys",
-        async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0],
-        patienceMs,
-      );
+      await poll("saved keys", async () => /gatewright-keys-/.exec(await system("get", "configmaps"))?.[0], patienceMs);
     } finally {
       server.stdin.end();
     }

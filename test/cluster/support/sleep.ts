@@ -3,7 +3,7 @@ import { createTrust, formatTrust } from "../../../operator/src/cluster/identity
 import { installGatewright } from "../../conformance/installation.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
 import { shellImage } from "../../lab/testing/pod.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { systemNamespace } from "./manifests.ts";
 import { client, matches, shopOf } from "./mtls-shop.ts";
 
@@ -37,7 +37,7 @@ export function describeSleep(shop: string): void {
     }
     const environment = { NODE_OPTIONS: `--import=data:text/javascript;base64,${btoa(movableClock)}` };
     await installGatewright(lab, { folder, replicas: 1, version: "v0", mesh: true, environment });
-    await until("the default account", () => apply([shop, client("web", "node")].join("---")));
+    await poll("the default account", () => apply([shop, client("web", "node")].join("---")));
     await programmed(/the nodes of all pods enforce mTLS/);
   });
 

@@ -4,7 +4,8 @@ import { installGatewright, meshSettings } from "../../conformance/installation.
 import { multiclusterCrds } from "../../lab/gateway-api.ts";
 import { addresses, mustRun } from "../../lab/index.ts";
 import { shellImage } from "../../lab/testing/pod.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
+import { bareManifest } from "../../support/manifest.ts";
 import { account, backend, client, edge, matches, shopOf } from "./mtls-shop.ts";
 import { type OwnLab, ownLab } from "../../lab/testing/own-lab.ts";
 
@@ -114,7 +115,7 @@ const setIdentity = ({ lab }: OwnLab, peerBundles: readonly string[]) =>
 async function trust(own: OwnLab, peer: OwnLab): Promise<void> {
   const roots = shopOf(peer.lab).field("clustertrustbundle/gatewright.dev:mesh:roots", ".spec.trustBundle");
   const spec = { trustBundle: await matches(roots, /BEGIN CERTIFICATE/) };
-  const bundle = { apiVersion: "certificates.k8s.io/v1", kind: "ClusterTrustBundle", metadata: { name: "peer" }, spec };
+  const bundle = bareManifest("ClusterTrustBundle", "peer", spec);
   await own.lab.kubectl(["apply", "--filename=-"], JSON.stringify(bundle));
   await setIdentity(own, ["peer"]);
 }
@@ -178,8 +179,8 @@ export function describeTwoClusters(): void {
       await setIdentity(own, []);
       await own.lab.kubectl(["create", "namespace", "shop"]);
     }
-    await until("the default account", () => west.apply(exported));
-    await until("the default account", () =>
+    await poll("the default account", () => west.apply(exported));
+    await poll("the default account", () =>
       east.apply([importing, client("web", "node"), client("batch", "node")].join("---")),
     );
     cart = await matches(west.field("pod/cart", ".status.podIP"), /\d/, patienceMs);

@@ -5,7 +5,7 @@ import path from "node:path";
 import { blocksOf } from "../../docs/examples.ts";
 import { openReader, root } from "../../examples/reader.ts";
 import { buildPrograms, helmProgram, type Lab } from "../../lab/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
 
@@ -80,7 +80,7 @@ export async function replacing(lab: Lab, workloads: readonly Workload[], work: 
   await work();
   for (const workload of workloads) {
     const areGone = async () => !(await podsOf(workload)).some((pod) => old.flat().includes(pod)) || undefined;
-    await until(`the old pods of ${workload.name} have gone`, areGone, 4 * patienceMs);
+    await poll(`the old pods of ${workload.name} have gone`, areGone, 4 * patienceMs);
     await lab.kubectl(["rollout", "status", workload.name, `--namespace=${workload.namespace}`, "--timeout=240s"]);
   }
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { makePlace, type Place, says } from "./case-places.ts";
 import { untilEachEnvoyServes } from "./each-envoy.ts";
 import {
@@ -45,7 +46,7 @@ const filters = Object.entries({
     },
   },
   tenant: { headerToMetadata: { rules: [{ header: "x-tenant", metadataKey: "tenant", metadataNamespace: "shop" }] } },
-}).map(([name, spec]) => ({ apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata: { name }, spec }));
+}).map(([name, spec]) => bareManifest("HTTPFilter", name, spec));
 
 const filterRefs = filters.map(({ kind, metadata: { name } }) => ({
   type: "ExtensionRef",
@@ -61,31 +62,19 @@ function guardedRoute(name: string) {
 
 const backendTrust = (trustBundle: string, hasBundles: boolean) => [
   ...(hasBundles
-    ? [
-        {
-          apiVersion: "certificates.k8s.io/v1",
-          kind: "ClusterTrustBundle",
-          metadata: { name: "shop" },
-          spec: { trustBundle },
-        },
-      ]
-    : [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "shop" }, data: { "ca.crt": trustBundle } }]),
-  {
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "BackendTLSPolicy",
-    metadata: { name: "secure" },
-    spec: {
-      targetRefs: [{ group: "", kind: "Service", name: "secure" }],
-      validation: {
-        hostname: host,
-        caCertificateRefs: [
-          hasBundles
-            ? { group: "certificates.k8s.io", kind: "ClusterTrustBundle", name: "shop" }
-            : { group: "", kind: "ConfigMap", name: "shop" },
-        ],
-      },
+    ? [bareManifest("ClusterTrustBundle", "shop", { trustBundle })]
+    : [manifest("ConfigMap", { name: "shop" }, { data: { "ca.crt": trustBundle } })]),
+  bareManifest("BackendTLSPolicy", "secure", {
+    targetRefs: [{ group: "", kind: "Service", name: "secure" }],
+    validation: {
+      hostname: host,
+      caCertificateRefs: [
+        hasBundles
+          ? { group: "certificates.k8s.io", kind: "ClusterTrustBundle", name: "shop" }
+          : { group: "", kind: "ConfigMap", name: "shop" },
+      ],
     },
-  },
+  }),
 ];
 
 const envoyPods: Workload = {

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseAllDocuments } from "yaml";
 import { runCodegen } from "../../../codegen/src/anywhere/index.ts";
 import { goEnvironment } from "../../../codegen/src/go/go.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const root = path.resolve(import.meta.dirname, "../../..");
 
@@ -20,7 +21,7 @@ export type Validators = {
 
 /** A project of somebody who uses what is generated: strict, and with nothing installed but what the documentation asks for. */
 export function makeProject(): string {
-  const folder = mkdtempSync(path.join(tmpdir(), "gw-codegen-"));
+  const folder = temporaryFolder("codegen");
   for (const [name, target] of [
     ["@gatewright/crd-types", "crd-types"],
     ["@bufbuild/cel", "node_modules/@bufbuild/cel"],

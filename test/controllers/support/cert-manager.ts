@@ -6,7 +6,7 @@ import type { Block } from "../../docs/examples.ts";
 import type { Reader } from "../../examples/reader.ts";
 import { certManagerProgram, type Lab, mustRun } from "../../lab/index.ts";
 import { untilEstablished } from "../../lab/testing/established.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { inTerminal, pathOf, sourcesOf } from "./cluster.ts";
 
@@ -34,7 +34,7 @@ export async function installCertManager({ lab, folder: curlHome }: ReaderLab, r
     const variables = "PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 PEBBLE_AUTHZREUSE=0";
     await inTerminal(reader, `${variables} pebble -config=pebble.json -dnsserver=${dns}`);
     const getRoot = ["curl", "-sk", "-o", `${curlHome}/root.pem`, "https://127.0.0.1:15000/roots/0"];
-    await until("Pebble's root", () => mustRun(lab.inside(getRoot)));
+    await poll("Pebble's root", () => mustRun(lab.inside(getRoot)));
     await writeFile(`${curlHome}/.curlrc`, `cacert ${curlHome}/root.pem\nresolve shop.example.com:443:${address}\n`);
   }
 

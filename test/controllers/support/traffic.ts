@@ -1,7 +1,7 @@
 // Requests to the example `production` while a controller works.
 import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { startVisitors, type Visit, type Visitor, type Visits } from "../../support/visitors.ts";
 
 export const patienceMs = 180_000;
@@ -55,7 +55,7 @@ export function startTraffic(lab: Lab, site: Site) {
       assert.deepEqual(Object.fromEntries(last.map(([name, each]) => [name, answersOf(each).join()])), expected);
       return last.every(([, each]) => each.length === 10) || undefined;
     };
-    await until(JSON.stringify(expected), ask, patienceMs);
+    await poll(JSON.stringify(expected), ask, patienceMs);
   }
 
   /** Returns the visits during some work, and prints the users' failures. No stranger may pass, and plain HTTP must redirect. */

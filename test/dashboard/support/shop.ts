@@ -3,7 +3,7 @@ import { secret } from "../../cluster/support/manifests.ts";
 import { joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../../e2e/support/standalone.ts";
 import { secret as secretOf } from "../../import/support/ingresses.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -125,7 +125,7 @@ export async function serveSite(
     await Promise.all(backends.map((backend) => backend.close()));
   };
   const isServing = async () => product.output().includes("Envoy is ready") || undefined;
-  await until("the Gateway is served", isServing).catch(async (error: unknown) => {
+  await poll("the Gateway is served", isServing).catch(async (error: unknown) => {
     await close();
     throw new Error(product.output().slice(-4_000), { cause: error });
   });

@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { httpFilter, pod, podBackend, routeTo, toService, toXBackend } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
@@ -94,7 +94,7 @@ describe("backendCredential", function () {
     );
     assert.equal((await gets("private", "x-key", "private")).headers["x-leak"], undefined);
     await gateway.when("private", ({ echo }) => echo !== undefined && echo.headers["x-key"] === undefined);
-    await until("there are two copies", async () => copies.length > 1 || undefined, 60_000);
+    await poll("there are two copies", async () => copies.length > 1 || undefined, 60_000);
     assert.deepEqual([...new Set(copies)], [undefined]);
     assert.match(gateway.statusOf("HTTPRoute", "private"), /cannot copy to the response a request header/);
   });
@@ -287,7 +287,7 @@ describe("backendCredential", function () {
 
   it("pauses between calls for tokens that last one second", async () => {
     const calls = await answering("brief", '{"access_token":"a","expires_in":1}');
-    await until("there are five calls", async () => calls.length > 4 || undefined, 60_000);
+    await poll("there are five calls", async () => calls.length > 4 || undefined, 60_000);
     // A slow machine only makes the pauses longer.
     assert.ok((calls[4] ?? 0) - (calls[0] ?? 0) > 900);
   });

@@ -6,6 +6,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../../support/kept-connections.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { startTlsBackend, type TlsBackend } from "../../support/tls-backend.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -18,12 +19,11 @@ const grpcAuth = auth("grpc", { protocol: "GRPC", grpc: {}, http: undefined });
 
 const type = "type.googleapis.com/envoy.extensions.filters.http";
 const httpFilter = (name: string, typedConfig: object, filter = name) =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec: { filter: `envoy.filters.http.${filter}`, typedConfig },
-  });
+  manifestText(
+    "HTTPFilter",
+    { name, namespace: "team-a" },
+    { spec: { filter: `envoy.filters.http.${filter}`, typedConfig } },
+  );
 const ref = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -40,62 +40,60 @@ const rule = (
 });
 
 const route = (name: string, rules: readonly object[]) =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name, namespace: "team-a" },
-    spec: {
-      parentRefs: [{ name: "gw" }],
-      hostnames: [`${name}.example.com`, `${name}.filtered.io`, `${name}.asked.io`],
-      rules,
+  manifestText(
+    "HTTPRoute",
+    { name, namespace: "team-a" },
+    {
+      spec: {
+        parentRefs: [{ name: "gw" }],
+        hostnames: [`${name}.example.com`, `${name}.filtered.io`, `${name}.asked.io`],
+        rules,
+      },
     },
-  });
+  );
 
 const policy = (name: string, authority: string) =>
   joinDocuments(
-    JSON.stringify({
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: { name, namespace: "team-a" },
-      data: { "ca.crt": authority },
-    }),
-    JSON.stringify({
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "BackendTLSPolicy",
-      metadata: { name, namespace: "team-a" },
-      spec: {
-        targetRefs: [{ group: "", kind: "Service", name }],
-        validation: { hostname: "who.example.com", caCertificateRefs: [{ group: "", kind: "ConfigMap", name }] },
+    manifestText("ConfigMap", { name, namespace: "team-a" }, { data: { "ca.crt": authority } }),
+    manifestText(
+      "BackendTLSPolicy",
+      { name, namespace: "team-a" },
+      {
+        spec: {
+          targetRefs: [{ group: "", kind: "Service", name }],
+          validation: { hostname: "who.example.com", caCertificateRefs: [{ group: "", kind: "ConfigMap", name }] },
+        },
       },
-    }),
+    ),
   );
 
 const gatewayOf = (port: number) =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "Gateway",
-    metadata: { name: "gw", namespace: "team-a" },
-    spec: {
-      gatewayClassName: "gatewright",
-      listeners: [
-        { name: "plain", port, protocol: "HTTP", hostname: "*.example.com" },
-        {
-          name: "filtered",
-          port,
-          protocol: "HTTP",
-          hostname: "*.filtered.io",
-          filters: { requests: [ref("mark")] },
-        },
-        {
-          name: "asked",
-          port,
-          protocol: "HTTP",
-          hostname: "*.asked.io",
-          filters: { requests: [auth("who"), ref("buffer")] },
-        },
-      ],
+  manifestText(
+    "Gateway",
+    { name: "gw", namespace: "team-a" },
+    {
+      spec: {
+        gatewayClassName: "gatewright",
+        listeners: [
+          { name: "plain", port, protocol: "HTTP", hostname: "*.example.com" },
+          {
+            name: "filtered",
+            port,
+            protocol: "HTTP",
+            hostname: "*.filtered.io",
+            filters: { requests: [ref("mark")] },
+          },
+          {
+            name: "asked",
+            port,
+            protocol: "HTTP",
+            hostname: "*.asked.io",
+            filters: { requests: [auth("who"), ref("buffer")] },
+          },
+        ],
+      },
     },
-  });
+  );
 
 /** Allows all filters that a rule may have besides. */
 const meshConfig = joinDocuments(
@@ -103,16 +101,17 @@ const meshConfig = joinDocuments(
     "spec: {",
     "spec: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}, ",
   ),
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "MeshConfig",
-    metadata: { name: "mesh", namespace: "gatewright-system" },
-    spec: {
-      extensionFilters: {
-        allowed: ["buffer", "fault", "header_mutation", "rbac"].map((name) => `envoy.filters.http.${name}`),
+  manifestText(
+    "MeshConfig",
+    { name: "mesh", namespace: "gatewright-system" },
+    {
+      spec: {
+        extensionFilters: {
+          allowed: ["buffer", "fault", "header_mutation", "rbac"].map((name) => `envoy.filters.http.${name}`),
+        },
       },
     },
-  }),
+  ),
 );
 
 const toOpen = { type: "ReplaceFullPath", replaceFullPath: "/open" };
@@ -305,15 +304,16 @@ describe("ExternalAuth of rules, with real traffic", function () {
   });
 
   it("follows a ReferenceGrant for HTTPRoutes", async () => {
-    const grant = JSON.stringify({
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "ReferenceGrant",
-      metadata: { name: "auth", namespace: "infra" },
-      spec: {
-        from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-a" }],
-        to: [{ group: "", kind: "Service", name: "granted" }],
+    const grant = manifestText(
+      "ReferenceGrant",
+      { name: "auth", namespace: "infra" },
+      {
+        spec: {
+          from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-a" }],
+          to: [{ group: "", kind: "Service", name: "granted" }],
+        },
       },
-    });
+    );
     await gateway.write("grant.yaml", grant);
     await eventually({ port, host: "app.example.com" }, "/not-granted", ({ status }) => status === 200);
     assert.equal((await get("/not-granted", no)).status, 401);

@@ -1,15 +1,15 @@
 // A company's network: only Squid reaches the servers outside, and the company's own CA signs their certificates.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { text } from "node:stream/consumers";
 import { createServer } from "node:tls";
 import { createHttpClient, type HttpClientOptions } from "../../../operator/src/modules/http/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate, withWrongVersion } from "../../support/certificates.ts";
 import { extensionClass } from "../../support/extension-manifests.ts";
 import { type ForwardProxy, proxyPassword, startForwardProxy } from "../../support/forward-proxy.ts";
@@ -21,7 +21,7 @@ import { startStrictProvider, type StrictProvider } from "../../support/strict-p
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { startStandalone } from "../support/standalone.ts";
 
-const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const route = (name: string) =>
   httpRoute(name, `${name}.localhost`, `  rules: [{backendRefs: [{name: ${name}, port: 80}]}]`);
 const cookiesOf = ({ headers }: Answer) =>
@@ -39,7 +39,7 @@ describe("behind a company's forward proxy and CA", function () {
   let proxy: ForwardProxy;
   let provider: StrictProvider;
   let ports: Record<"app" | "tlsApp" | "tlsProxy", number>;
-  let folder: string;
+  const folder = temporaryFolder("company");
 
   /** Ends TLS at one port, for the server at another. */
   async function addTls(port: number, target: number, name: string): Promise<void> {
@@ -64,7 +64,6 @@ describe("behind a company's forward proxy and CA", function () {
         JSON.stringify(url === "/token" ? { access_token: "issued", token_type: "Bearer", expires_in: 600 } : headers),
       ),
     );
-    folder = await mkdtemp(join(tmpdir(), "gatewright-company-"));
     ends.push(proxy.stop, provider.close, app.close, () => rm(folder, { recursive: true }));
     await writeFile(join(folder, "ca.pem"), ca.certificate);
     ports = { app: app.port, tlsApp: await freePort(), tlsProxy: await freePort() };
@@ -77,7 +76,7 @@ describe("behind a company's forward proxy and CA", function () {
     for (const end of ends.toReversed()) await end();
   });
 
-  const logged = (line: string) => until(line, async () => proxy.requests().find((each) => each === line));
+  const logged = (line: string) => poll(line, async () => proxy.requests().find((each) => each === line));
 
   async function fetchText(url: string, options: HttpClientOptions = {}, through = proxy.url): Promise<string> {
     const client = createHttpClient({
@@ -141,7 +140,7 @@ describe("behind a company's forward proxy and CA", function () {
     ...["shop", "api", "secure"].map(route),
     ...["shop", "api"].map((name) => service(name, [{ port: ports.app }])),
     service("secure", [{ port: ports.tlsApp }]),
-    manifestText("v1", "Secret", "client", { stringData: { "client-secret": "s" } }),
+    manifestText("Secret", "client", { stringData: { "client-secret": "s" } }),
     filter("login", {
       targetRefs: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", name: "shop" }],
       oidc: { issuer: provider.issuerOf("staff"), clientID: "app", clientSecretFrom: { name: "client" } },
@@ -156,7 +155,7 @@ describe("behind a company's forward proxy and CA", function () {
         },
       },
     }),
-    manifestText("gateway.networking.k8s.io/v1", "BackendTLSPolicy", "secure", {
+    manifestText("BackendTLSPolicy", "secure", {
       spec: {
         targetRefs: [{ group: "", kind: "Service", name: "secure" }],
         validation: { hostname: "app.corp.test", wellKnownCACertificates: "System" },

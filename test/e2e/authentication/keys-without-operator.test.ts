@@ -1,14 +1,13 @@
 // A real Envoy meets a new key of the provider while its operator hangs, or has ended.
 import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync, randomUUID, sign } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { parseUseKey } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { createProviderStore } from "../../../operator/src/providers/index.ts";
 import { keyMethods } from "../../../operator/src/serve/ads/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { extensionClass } from "../../support/extension-manifests.ts";
@@ -26,7 +25,7 @@ function guarded(name: string, source: object): string {
   const caFrom = { kind: "ConfigMap", name: "ca", key: "ca.crt" };
   const jwt = { providers: [{ name: "main", issuer: name, caFrom, ...source }] };
   return joinDocuments(
-    manifestText("config.aether.io/v1", "HTTPFilter", name, { spec: { jwt } }),
+    manifestText("HTTPFilter", name, { spec: { jwt } }),
     httpRoute(name, `${name}.test`, `  rules: ${JSON.stringify(rules)}`),
   );
 }
@@ -68,7 +67,7 @@ describe("a new key of a provider, without an operator", function () {
     return (await send({ port, host: `${name}.test` }, "/", { headers, timeoutMs: 30_000 })).status;
   }
   const answers = (name: string, key: SigningKey, status: number) =>
-    until(
+    poll(
       `${status} at ${name}`,
       async () => (await statusOf(name, key).catch(() => 0)) === status || undefined,
       90_000,
@@ -85,7 +84,7 @@ describe("a new key of a provider, without an operator", function () {
   const keysMessageOf = (name: string) => JSON.stringify(plane.reconciler.statuses.get(`HTTPFilter team-a/${name}`));
 
   before(async () => {
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-new-keys-"));
+    const folder = temporaryFolder("new-keys");
     started.defer(() => rm(folder, { recursive: true }));
     const authority = makeCertificate({ dnsNames: ["authority"], authority: true });
     const certificate = makeCertificate({ dnsNames: ["localhost"], addresses: ["127.0.0.1"], issuer: authority });
@@ -113,7 +112,7 @@ describe("a new key of a provider, without an operator", function () {
         extensionClass({}),
         httpGateway(port),
         service("app", [app]),
-        manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+        manifestText("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
         ...names.map((name) => guarded(name, at("localhost", name))),
         guarded("same", at("localhost", "ended")),
         guarded("address", at("127.0.0.1", "ended")),

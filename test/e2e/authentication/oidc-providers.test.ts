@@ -1,20 +1,18 @@
 // Logins at providers with the habits of real ones, by a client that keeps cookies. oidc.test.ts has the real browser.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { onRequest } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { manifestText } from "../../support/manifest.ts";
 import { type Habits, type StrictProvider, startStrictProvider } from "../../support/strict-provider.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -24,7 +22,8 @@ const rule = (path: string, filters: readonly string[], backend = "app") => ({
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (host: string, ...rules: readonly object[]) =>
-  manifestText(`${group}/v1`, "HTTPRoute", host, {
+  manifestText("HTTPRoute", host, {
+    apiVersion: `${group}/v1`,
     spec: { parentRefs: gateways.map((name) => ({ name })), hostnames: [`${host}.test`], rules },
   });
 
@@ -96,7 +95,7 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
   let provider: StrictProvider;
   let app: EchoBackend;
   let ports: Record<GatewayName | "admin", number>;
-  let cache: string;
+  const cache = temporaryFolder("oidc");
 
   const url = (host: string, path = "/", at: GatewayName = "lists") => `http://${host}.test:${ports[at]}${path}`;
   const login = (name: string, more: object = {}, rest: object = {}) =>
@@ -149,11 +148,10 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
       gatewayClass,
       ...gateways.map((name) => httpGateway(ports[name], name)),
       ...["app", "behind-login", "behind-jwt"].map((name) => service(name, [app])),
-      manifestText("v1", "Secret", "client", {
+      manifestText("Secret", "client", {
         stringData: { "client-secret": secret, empty: "", long: "/".repeat(60_000) },
       }),
       manifestText(
-        "extensions.istio.io/v1alpha1",
         "TrafficExtension",
         "first",
         { spec: { phase: "AUTHN", selector, ...onRequest("") } },
@@ -180,7 +178,6 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
     const [lists, slots, whole, admin] = await Promise.all([freePort(), freePort(), freePort(), freePort()]);
     ports = { lists, slots, whole, admin };
     [app, provider] = await Promise.all([startEchoBackend("app"), startStrictProvider(realms)]);
-    cache = await mkdtemp(join(tmpdir(), "gatewright-oidc-"));
     gateway = await startStandalone({
       env: { GATEWRIGHT_CACHE: cache },
       workers: 2,
@@ -196,7 +193,6 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
   after(async () => {
     await Promise.all([gateway.close(), app.close()]);
     provider.close();
-    await rm(cache, { recursive: true, force: true });
   });
 
   for (const [realm, what] of [

@@ -1,14 +1,12 @@
 // Logins by effect: Chromium, a real provider, and two Envoys behind one address.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer as createTlsServer } from "node:https";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { launchBrowser } from "../../dashboard/support/browser.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type Echo, type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { onRequest } from "../../support/extension-manifests.ts";
@@ -20,9 +18,9 @@ import { gatewayClass, httpGateway, joinDocuments, service } from "../support/ma
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
-const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const secret = (value: string) =>
-  manifestText("v1", "Secret", "client", { stringData: { "client-id": "app\n", "client-secret": `${value}\n` } });
+  manifestText("Secret", "client", { stringData: { "client-id": "app\n", "client-secret": `${value}\n` } });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
   filters: filters.map((name) => ({
@@ -32,13 +30,14 @@ const rule = (path: string, filters: readonly string[], backend = "app") => ({
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (name: string, gateways: readonly string[], ...rules: readonly object[]) =>
-  manifestText(`${group}/v1`, "HTTPRoute", name, {
+  manifestText("HTTPRoute", name, {
+    apiVersion: `${group}/v1`,
     spec: { parentRefs: gateways.map((each) => ({ name: each })), hostnames: [`${name}.localhost`], rules },
   });
 /** A Gateway whose class has these settings. */
 const gatewayWith = (name: string, port: number, spec: object) =>
   joinDocuments(
-    manifestText("config.aether.io/v1", "MeshConfig", name, { spec }).replace("team-a", "gatewright-system"),
+    manifestText("MeshConfig", name, { spec }).replace("team-a", "gatewright-system"),
     JSON.stringify({
       apiVersion: `${group}/v1`,
       kind: "GatewayClass",
@@ -109,7 +108,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
   let tab: Page;
   let balancer: Awaited<ReturnType<typeof startBalancer>>;
   let ports: Record<"a" | "b" | "whole", number>;
-  let cache: string;
+  const cache = temporaryFolder("oidc");
 
   const origin = (host: string) => `http://${host}.localhost:${balancer.port}`;
   const at = (host: string, port = ports.a) => ({ port, host: `${host}.localhost:${balancer.port}` });
@@ -155,7 +154,6 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     tab = await context.newPage();
     const callbacks = ["sso", "other", "whole", "more"].map((name) => `/oauth2/${name}/callback`);
     provider = await startOidcProvider(["shop", "all", "more", "a.shared"].map(origin), [...callbacks, "/back"]);
-    cache = await mkdtemp(join(tmpdir(), "gatewright-oidc-"));
     const admins = {
       rbac: { policies: [{ name: "admins", principals: [{ claim: { name: "groups", value: "admins" } }] }] },
     };
@@ -185,12 +183,13 @@ describe("an HTTPFilter with oidc, in a browser", function () {
           login("whole", {}, { targetRefs: [{ group, kind: "Gateway", name: "whole" }] }),
           filter("admins", admins),
           // An extension that may choose another route puts the filters of Gateway b into slots.
-          JSON.stringify({
-            apiVersion: "extensions.istio.io/v1alpha1",
-            kind: "TrafficExtension",
-            metadata: { name: "first", namespace: "gatewright-system" },
-            spec: { phase: "AUTHN", selector: { matchLabels: { [`${group}/gateway-name`]: "b" } }, ...onRequest("") },
-          }),
+          manifestText(
+            "TrafficExtension",
+            { name: "first", namespace: "gatewright-system" },
+            {
+              spec: { phase: "AUTHN", selector: { matchLabels: { [`${group}/gateway-name`]: "b" } }, ...onRequest("") },
+            },
+          ),
           route("shop", ["a", "b"], ...rules),
           route("all", ["whole"], rule("/", []), rule("/admin", ["admins"])),
         ),
@@ -207,7 +206,6 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     await Promise.all([browser.close(), gateway.close(), app.close()]);
     balancer.close();
     provider.close();
-    await rm(cache, { recursive: true, force: true });
   });
 
   it("logs in, keeps the session on another Envoy and over a restart, and logs out", async () => {
@@ -439,7 +437,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
       await gateway.write("more.yaml", open);
       await eventually(at("more", port), "/", ({ status }) => status === 200, { withinMs: 60_000 });
       const load = startLoad(at("more", port), "/");
-      await until("a first answer", async () => load.answers() > 0 || undefined, 20_000);
+      await poll("a first answer", async () => load.answers() > 0 || undefined, 20_000);
       const targetRefs = [{ group, kind: "Gateway", name, sectionName: "web" }];
       await gateway.write("more.yaml", joinDocuments(open, login("more", {}, { targetRefs })));
       await guarded("more", "/", port);
@@ -458,7 +456,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     });
     const tokenEndpoint = `https://localhost:${await listen(server)}/token`;
     const write = async (path: string, ca: string) => {
-      const trusted = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } });
+      const trusted = manifestText("ConfigMap", "ca", { data: { "ca.crt": ca } });
       const more = login("more", { tokenEndpoint, caFrom: { kind: "ConfigMap", name: "ca", key: "ca.crt" } });
       await gateway.write("more.yaml", joinDocuments(trusted, more, route("more", ["a"], rule(path, ["more"]))));
       await guarded("more", path);

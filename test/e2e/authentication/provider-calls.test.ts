@@ -1,15 +1,16 @@
 // Calls for tokens and keys from an Envoy with the bootstrap of a pod.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogger, fieldsOf, listOf } from "../../../operator/src/core/lib/index.ts";
 import { createProviderStore } from "../../../operator/src/providers/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { extensionClass } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { type ModuleProxyOptions, startModuleProxy } from "../../support/module-proxy.ts";
 import { startStrictProvider } from "../../support/strict-provider.ts";
 import { httpGateway, httpRoute, service } from "../support/manifests.ts";
@@ -22,7 +23,7 @@ const cookiesOf = ({ headers }: Answer) =>
     .join("; ");
 
 async function start(started: AsyncDisposableStack, options: Partial<ModuleProxyOptions>, telemetry = {}) {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-calls-"));
+  const folder = temporaryFolder("calls");
   started.defer(() => rm(folder, { recursive: true }));
   const providers = createProviderStore({
     logger: createLogger({ level: "silent", format: "text", write: () => undefined }),
@@ -46,12 +47,11 @@ async function start(started: AsyncDisposableStack, options: Partial<ModuleProxy
     httpRoute("app", target.host, "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
     service("app", [app]),
     service("provider", [provider]),
-    {
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "sso", namespace: "team-a" },
-      spec: { targetRefs: [{ kind: "Gateway", name: "gw" }], oidc },
-    },
+    manifest(
+      "HTTPFilter",
+      { name: "sso", namespace: "team-a" },
+      { spec: { targetRefs: [{ kind: "Gateway", name: "gw" }], oidc } },
+    ),
   );
   const identity = await operator.identityOf("team-a/gw");
   const base = { folder: join(folder, "pod"), cluster: "team-a/gw", adsPort: operator.port, identity, hasAgent: false };
@@ -106,7 +106,7 @@ describe("a login in a pod", function () {
       await endOperator();
       provider.rotateKey("realm");
       // Envoy keeps the operator's last answer for a moment.
-      await until("a login with the new key", async () => (await logIn()) === 200 || undefined, 60_000);
+      await poll("a login with the new key", async () => (await logIn()) === 200 || undefined, 60_000);
     });
 
   it("evicts the shared answer of a refresh, although it is still fresh", async () => {
@@ -114,7 +114,7 @@ describe("a login in a pod", function () {
     const { expiredSession } = await start(started, withFigures([/"fixed_delay":"30s"/, '"fixed_delay":"0.1s"']));
     const refresh = await expiredSession();
     assert.equal(await refresh(), 200);
-    await until("the provider refuses the used token", async () => (await refresh()) === 401 || undefined);
+    await poll("the provider refuses the used token", async () => (await refresh()) === 401 || undefined);
   });
 
   it("stores no answer beyond its limit of refreshes, and still serves them", async () => {
@@ -171,9 +171,9 @@ describe("a login in a pod", function () {
     const hasSeries = async () =>
       /duration_milliseconds_bucket/.test(await envoy.admin("/stats/prometheus?filter=^gatewright"));
     const counted = () =>
-      until("the route's histogram", async () => ((await statusWith("")) > 0 && (await hasSeries())) || undefined);
+      poll("the route's histogram", async () => ((await statusWith("")) > 0 && (await hasSeries())) || undefined);
     await counted();
-    await until("no histogram", async () => !(await hasSeries()) || undefined);
+    await poll("no histogram", async () => !(await hasSeries()) || undefined);
     await counted();
   });
 

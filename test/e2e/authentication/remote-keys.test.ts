@@ -1,9 +1,7 @@
 // JWT keys from a URL, with the standalone command and a real Envoy.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -13,7 +11,7 @@ import { manifestText } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
-const filter = (name: string, spec: object) => manifestText("config.aether.io/v1", "HTTPFilter", name, { spec });
+const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const reference = (name: string) => ({
   type: "ExtensionRef",
   extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
@@ -43,14 +41,13 @@ describe("JWT keys from a URL", function () {
   let backend: EchoBackend;
   let port: number;
   let admin: number;
-  let cache: string;
+  const cache = temporaryFolder("keys");
 
   before(async () => {
     [backend, port, admin] = [await startEchoBackend("app"), await freePort(), await freePort()];
     // The admin interfaces of two later Gateways take the next ports.
     await Promise.all([freePort(), freePort()]);
-    cache = await mkdtemp(join(tmpdir(), "gatewright-keys-"));
-    const ca = manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
+    const ca = manifestText("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } });
     gatewright = await startStandalone({
       files: {
         "base.yaml": joinDocuments(gatewayClass, httpGateway(port), service("app", [backend]), ca, route("open")),
@@ -64,7 +61,6 @@ describe("JWT keys from a URL", function () {
     await gatewright?.close();
     await backend?.close();
     for (const provider of providers) provider.stop();
-    await rm(cache, { recursive: true, force: true });
   });
 
   async function provide(key: SigningKey, tls?: typeof certificate): Promise<KeyProvider> {
@@ -87,7 +83,7 @@ describe("JWT keys from a URL", function () {
   async function steadily(name: string, token: string, work: () => Promise<unknown>): Promise<void> {
     const load = startLoad(target(name), "/", { headers: bearer(token) });
     try {
-      await until("a first answer", async () => load.answers() > 0 || undefined, 20_000);
+      await poll("a first answer", async () => load.answers() > 0 || undefined, 20_000);
       await work();
     } finally {
       assert.deepEqual([...(await load.stop()).keys()], ["200"]);
@@ -121,7 +117,7 @@ describe("JWT keys from a URL", function () {
     const hits = async () => (await send({ port: admin, host: "admin" }, "/stats?filter=jwt_cache_hit")).body;
     async function remember(sent: string): Promise<void> {
       const before = await hits();
-      await until(
+      await poll(
         "a hit",
         async () => ((await statusOf("shop", sent)) === 200 && (await hits()) !== before) || undefined,
         20_000,
@@ -212,7 +208,7 @@ describe("JWT keys from a URL", function () {
     const provider = await provide(next, certificate);
     const issuer = (provider.issuer = "https://id.invalid");
     const policy = (name: string, hostname: string) =>
-      manifestText("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+      manifestText("BackendTLSPolicy", name, {
         spec: {
           targetRefs: [{ group: "", kind: "Service", name }],
           validation: { hostname, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },

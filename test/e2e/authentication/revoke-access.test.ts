@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import path from "node:path";
 import { blocksOf } from "../../docs/examples.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { extensionClass } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
@@ -47,7 +47,7 @@ describe("somebody who has left the company", function () {
           httpGateway(target.port),
           httpRoute("app", target.host, "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
           service("app", [app.address() as AddressInfo]),
-          manifestText("config.aether.io/v1", "HTTPFilter", "sso", {
+          manifestText("HTTPFilter", "sso", {
             spec: { targetRefs: [{ kind: "Gateway", name: "gw" }], oidc },
           }),
         ),
@@ -70,7 +70,7 @@ describe("somebody who has left the company", function () {
     const { socket, status } = await open();
     assert.equal(status, "101");
     account.refusal = { error: "invalid_grant" };
-    await until("the end of the WebSocket", async () => socket.resume().closed || void socket.write("ping"));
+    await poll("the end of the WebSocket", async () => socket.resume().closed || void socket.write("ping"));
     assert.equal((await open()).status, "401");
   });
 });

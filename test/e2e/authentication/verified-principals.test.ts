@@ -1,6 +1,6 @@
 // An `rbac` admits a client only by a certificate that Envoy has verified, whatever the listener accepts.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -51,11 +51,11 @@ describe("a principal for certificates, at a listener with AllowInsecureFallback
     const listeners = [{ name: "https", port, protocol: "HTTPS", tls: { certificateRefs: [{ name: "tls" }] } }];
     const all = joinDocuments(
       gatewayClass,
-      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+      manifestText("Gateway", "gw", {
         spec: { gatewayClassName: "gatewright", listeners, tls: { frontend: { default: { validation } } } },
       }),
-      manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": issuer.certificate } }),
-      manifestText("v1", "Secret", "tls", {
+      manifestText("ConfigMap", "ca", { data: { "ca.crt": issuer.certificate } }),
+      manifestText("Secret", "tls", {
         type: "kubernetes.io/tls",
         stringData: { "tls.crt": certificate, "tls.key": privateKey },
       }),
@@ -71,7 +71,7 @@ describe("a principal for certificates, at a listener with AllowInsecureFallback
       ),
     );
     gateway = await startStandalone({ files: { "all.yaml": all } });
-    await until(
+    await poll(
       "Envoy answers",
       async () => /^\d+$/.exec((await askByTls({ port, host: "typed.example" })).answer)?.[0],
       60_000,

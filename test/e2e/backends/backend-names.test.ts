@@ -1,12 +1,10 @@
 // A failing DNS name affects no other backend.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type DnsServer, resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
@@ -40,7 +38,7 @@ describe("external names as backends", function () {
     });
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-names-"));
+    folder = temporaryFolder("names");
     port = await freePort();
     dns = await startDnsServer();
     backend = await startEchoBackend("one");
@@ -55,7 +53,6 @@ describe("external names as backends", function () {
     await control.close();
     await backend.close();
     await dns.close();
-    await rm(folder, { recursive: true });
   });
 
   it("delay neither other routes nor Envoy's start while DNS is silent", async () => {

@@ -28,7 +28,7 @@ const to = (name: string) => ({ name, port: 80 });
 const at = (path: string, backendRef: object) => ({ matches: [{ path: { value: path } }], backendRefs: [backendRef] });
 
 const withRules = (name: string, host: string, ...rules: readonly object[]) =>
-  manifest("gateway.networking.k8s.io/v1", "HTTPRoute", name, {
+  manifest("HTTPRoute", name, {
     spec: { parentRefs: [{ name: "gw" }], hostnames: [`${host}.example.com`], rules },
   });
 

@@ -14,7 +14,7 @@ import { service } from "../support/manifests.ts";
 const { certificate: cert, privateKey: key } = makeCertificate({ dnsNames: ["pod.example"], authority: true });
 
 const tlsPolicy = (name: string) =>
-  manifest("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+  manifest("BackendTLSPolicy", name, {
     spec: {
       targetRefs: [{ group: "", kind: "Service", name }],
       validation: { hostname: "pod.example", caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
@@ -28,7 +28,7 @@ describe("the settings for connections to a backend", function () {
   let gateway: BackendGateway;
 
   before(async () => {
-    gateway = await startBackendGateway([manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": cert } })]);
+    gateway = await startBackendGateway([manifest("ConfigMap", "ca", { data: { "ca.crt": cert } })]);
   });
 
   after(async () => {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import type { TLSSocket } from "node:tls";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import {
   guard,
   hostBackend,
@@ -113,7 +113,7 @@ describe("failover", function () {
     await gateway.reaches("refused", "spare");
     assert.equal(await serversOf("refused", { method: "POST", body: "a".repeat(50_000) }), "spare");
     await start("reborn", mortal.port);
-    await until("the primary gets all", async () => (await serversOf("refused")) === "reborn" || undefined, 60_000);
+    await poll("the primary gets all", async () => (await serversOf("refused")) === "reborn" || undefined, 60_000);
   });
 
   it("keeps the requests while one of several endpoints accepts connections", async () => {
@@ -193,14 +193,14 @@ describe("failover", function () {
     await once(server.listen(0, "127.0.0.1"), "listening");
     closers.push(() => server.close());
     const tlsPolicy = (hostname: string) =>
-      manifest("gateway.networking.k8s.io/v1", "BackendTLSPolicy", "secure", {
+      manifest("BackendTLSPolicy", "secure", {
         spec: {
           targetRefs: [toService("secure")],
           validation: { hostname, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
         },
       });
     await gateway.apply(
-      manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+      manifest("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
       service("secure", [server.address() as AddressInfo]),
       servicePolicy("secure", { protocol: "HTTP2" }),
       tlsPolicy("secure.test"),
@@ -308,7 +308,7 @@ describe("failover", function () {
     await gateway.reaches("shed", "primary");
     await gateway.says("shed", 503, "/?status=500");
     await gateway.apply(service("shed", [primary]).replace("ready: true", "ready: false"));
-    await until("the standby gets all", async () => (await serversOf("shed")) === "spare" || undefined, 60_000);
+    await poll("the standby gets all", async () => (await serversOf("shed")) === "spare" || undefined, 60_000);
   });
 
   for (const [name, rule] of Object.entries({
@@ -358,14 +358,16 @@ describe("failover", function () {
       const rules = [{ backendRefs: [{ ...to(name), namespace: "team-a" }], ...rule }];
       const parentRefs = [{ name: "gw", namespace: "team-a" }];
       const spec = { parentRefs, hostnames: [at(name).host], rules };
-      return manifest("gateway.networking.k8s.io/v1", "HTTPRoute", name, { spec }, { namespace: "team-b" });
+      return manifest("HTTPRoute", name, { spec }, { namespace: "team-b" });
     };
     const at = (name: string) => ({ port: ports.shared, host: `other-${name}.example.com` });
 
     before(() => {
       const from = [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-b" }];
       const spec = { from, to: [{ group: "", kind: "Service" }] };
-      return gateway.apply(manifest("gateway.networking.k8s.io/v1beta1", "ReferenceGrant", "routes", { spec }));
+      return gateway.apply(
+        manifest("ReferenceGrant", "routes", { apiVersion: "gateway.networking.k8s.io/v1beta1", spec }),
+      );
     });
 
     const slow = "/?delay=1000";
@@ -386,7 +388,7 @@ describe("failover", function () {
           const { status, echo } = await send(at(own), "/");
           return (echo?.backend ?? status) === ending || undefined;
         };
-        await until(`the other namespace gets ${ending}`, isProtected, 60_000);
+        await poll(`the other namespace gets ${ending}`, isProtected, 60_000);
         assert.equal(await serversOf(own), "primary");
       });
   });
@@ -410,7 +412,7 @@ describe("failover", function () {
       const late = await sessionOn("sticky", "second");
       assert.equal(await serversOf("sticky", late), "second");
       await start("reborn", mortal.port);
-      await until("new sessions go back", async () => (await serversOf("sticky")) === "reborn" || undefined, 60_000);
+      await poll("new sessions go back", async () => (await serversOf("sticky")) === "reborn" || undefined, 60_000);
       assert.equal(await serversOf("sticky", late), "second");
       assert.doesNotMatch(gateway.statusOf("HTTPRoute", "sticky"), /standby/);
     });
@@ -473,7 +475,7 @@ describe("failover", function () {
         await mortal.close();
         assert.equal(await takers(), "spare");
         await start("reborn", mortal.port);
-        await until("the primary gets all", async () => (await takers()) === "reborn" || undefined, 60_000);
+        await poll("the primary gets all", async () => (await takers()) === "reborn" || undefined, 60_000);
       });
 
       it("keeps connections with a primary of which one endpoint in three is healthy", async () => {

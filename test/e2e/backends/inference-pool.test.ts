@@ -2,13 +2,10 @@
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import { connect, createServer as createH2cServer } from "node:http2";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo, Server } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import {
   asYaml,
@@ -27,6 +24,7 @@ import { type EndpointPicker, startEndpointPicker } from "../../support/endpoint
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { manifest } from "../../support/manifest.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, joinDocuments } from "../support/manifests.ts";
 
@@ -39,7 +37,7 @@ const using = (name: string) => ({
   filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }],
 });
 const trusting = (name: string, hostname: string, target = toService(name)) =>
-  manifest("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+  manifest("BackendTLSPolicy", name, {
     spec: {
       targetRefs: [target],
       validation: { hostname, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
@@ -48,7 +46,7 @@ const trusting = (name: string, hostname: string, target = toService(name)) =>
 
 describe("an InferencePool", function () {
   this.timeout(180_000);
-  let folder: string;
+  const folder = temporaryFolder("inference");
   let port: number;
   let control: ControlPlane;
   let data: DataPlane;
@@ -83,7 +81,6 @@ describe("an InferencePool", function () {
   ];
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-inference-"));
     port = await freePort();
     picker = await startEndpointPicker("main", makeCertificate({ dnsNames: ["picker.test"], issuer: authority }));
     [one, two, outsider] = await Promise.all([
@@ -110,7 +107,6 @@ describe("an InferencePool", function () {
     await data?.kill();
     await control?.close();
     await Promise.all(closers.map((close) => close()));
-    await rm(folder, { recursive: true });
   });
 
   it("sends a request to the pod and port that the picker names, and tells it who has answered", async () => {
@@ -244,7 +240,7 @@ describe("an InferencePool", function () {
 
   it("verifies the picker if a BackendTLSPolicy targets it", async () => {
     await apply(
-      manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+      manifest("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
       ...pickerService("verified", picker.port),
       trusting("verified", "picker.test"),
       ...poolAt("verified", one.port, { name: "verified" }),
@@ -258,7 +254,7 @@ describe("an InferencePool", function () {
     const { certificate: cert, privateKey: key } = makeCertificate({ dnsNames: ["model.test"], issuer: authority });
     const server = createTlsServer({ cert, key }, (_, response) => response.end("encrypted"));
     await apply(
-      manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+      manifest("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
       trusting("secure", "model.test", toPool("secure")),
       ...poolAt("secure", await listen(server)),
     );
@@ -350,7 +346,7 @@ describe("an InferencePool", function () {
     await apply(
       inferencePool("keyed", [one.port, two.port]),
       member("keyed"),
-      manifest("v1", "Secret", "key", { data: { key: btoa("model-key") } }),
+      manifest("Secret", "key", { data: { key: btoa("model-key") } }),
       httpFilter("key", {
         targetRefs: [toPool("keyed")],
         backendCredential: { header: { name: "x-key", valueFrom: { name: "key", key: "key" } } },

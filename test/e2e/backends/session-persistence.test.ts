@@ -4,6 +4,7 @@ import { type AuthServer, startHttpAuth } from "../../support/auth-server.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, httpGateway, httpRoute, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -140,16 +141,17 @@ describe("sessions of rules, with real traffic", function () {
 
   it("survive a change of endpoints, and go on elsewhere when theirs is gone", async () => {
     await serve(["a", "b"]);
-    const until = (accept: (names: readonly string[]) => boolean) => untilReached(() => reached("/cookie"), accept);
-    await until((names) => names.join() === "a,b");
+    const untilCookieReaches = (accept: (names: readonly string[]) => boolean) =>
+      until(async () => accept(await reached("/cookie")));
+    await untilCookieReaches((names) => names.join() === "a,b");
     const first = await get("/cookie");
     const mine = first.echo?.backend ?? "";
     const cookie = cookieOf(first);
     await serve([mine, "c", "d"]);
-    await until((names) => names.includes("c") && names.includes("d"));
+    await untilCookieReaches((names) => names.includes("c") && names.includes("d"));
     assert.deepEqual(await reached("/cookie", { cookie }), [mine]);
     await serve(["c", "d"]);
-    await until((names) => !names.includes(mine));
+    await untilCookieReaches((names) => !names.includes(mine));
     const next = await get("/cookie", { cookie });
     assert.ok(["c", "d"].includes(next.echo?.backend ?? ""));
     assert.deepEqual(await reached("/cookie", { cookie: cookieOf(next) }), [next.echo?.backend]);
@@ -168,10 +170,7 @@ describe("sessions of rules, with real traffic", function () {
       );
     const untilNew = async (expected: string) => {
       for (const path of ["/cookie", "/header", "/both"])
-        await untilReached(
-          () => reached(path),
-          (names) => names.filter((name) => name !== "d").join() === expected,
-        );
+        await until(async () => (await reached(path)).filter((name) => name !== "d").join() === expected);
     };
     await gateway.write("next.yaml", service("next", backends.slice(3)));
     await gateway.write("both.yaml", ofBoth);
@@ -208,10 +207,7 @@ describe("sessions of rules, with real traffic", function () {
     async function route(backendRefs: readonly object[], expected: string): Promise<void> {
       await gateway.write("split.yaml", split(backendRefs));
       for (const carrier of carriers)
-        await untilReached(
-          async () => [...(await answers(`/${carrier}`)).keys()].toSorted(),
-          (names) => names.join() === expected,
-        );
+        await until(async () => [...(await answers(`/${carrier}`)).keys()].toSorted().join() === expected);
     }
 
     before(async () => {
@@ -248,11 +244,3 @@ describe("sessions of rules, with real traffic", function () {
       });
   });
 });
-
-async function untilReached(
-  ask: () => Promise<readonly string[]>,
-  accept: (names: readonly string[]) => boolean,
-): Promise<void> {
-  const deadline = Date.now() + 20_000;
-  while (!accept(await ask())) assert.ok(Date.now() < deadline, "endpoints do not follow within 20 s");
-}

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { configObject } from "../support/config-objects.ts";
 import { allowingClass, rules } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
@@ -68,12 +69,7 @@ describe("a sticky canary", function () {
         targetRefs: [{ kind: "Gateway", name: "gw", sectionName: "own" }],
         basicAuth,
       }),
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "users", namespace: "team-a" },
-        stringData,
-      }),
+      manifestText("Secret", { name: "users", namespace: "team-a" }, { stringData }),
     ];
     gateway = await startStandalone({
       files: { "class.yaml": allowingClass([]), "all.yaml": joinDocuments(...objects) },

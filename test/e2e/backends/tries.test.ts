@@ -8,7 +8,7 @@ import { type AuthServer, startGrpcAuth, startHttpAuth } from "../../support/aut
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { until } from "../../../operator/src/cluster/kubernetes/testing/index.ts";
+import { until } from "../../support/wait.ts";
 import { type RudeBackend, startRudeBackend } from "../../support/rude-backend.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";

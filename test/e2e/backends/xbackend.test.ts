@@ -1,7 +1,6 @@
 // XBackends, retry budgets and ServiceImports, with one Envoy for all cases. Each case has a host of its own.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import {
   createSecureServer,
@@ -10,8 +9,6 @@ import {
   type Http2ServerResponse,
 } from "node:http2";
 import type { AddressInfo, Server } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { startHttpAuth } from "../../support/auth-server.ts";
 import {
@@ -33,27 +30,27 @@ import { type DnsServer, resolverAt, startDnsServer } from "../../support/dns-se
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
+import { manifest, manifestText } from "../../support/manifest.ts";
 import { startRateLimitService } from "../../support/rate-limit-service.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { startTlsBackend } from "../../support/tls-backend.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, startStandalone } from "../support/standalone.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 
-const gatewayApi = "gateway.networking.k8s.io/v1";
 const authority = makeCertificate({ dnsNames: ["ca.test"], authority: true });
 const issued = (name: string) => makeCertificate({ dnsNames: [name], issuer: authority });
 const shown = issued("secure.test");
 
 const tlsSecret = (name: string) => {
   const { certificate, privateKey } = issued(name);
-  return manifest("v1", "Secret", name, {
+  return manifest("Secret", name, {
     type: "kubernetes.io/tls",
     data: { "tls.crt": btoa(certificate), "tls.key": btoa(privateKey) },
   });
 };
-const caMap = (name: string, pem: string) => manifest("v1", "ConfigMap", name, { data: { "ca.crt": pem } });
+const caMap = (name: string, pem: string) => manifest("ConfigMap", name, { data: { "ca.crt": pem } });
 const validation = (ca = "ca") => ({
   hostname: "secure.test",
   caCertificateRefs: [{ group: "", kind: "ConfigMap", name: ca }],
@@ -69,7 +66,7 @@ function describeConnection({ socket, httpVersion }: Http2ServerRequest, respons
 
 describe("backends of other kinds than Service", function () {
   this.timeout(120_000);
-  let folder: string;
+  const folder = temporaryFolder("xbackend");
   let port: number;
   let tcpPort: number;
   let dns: DnsServer;
@@ -95,7 +92,7 @@ describe("backends of other kinds than Service", function () {
     return [...new Set(answers.map(({ echo, status }) => echo?.backend ?? String(status)))].toSorted().join(" ");
   };
   const reaches = (name: string, servers: string) =>
-    until(`${name} reaches ${servers}`, async () => (await serversOf(name)) === servers || undefined, 20_000);
+    poll(`${name} reaches ${servers}`, async () => (await serversOf(name)) === servers || undefined, 20_000);
 
   async function listen(server: Server): Promise<number> {
     await once(server.listen(0, "127.0.0.1"), "listening");
@@ -110,17 +107,11 @@ describe("backends of other kinds than Service", function () {
           "spec: {",
           "$&parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}, ",
         ),
-        JSON.stringify({
-          apiVersion: "config.aether.io/v1",
-          kind: "MeshConfig",
-          metadata: { name: "mesh", namespace: "gatewright-system" },
-          spec,
-        }),
+        manifestText("MeshConfig", { name: "mesh", namespace: "gatewright-system" }, { spec }),
       ),
     );
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-xbackend-"));
     [port, tcpPort] = await Promise.all([freePort(), freePort()]);
     dns = await startDnsServer();
     one = await startEchoBackend("one");
@@ -137,7 +128,7 @@ describe("backends of other kinds than Service", function () {
     ];
     const tls = { backend: { clientCertificateRef: { name: "of-gateway" } } };
     await apply(
-      manifest(gatewayApi, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners, tls } }),
+      manifest("Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners, tls } }),
       tlsSecret("of-gateway"),
       caMap("ca", authority.certificate),
       podBackend("app", one.port),
@@ -151,7 +142,6 @@ describe("backends of other kinds than Service", function () {
     await data?.kill();
     await control?.close();
     await Promise.all([one.close(), two.close(), dns.close(), ...closers.map((close) => close())]);
-    await rm(folder, { recursive: true });
   });
 
   describe("an EndpointSelector", () => {
@@ -188,7 +178,7 @@ describe("backends of other kinds than Service", function () {
       );
       await says("side", 200, "/admin");
       await apply(
-        manifest("v1", "Service", "pay", { spec: { selector: { team: "pay" }, ports } }),
+        manifest("Service", "pay", { spec: { selector: { team: "pay" }, ports } }),
         guard("staff", [toService("pay")]),
       );
       await says("side", 500, "/admin");
@@ -421,7 +411,7 @@ describe("backends of other kinds than Service", function () {
       await apply(
         podBackend("checked", await listen(server), { tls: serverOnly() }),
         local("checked"),
-        manifest("config.aether.io/v1", "ServicePolicy", "checked", { spec }),
+        manifest("ServicePolicy", "checked", { spec }),
         routeTo("checked", toXBackend("checked")),
       );
       await says("checked", 200);
@@ -450,7 +440,7 @@ describe("backends of other kinds than Service", function () {
       );
       await says(name, 200);
       const others = Array.from({ length: busy }, () => ask(name, "/busy", { timeoutMs: 60_000 }));
-      await until("the others have come", () => Promise.resolve(waiting.length === busy || undefined));
+      await poll("the others have come", () => Promise.resolve(waiting.length === busy || undefined));
       const answers: Promise<Answer>[] = [];
       for (let index = 0; index < 20; index++) {
         const answer = ask(name, `/${index}`, { timeoutMs: 60_000 });
@@ -500,7 +490,8 @@ describe("backends of other kinds than Service", function () {
     });
 
     const withIps = (ips: readonly string[], endpointSliceObjects?: string) =>
-      manifest("multicluster.x-k8s.io/v1beta1", "ServiceImport", "virtual", {
+      manifest("ServiceImport", "virtual", {
+        apiVersion: "multicluster.x-k8s.io/v1beta1",
         spec: { type: "ClusterSetIP", ips, ports: [{ name: "http", port: two.port }] },
         status: { endpointSliceObjects },
       });
@@ -543,7 +534,7 @@ describe("backends of other kinds than Service", function () {
     it("gets TLS by a BackendTLSPolicy, with the Gateway's certificate", async () => {
       await apply(
         ...serviceImport("bank", "127.0.0.1", securePort),
-        manifest(gatewayApi, "BackendTLSPolicy", "bank", {
+        manifest("BackendTLSPolicy", "bank", {
           spec: { targetRefs: [toImport("bank")], validation: validation() },
         }),
         routeTo("bank", { ...toImport("bank"), port: 80 }),
@@ -556,7 +547,7 @@ describe("backends of other kinds than Service", function () {
     const own = await freePort();
     const objects = asYaml([
       podBackend("app", one.port),
-      manifest("v1", "Pod", "app", { status: { podIP: "127.0.0.1" } }, { labels: { app: "app" } }),
+      manifest("Pod", "app", { status: { podIP: "127.0.0.1" } }, { labels: { app: "app" } }),
       routeTo("app", toXBackend("app")),
       trafficPolicy("budget", toImport("store"), { retryConstraint: {} }),
       ...serviceImport("store", "127.0.0.2", two.port),

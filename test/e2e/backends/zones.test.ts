@@ -6,17 +6,12 @@ import { join } from "node:path";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const slice = (name: string, labels: object, rest: object) =>
-  JSON.stringify({
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name, namespace: "team-a", labels },
-    addressType: "IPv4",
-    ...rest,
-  });
+  manifestText("EndpointSlice", { name, namespace: "team-a", labels }, { addressType: "IPv4", ...rest });
 
 const envoyAt = (zone: string, nodeName: string) =>
   slice(

@@ -2,12 +2,11 @@
 import { generateKeyPairSync, hash } from "node:crypto";
 import { makeCertificate } from "../../support/certificates.ts";
 import { parseDocuments } from "../../support/golden.ts";
-import { manifest } from "../../support/manifest.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import { service } from "../support/manifests.ts";
 import { type Application, usualFilters } from "./application.ts";
 import { applications } from "./applications.ts";
 
-const api = "gateway.networking.k8s.io/v1";
 const edge = { namespace: "edge" };
 
 export type Ports = Readonly<Record<"http" | "https" | "app" | "second" | "neighbour" | "auth", number>>;
@@ -15,7 +14,7 @@ export type Ports = Readonly<Record<"http" | "https" | "app" | "second" | "neigh
 export const hostOf = (application: string) => `www.${application}.test`;
 
 const filterOf = (namespace: string, name: string, spec: object) =>
-  manifest("config.aether.io/v1", "HTTPFilter", name, { spec }, { namespace });
+  manifest("HTTPFilter", name, { spec }, { namespace });
 
 const { publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const jwks = JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] });
@@ -23,14 +22,13 @@ const jwks = JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] });
 /** The Secrets and Services of a namespace. */
 const equipmentOf = (namespace: string, servers: Readonly<Record<string, number>>) => [
   manifest(
-    "v1",
     "Secret",
     "users",
     { stringData: { ".htpasswd": `admin:{SHA}${hash("sha1", "secret", "base64")}` } },
     { namespace },
   ),
-  manifest("v1", "Secret", "keys", { stringData: { billing: "example-key" } }, { namespace }),
-  manifest("v1", "Secret", "issuer", { stringData: { jwks } }, { namespace }),
+  manifest("Secret", "keys", { stringData: { billing: "example-key" } }, { namespace }),
+  manifest("Secret", "issuer", { stringData: { jwks } }, { namespace }),
   ...Object.entries(servers).flatMap(
     ([name, port]) => parseDocuments(service(name, [{ port }], namespace)) as object[],
   ),
@@ -56,7 +54,7 @@ function objectsOfApplication(
     ]),
     ...Object.entries(routes).map(([route, rules]) => {
       const spec = { parentRefs: [{ name: "web", ...edge }], hostnames: [hostOf(name)], rules };
-      return manifest(api, "HTTPRoute", route, { spec }, { namespace: namespaceOf(route) });
+      return manifest("HTTPRoute", route, { spec }, { namespace: namespaceOf(route) });
     }),
   ];
 }
@@ -89,11 +87,10 @@ export function objectsOfApplications(ports: Ports): readonly object[] {
   };
   const listeners = all.flatMap(([name, application]) => listenersOf(name, application, ports));
   return [
-    { apiVersion: api, kind: "GatewayClass", metadata: { name: "applications" }, spec: ofClass },
-    manifest("config.aether.io/v1", "MeshConfig", "applications", { spec: settings }, system),
-    manifest(api, "Gateway", "web", { spec: { gatewayClassName: "applications", listeners } }, edge),
+    bareManifest("GatewayClass", "applications", ofClass),
+    manifest("MeshConfig", "applications", { spec: settings }, system),
+    manifest("Gateway", "web", { spec: { gatewayClassName: "applications", listeners } }, edge),
     manifest(
-      "v1",
       "Secret",
       "tls",
       { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } },

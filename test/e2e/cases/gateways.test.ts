@@ -1,11 +1,11 @@
 // Gateways with separate Envoys do not affect each other. Also covers statuses that cannot be written.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, unlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone, type StatusFile } from "../support/standalone.ts";
 
@@ -79,7 +79,7 @@ describe("bugs reported for other implementations: many Gateways", function () {
 
   it("serves while statuses cannot be written, says so once, and writes them as soon as they can", async () => {
     const port = await freePort();
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-status-"));
+    const folder = temporaryFolder("status");
     const blocked = join(folder, "status");
     try {
       await writeFile(blocked, "no folder");
@@ -102,7 +102,6 @@ describe("bugs reported for other implementations: many Gateways", function () {
       assert.equal(gateway.output().split("statuses cannot be written").length, 2, "said once");
     } finally {
       await gateway.close();
-      await rm(folder, { recursive: true });
     }
   });
 });

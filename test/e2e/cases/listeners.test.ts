@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -120,7 +120,7 @@ ${[`  - {name: web, port: ${port}, protocol: HTTP}`, https("ok", httpsPort, "ok.
 
   /** The status can be written before Envoy has applied the change. */
   const handshakeFails = (ca: string, why = /^/) =>
-    until(
+    poll(
       "the handshake fails",
       () => assert.rejects(send({ port: httpsPort, host: "case.example.com", tls: { ca } }, "/"), why).then(() => true),
       10_000,

@@ -1,10 +1,10 @@
 // Nothing is written or sent while nothing changes, and rejected configuration is not sent again.
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/manual-clock.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
@@ -52,13 +52,12 @@ describe("bugs reported for other implementations: idleness", function () {
       Object.fromEntries(Object.entries(control.ads.counters.types).map(([type, { responses }]) => [type, responses]));
 
     beforeEach(async () => {
-      folder = await mkdtemp(join(tmpdir(), "gatewright-"));
+      folder = temporaryFolder("");
       data = await startDataPlane(folder);
     });
     afterEach(async () => {
       await data.kill();
       await control?.close();
-      await rm(folder, { recursive: true });
     });
 
     it("sends what is refused at most three times a type in a minute", async () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { SendOptions } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
 import { filterRef } from "../support/filters.ts";
 import { service } from "../support/manifests.ts";
@@ -113,12 +114,11 @@ describe("an honest request", function () {
   /** A route of another namespace, which has no grant. */
   const neighbour = (name: string, rules: readonly object[], namespace = "team-b") =>
     cases.add(
-      JSON.stringify({
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "HTTPRoute",
-        metadata: { name, namespace },
-        spec: { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames: [`${name}.example`], rules },
-      }),
+      manifestText(
+        "HTTPRoute",
+        { name, namespace },
+        { spec: { parentRefs: [{ name: "gw", namespace: "team-a" }], hostnames: [`${name}.example`], rules } },
+      ),
     );
 
   filter("hidden", { directResponse: { status: 403 } });

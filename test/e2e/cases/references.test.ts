@@ -7,6 +7,7 @@ import type { Server } from "node:net";
 import { makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
+import { until } from "../../support/wait.ts";
 import { reference, stamp } from "../support/bad-rules.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -60,14 +61,12 @@ describe("bugs reported for other implementations: references", function () {
         });
         call.resume().end();
       });
-    const until = async (method: string, expected: string) => {
-      const deadline = Date.now() + 15_000;
-      let last = "";
-      while ((last = await say(method).catch(String)) !== expected) {
-        assert.ok(Date.now() < deadline, `${method}: ${last}`);
-        await new Promise((resolve) => setTimeout(resolve, 20));
-      }
-    };
+    const untilSays = (method: string, expected: string) =>
+      until(
+        async () => (await say(method).catch(String)) === expected,
+        15_000,
+        () => `${method}: ${expected}`,
+      );
     try {
       const route = `
 apiVersion: gateway.networking.k8s.io/v1
@@ -91,18 +90,18 @@ spec:
       const plain = "200  undefined 0";
       const failing = "200 14 undefined";
       const stamped = "200  1 0";
-      await until("Plain", plain);
+      await untilSays("Plain", plain);
       for (let times = 0; times < 2; times++) {
-        await until("Say", failing);
+        await untilSays("Say", failing);
         await gateway.statusWhen("GRPCRoute", "team-a", "rpc", ({ status }) =>
           hasCondition(status.parents?.[0]?.conditions, "ResolvedRefs", "False"),
         );
         assert.equal(await say("Plain"), plain);
         await gateway.write("stamp.yaml", stamp("stamp"));
-        await until("Say", stamped);
+        await untilSays("Say", stamped);
         await gateway.remove("stamp.yaml");
       }
-      await until("Say", failing);
+      await untilSays("Say", failing);
       assert.equal(await say("Plain"), plain);
     } finally {
       backend.close();

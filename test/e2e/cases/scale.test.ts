@@ -1,11 +1,10 @@
 // Reported bugs at scale: a filter's memory for each route, and untested limits.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { reference, stamp } from "../support/bad-rules.ts";
 import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
@@ -26,7 +25,7 @@ describe("bugs reported for other implementations: scale", function () {
 
   /** What 500 routes cost, with a filter that they share or without. */
   async function serve500(filters: string) {
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-"));
+    const folder = temporaryFolder("");
     const data = await startDataPlane(folder);
     const control = await startControlPlane(folder);
     try {
@@ -49,7 +48,6 @@ describe("bugs reported for other implementations: scale", function () {
     } finally {
       await data.kill();
       await control.close();
-      await rm(folder, { recursive: true });
     }
   }
 

@@ -17,7 +17,7 @@ import { service } from "../support/manifests.ts";
 const host = "app.example.com";
 const { certificate, privateKey } = makeCertificate({ dnsNames: [host] });
 
-const settings = (clients: object) => manifest("config.aether.io/v1", "MeshConfig", "own", { spec: { clients } });
+const settings = (clients: object) => manifest("MeshConfig", "own", { spec: { clients } });
 const get = (name: string, ...headers: readonly string[]) =>
   ["GET / HTTP/1.1", `host: ${name}.example.com`, ...headers, "\r\n"].join("\r\n");
 const upload = (name: string, path: string) =>
@@ -65,7 +65,7 @@ describe("the settings for clients", function () {
         [
           settings(clients()),
           { ...secret("tls", { "tls.crt": certificate, "tls.key": privateKey }), type: "kubernetes.io/tls" },
-          manifest("gateway.networking.k8s.io/v1", "TCPRoute", "raw", {
+          manifest("TCPRoute", "raw", {
             spec: { parentRefs: [{ name: "gw" }], rules: [toApp] },
           }),
         ],

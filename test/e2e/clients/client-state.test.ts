@@ -79,7 +79,7 @@ describe("what clients keep between requests", () => {
         }),
       ),
     ]);
-    const values = manifestText("v1", "Secret", "values", {
+    const values = manifestText("Secret", "values", {
       stringData: { staff: users, guests: users, "client-secret": "secret" },
     });
     const allowed = ["compressor", "basic_auth", "jwt_authn"].map((name) => `envoy.filters.http.${name}`);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Answer, send, type SendOptions } from "../../support/http-client.ts";
 import { type Http3Client, sendHttp2, startHttp3Client } from "../../support/http3-client.ts";
-import { patienceMs } from "../../support/patience.ts";
+import { patienceMs } from "../../support/wait.ts";
 import { splitsTables } from "../../support/split-tables.ts";
 import {
   backendRefs,

@@ -9,13 +9,13 @@ import { freePort } from "../../support/free-port.ts";
 import type { Answer } from "../../support/http-client.ts";
 import { type Http3Client, type SecureRequest, sendHttp2, startHttp3Client } from "../../support/http3-client.ts";
 import { manifestText } from "../../support/manifest.ts";
+import { until } from "../../support/wait.ts";
 import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
-const api = "gateway.networking.k8s.io/v1";
 const secret = (name: string, { certificate, privateKey }: Certificate) =>
-  manifestText("v1", "Secret", name, {
+  manifestText("Secret", name, {
     type: "kubernetes.io/tls",
     stringData: { "tls.crt": certificate, "tls.key": privateKey },
   });
@@ -33,13 +33,12 @@ const authority = makeCertificate({ dnsNames: ["ca"], authority: true });
 const member = makeCertificate({ dnsNames: ["member"], issuer: authority });
 const stranger = makeCertificate({ dnsNames: ["stranger"] });
 
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 30_000;
-  while (!(await isSo().catch(() => false))) {
-    assert.ok(Date.now() < deadline, `never true: ${String(isSo)}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
+const untilAfterErrors = (isTrue: () => Promise<boolean>) =>
+  until(
+    () => isTrue().catch(() => false),
+    30_000,
+    () => String(isTrue),
+  );
 
 describe("HTTP/3", function () {
   this.timeout(120_000);
@@ -62,8 +61,8 @@ describe("HTTP/3", function () {
 
   const gatewayWith = (clients: object, ...listeners: readonly object[]) =>
     joinDocuments(
-      manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { clients } }),
-      manifestText(api, "Gateway", "gw", {
+      manifestText("MeshConfig", "own", { spec: { clients } }),
+      manifestText("Gateway", "gw", {
         spec: {
           gatewayClassName: "gatewright",
           infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
@@ -135,7 +134,7 @@ describe("HTTP/3", function () {
           allowingClass(["envoy.filters.http.rbac"], { clients: { http3: { enabled: true } } }),
           secret("wild", makeCertificate({ dnsNames: ["*.test"] })),
           ...[...certificates].map(([name, certificate]) => secret(name, certificate)),
-          manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+          manifestText("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
           service("app", [backend]),
           httpFilter("guard", guard("x-key")),
           httpFilter("member", ["rbac", "RBACPerRoute", { rbac }]),
@@ -216,7 +215,9 @@ describe("HTTP/3", function () {
     async function renew(key: KeyKind, send: (request: SecureRequest) => Promise<Answer>) {
       const next = makeCertificate({ dnsNames: ["renewed.test"], key });
       await gateway.write("renewed.yaml", secret("renewed", next));
-      await until(async () => (await send({ port, host: "renewed.test", ca: next.certificate })).status === 200);
+      await untilAfterErrors(
+        async () => (await send({ port, host: "renewed.test", ca: next.certificate })).status === 200,
+      );
     }
     await renew({ kind: "rsa", bits: 2048 }, client.send);
     await renew({ kind: "ed25519" }, sendHttp2);
@@ -229,7 +230,7 @@ describe("HTTP/3", function () {
     const ask = () => client.send({ port, host: "kept.test", connection: "kept" });
     assert.equal((await ask()).status, 200);
     await gateway.write("kept.yaml", httpRoute("kept", "kept.test", rules({ filters: [filterRef("guard")], ...app })));
-    await until(async () => (await ask()).status === 403);
+    await untilAfterErrors(async () => (await ask()).status === 403);
   });
 
   it("is not announced while another process has the port, and TCP is served", async () => {
@@ -238,11 +239,11 @@ describe("HTTP/3", function () {
     try {
       await gateway.write("gateway.yaml", gatewayWith({}, https("second", "*.test", {}, { port: other })));
       await reports("second", "False", "PortUnavailable");
-      await until(async () => (await announced("a.test", other)) === undefined);
+      await untilAfterErrors(async () => (await announced("a.test", other)) === undefined);
     } finally {
       squatter.close();
     }
-    await until(async () => (await announced("a.test", other)) === `h3=":${other}"; ma=3600`);
+    await untilAfterErrors(async () => (await announced("a.test", other)) === `h3=":${other}"; ma=3600`);
     await serves(other);
   });
 
@@ -257,12 +258,12 @@ describe("HTTP/3", function () {
   it("takes the client's address only from trusted proxies, and announces another port on request", async () => {
     const clients = { trustedProxies: { addresses: ["127.0.0.9"] }, http3: { enabled: true, advertisedPort: 443 } };
     await gateway.write("gateway.yaml", gatewayWith(clients));
-    await until(async () => (await announced()) === 'h3=":443"; ma=3600');
+    await untilAfterErrors(async () => (await announced()) === 'h3=":443"; ma=3600');
     const seen = async (from: string) =>
       (await client.send({ port, host: "a.test", from, headers: { "x-forwarded-for": "192.0.2.1" } })).echo?.headers[
         "x-forwarded-for"
       ];
-    await until(async () => (await seen("127.0.0.9")) === "192.0.2.1,127.0.0.9");
+    await untilAfterErrors(async () => (await seen("127.0.0.9")) === "192.0.2.1,127.0.0.9");
     assert.equal(await seen("127.0.0.8"), "127.0.0.8");
   });
 
@@ -278,13 +279,13 @@ describe("HTTP/3", function () {
         joinDocuments(
           gatewayWith({}, { name: "udp", port, protocol: "UDP" }),
           service("echo", [echo.address()]).replaceAll("name: http,", "name: udp, protocol: UDP,"),
-          manifestText(api, "UDPRoute", "echo", {
+          manifestText("UDPRoute", "echo", {
             spec: { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "echo", port: 80 }] }] },
           }),
         ),
       );
       await reports("wild", "False", "ProtocolConflict");
-      await until(async () => {
+      await untilAfterErrors(async () => {
         sender.send("hello", port, "127.0.0.1");
         return isEchoed && (await announced()) === undefined;
       });
@@ -298,7 +299,9 @@ describe("HTTP/3", function () {
 
   it("can be disabled for one Gateway", async () => {
     await gateway.write("gateway.yaml", gatewayWith({ http3: { enabled: false } }));
-    await until(async () => (await announced()) === undefined);
-    await until(async () => (await outcome(client.send({ port, host: "a.test", timeoutMs: 300 }))) === "closed");
+    await untilAfterErrors(async () => (await announced()) === undefined);
+    await untilAfterErrors(
+      async () => (await outcome(client.send({ port, host: "a.test", timeoutMs: 300 }))) === "closed",
+    );
   });
 });

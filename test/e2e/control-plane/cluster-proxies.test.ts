@@ -8,7 +8,8 @@ import { untilEachEnvoyServes } from "../../cluster/support/each-envoy.ts";
 import { installGatewright } from "../../conformance/installation.ts";
 import { describeInLab } from "../../lab/testing/lab-mode.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
+import { bareManifest, manifest } from "../../support/manifest.ts";
 import type { LoadResult } from "../../support/request-load.ts";
 
 describeInLab("proxies in a cluster", function () {
@@ -18,59 +19,42 @@ describeInLab("proxies in a cluster", function () {
 
 const name = "web-gatewright";
 
-const gateway = (more = {}) => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "Gateway",
-  metadata: { name: "web" },
-  spec: { gatewayClassName: "gatewright", listeners: [{ name: "http", port: 80, protocol: "HTTP" }], ...more },
-});
+const gateway = (more = {}) =>
+  bareManifest("Gateway", "web", {
+    gatewayClassName: "gatewright",
+    listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+    ...more,
+  });
 const parameters = (parameterName: string) => ({
   infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: parameterName } },
 });
-const meshConfig = (proxy: object) => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "proxies" },
-  spec: { proxy },
-});
+const meshConfig = (proxy: object) => bareManifest("MeshConfig", "proxies", { proxy });
 const backend = [
-  {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name: "echo" },
-    spec: {
-      selector: { matchLabels: { app: "echo" } },
-      template: {
-        metadata: { labels: { app: "echo" } },
-        spec: {
-          securityContext: { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: "RuntimeDefault" } },
-          containers: [
-            {
-              name: "echo",
-              image: "gateway-api/conformance/echo-basic:v1",
-              env: [
-                { name: "POD_NAME", value: "echo" },
-                { name: "NAMESPACE", value: "shop" },
-              ],
-              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
-            },
-          ],
-        },
+  bareManifest("Deployment", "echo", {
+    selector: { matchLabels: { app: "echo" } },
+    template: {
+      metadata: { labels: { app: "echo" } },
+      spec: {
+        securityContext: { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: "RuntimeDefault" } },
+        containers: [
+          {
+            name: "echo",
+            image: "gateway-api/conformance/echo-basic:v1",
+            env: [
+              { name: "POD_NAME", value: "echo" },
+              { name: "NAMESPACE", value: "shop" },
+            ],
+            securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+          },
+        ],
       },
     },
-  },
-  {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name: "echo" },
-    spec: { selector: { app: "echo" }, ports: [{ port: 8080, targetPort: 3000 }] },
-  },
-  {
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name: "web" },
-    spec: { parentRefs: [{ name: "web" }], rules: [{ backendRefs: [{ name: "echo", port: 8080 }] }] },
-  },
+  }),
+  bareManifest("Service", "echo", { selector: { app: "echo" }, ports: [{ port: 8080, targetPort: 3000 }] }),
+  bareManifest("HTTPRoute", "web", {
+    parentRefs: [{ name: "web" }],
+    rules: [{ backendRefs: [{ name: "echo", port: 8080 }] }],
+  }),
 ];
 
 function describeProxies(): void {
@@ -98,18 +82,17 @@ function describeProxies(): void {
     await lab.kubectl(["rollout", "status", `deployment/${deployment}`, `--namespace=${namespace}`, "--timeout=120s"]);
   };
   const messageOf = (namespace: string, wanted: RegExp) =>
-    until(`a message like ${wanted}`, async () => {
+    poll(`a message like ${wanted}`, async () => {
       const message = await show(namespace, "gateway/web", "{.status.conditions[?(@.type=='Programmed')].message}");
       return wanted.test(message) ? message : undefined;
     });
 
   /** A namespace in which nothing runs that could do harm. */
   const makeNamespace = (namespace: string) =>
-    apply("default", {
-      apiVersion: "v1",
-      kind: "Namespace",
-      metadata: { name: namespace, labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
-    });
+    apply(
+      "default",
+      manifest("Namespace", { name: namespace, labels: { "pod-security.kubernetes.io/enforce": "restricted" } }),
+    );
 
   async function serve(namespace: string, proxy: object): Promise<string> {
     await makeNamespace(namespace);
@@ -119,7 +102,7 @@ function describeProxies(): void {
     await untilEachEnvoyServes(lab, { namespace, name: "web" }, "web.example");
     const address = await show(namespace, "gateway/web", "{.status.addresses[0].value}");
     const curl = ["curl", "--silent", "--fail", "--max-time", "5", `http://${address}/`];
-    await until("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
+    await poll("the Service leads to the Envoys", async () => (await lab.run(curl)).code === 0 || undefined);
     return address;
   }
 
@@ -155,7 +138,7 @@ function describeProxies(): void {
       show("rolling", "pods", "{.items[?(@.metadata.labels.app\\.kubernetes\\.io/component=='proxy')].metadata.name}");
     const { answered, failures } = await loadWhile(address, async () => {
       await rollout("rolling", name);
-      await until("the old ones are gone", async () => ((await pods()).split(" ").length === 2 ? true : undefined));
+      await poll("the old ones are gone", async () => ((await pods()).split(" ").length === 2 ? true : undefined));
       const [first = ""] = (await pods()).split(" ");
       // Waits until it is gone.
       await lab.kubectl(["delete", "pod", first, "--namespace=rolling"]);
@@ -167,7 +150,7 @@ function describeProxies(): void {
   it("are unchanged by a restart of the operator", async () => {
     const address = await serve("quiet", { replicas: 2 });
     await waitFor("quiet", `poddisruptionbudget/${name}`, "jsonpath={.status.currentHealthy}=2");
-    const before = await until("peace", async () => {
+    const before = await poll("peace", async () => {
       const first = await versions("quiet");
       await lab.kubectl(["rollout", "status", `deployment/${name}`, "--namespace=quiet", "--timeout=60s"]);
       return first === (await versions("quiet")) ? first : undefined;
@@ -186,12 +169,12 @@ function describeProxies(): void {
   it("are restored when somebody changes or deletes their objects", async () => {
     await serve("mended", { replicas: 2 });
     await lab.kubectl(["scale", `deployment/${name}`, "--replicas=5", "--namespace=mended"]);
-    await until("two are wanted again", async () =>
+    await poll("two are wanted again", async () =>
       (await show("mended", `deployment/${name}`, "{.spec.replicas}")) === "2" ? true : undefined,
     );
     const uid = await show("mended", `service/${name}`, "{.metadata.uid}");
     await lab.kubectl(["delete", "service", name, "--namespace=mended"]);
-    await until("there is another Service", async () =>
+    await poll("there is another Service", async () =>
       (await show("mended", `service/${name}`, "{.metadata.uid}")) === uid ? undefined : true,
     );
   });
@@ -204,7 +187,7 @@ function describeProxies(): void {
     await waitFor("mistaken", "gateway/web", "condition=Programmed");
     assert.equal(await show("mistaken", "gateway/web", "{.status.addresses[0].value}"), address);
     await lab.kubectl(["delete", "gateway", "web", "--namespace=mistaken"]);
-    await until("nothing is left", async () => ((await versions("mistaken")) === "" ? true : undefined));
+    await poll("nothing is left", async () => ((await versions("mistaken")) === "" ? true : undefined));
   });
 
   it("have their problems reported in the Gateway's status", async () => {
@@ -216,11 +199,11 @@ function describeProxies(): void {
       spec: { hard: { "services.loadbalancers": "0" } },
     });
     // A quota limits nothing until its controller has written its status.
-    await until(
+    await poll(
       "the quota applies",
       async () => (await show("limited", "resourcequota/none", "{.status.hard}")) || undefined,
     );
-    await apply("taken", { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { ports: [{ port: 1 }] } });
+    await apply("taken", bareManifest("Service", name, { ports: [{ port: 1 }] }));
     await apply("imageless", meshConfig({ image: "example.com/no-such-image" }), gateway(parameters("proxies")));
     for (const namespace of ["limited", "taken"]) await apply(namespace, gateway());
     await messageOf("limited", /Service limited\/web-gatewright cannot be applied: 403 Forbidden: .*exceeded quota/);
@@ -231,7 +214,7 @@ function describeProxies(): void {
 
   it("are all that the operator may touch", async () => {
     await makeNamespace("guarded");
-    await apply("guarded", { apiVersion: "v1", kind: "Secret", metadata: { name: "theirs" }, data: { key: "eA==" } });
+    await apply("guarded", manifest("Secret", { name: "theirs" }, { data: { key: "eA==" } }));
     const asOperator = (...args: readonly string[]) =>
       lab.kubectl([...args, "--namespace=guarded", "--as=system:serviceaccount:gatewright-system:gatewright"]);
     const refused = /denied request: Gatewright may only/;

@@ -1,12 +1,10 @@
 // A proxy survives an outage of its control plane, and configuration that only Envoy rejects.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { rejectedFiltersMetric } from "../../../operator/src/commands/operator/object-metrics.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { badLimitCheck, blindCheck, halfRuleFilter, poisonedRoute } from "../support/poison.ts";
@@ -41,7 +39,7 @@ describe("control plane and Envoy", function () {
   const sent = () => Object.values(control.ads.counters.types).reduce((sum, { responses }) => sum + responses, 0);
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-"));
+    folder = temporaryFolder("");
     port = await freePort();
     backend = await startEchoBackend("one");
     data = await startDataPlane(folder);
@@ -51,7 +49,6 @@ describe("control plane and Envoy", function () {
     await data.kill();
     await control?.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   it("keeps serving while the control plane is down, gets nothing resent, and then follows edits", async () => {

@@ -1,10 +1,8 @@
 // An open connection keeps its filter chain, and so the name of its route table. It must not keep the table's old content.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
 import { Agent, get } from "node:https";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -34,7 +32,7 @@ type State = {
 
 describe("a connection whose route table is removed", function () {
   this.timeout(60_000);
-  let folder: string;
+  const folder = temporaryFolder("draining");
   let backend: EchoBackend;
   let control: ControlPlane;
   let envoy: DataPlane;
@@ -54,12 +52,12 @@ describe("a connection whose route table is removed", function () {
     await control.apply(
       joinDocuments(
         allowingClass(["envoy.filters.http.rbac"], { virtualHostDiscovery: { threshold }, proxy }),
-        manifestText("v1", "Secret", "tls", {
+        manifestText("Secret", "tls", {
           type: "kubernetes.io/tls",
           data: { "tls.crt": base64(ca), "tls.key": base64(privateKey) },
         }),
-        manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": ca } }),
-        manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+        manifestText("ConfigMap", "ca", { data: { "ca.crt": ca } }),
+        manifestText("Gateway", "gw", {
           spec: { gatewayClassName: "gatewright", listeners, ...gateway },
         }),
         service("app", [backend]),
@@ -104,7 +102,6 @@ describe("a connection whose route table is removed", function () {
   }
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-draining-"));
     backend = await startEchoBackend("app");
     plainPort = await freePort();
     await writeKeyModule(folder);
@@ -117,7 +114,6 @@ describe("a connection whose route table is removed", function () {
     await envoy?.kill();
     await control?.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   const inline = { threshold: 100 };

@@ -1,7 +1,6 @@
 // After an upgrade of the operator, running Envoys have open connections with the filter chain of the earlier release.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { create, fromBinary, type JsonObject } from "@bufbuild/protobuf";
 import { anyUnpack } from "@bufbuild/protobuf/wkt";
@@ -13,7 +12,8 @@ import {
 import { virtualHostName } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import type { Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { disabledEntry } from "../../../operator/src/xds/filters/chain.ts";
 import { buildHostForChain, earlierSlots } from "../../../operator/src/compat/earlier-layout.ts";
@@ -92,8 +92,7 @@ describe("an Envoy with the filter chain of an earlier release", function () {
 
   async function upgrade(build: (typeof builds)[number]): Promise<void> {
     await using started = new AsyncDisposableStack();
-    const temporary = async () =>
-      started.adopt(await mkdtemp(join(tmpdir(), "earlier-")), (path) => rm(path, { recursive: true }));
+    const temporary = async () => started.adopt(temporaryFolder("earlier"), (path) => rm(path, { recursive: true }));
     const [folder, other, port] = [await temporary(), await temporary(), await freePort()];
     const backend = started.adopt(await startEchoBackend("app"), ({ close }) => close());
     const rule = (path: string, name: string, ...filters: string[]) => ({

@@ -1,11 +1,10 @@
 // After an upgrade of the operator, running Envoys listen on sockets without TCP keepalive.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { nodeClusterOf } from "../../../operator/src/core/ir/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { adaptationsForRelease } from "../../../operator/src/xds/index.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -35,7 +34,7 @@ describe("an Envoy of a release without TCP keepalive", function () {
 
   (process.platform === "linux" ? it : it.skip)("keeps its sockets when its listeners change", async () => {
     await using started = new AsyncDisposableStack();
-    const folder = started.adopt(await mkdtemp(join(tmpdir(), "earlier-")), (path) => rm(path, { recursive: true }));
+    const folder = started.adopt(temporaryFolder("earlier"), (path) => rm(path, { recursive: true }));
     const backend = started.adopt(await startEchoBackend("app"), ({ close }) => close());
     const target = { port: await freePort(), host: "app.test" };
     const objects = (clients: object) =>

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { crashOf, exitCodeOf } from "../../../operator/src/serve/envoy/crash.ts";
 import { directResponseBootstrap } from "../../../operator/src/serve/envoy/testing/direct-response.ts";
 import { buildBootstrap } from "../../../operator/src/xds/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { freePort } from "../../support/free-port.ts";
 
@@ -37,7 +37,7 @@ describe("an Envoy that hangs", function () {
       let log = "";
       envoy.stderr.on("data", (text: Buffer) => (log += text.toString()));
       const closed = once(envoy, "close");
-      await until("Envoy's end", async () => {
+      await poll("Envoy's end", async () => {
         await fetch(`http://127.0.0.1:${port}/`, { signal: AbortSignal.timeout(1_000) }).catch(() => undefined);
         return envoy.signalCode ?? envoy.exitCode ?? undefined;
       });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -101,9 +102,7 @@ describe("live edits under load", function () {
     await underLoad([
       () => gateway.write("route.yaml", whole.slice(0, whole.indexOf("rules:") + 4)),
       async () => {
-        const deadline = Date.now() + 10_000;
-        while (!gateway.output().includes("route.yaml") && Date.now() < deadline)
-          await new Promise((resolve) => setTimeout(resolve, 20));
+        await until(() => gateway.output().includes("route.yaml"), 10_000);
         assert.match(gateway.output(), /route\.yaml:\d+/, "the problem names file and line");
       },
       async () => {

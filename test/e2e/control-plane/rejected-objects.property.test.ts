@@ -1,8 +1,5 @@
 // Objects that pass our validation and that Envoy rejects harm only themselves, also while the operator searches for them.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import fc from "fast-check";
 import { parseQuarantineKey } from "../../../operator/src/gatewayapi/index.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
@@ -10,6 +7,8 @@ import { extension, greeting, root } from "../../support/extension-manifests.ts"
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import {
   type ControlPlane,
   changesOf,
@@ -75,7 +74,7 @@ const inputs = fc.record({
 describe("objects that only Envoy rejects", function () {
   const settings = fuzzSettings(forms.length);
   this.timeout(120_000 + settings.numRuns * 20_000);
-  let folder: string;
+  const folder = temporaryFolder("");
   let target: { readonly port: number; readonly host: string };
   let backend: EchoBackend;
   let control: ControlPlane | undefined;
@@ -84,7 +83,6 @@ describe("objects that only Envoy rejects", function () {
   const blamed = new Set<string>();
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-"));
     target = { port: await freePort(), host };
     await writeKeyModule(folder);
     backend = await startEchoBackend("one");
@@ -93,7 +91,6 @@ describe("objects that only Envoy rejects", function () {
     await data?.kill();
     await control?.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   const base = (form = 0) => [
@@ -171,12 +168,7 @@ describe("objects that only Envoy rejects", function () {
   it("get another chance when the ConfigMap with their value changes", async () => {
     const [name, type, { protoDescriptorBin, ...config }] = badTemplate;
     const descriptors = (base64: string) =>
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "ConfigMap",
-        metadata: { name: "descriptors", namespace: "team-a" },
-        data: { set: base64 },
-      });
+      manifestText("ConfigMap", { name: "descriptors", namespace: "team-a" }, { data: { set: base64 } });
     const mended = btoa(atob(protoDescriptorBin).replace("{name", "names"));
     const transcoder = typedFilter("rest", {
       filter: `envoy.filters.http.${name}`,

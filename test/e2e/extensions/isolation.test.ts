@@ -1,7 +1,6 @@
 // The table of docs/reference/extension-isolation.md, on an Envoy with the bootstrap of a pod.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { GrpcServiceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
@@ -14,6 +13,7 @@ import { freePort } from "../../support/free-port.ts";
 import { eventually, type Target } from "../../support/http-client.ts";
 import { type ModuleProxy, startModuleProxy } from "../../support/module-proxy.ts";
 import { buildModule, sha256Of } from "../../support/native-module.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { buildWasmPlugin } from "../../support/wasm-plugin.ts";
 import { httpGateway, httpRoute, service } from "../support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "../support/module-operator.ts";
@@ -32,7 +32,7 @@ for (const delivery of ["Mirror", "Agent"])
   describe(`What extensions reach with delivery ${delivery}`, function () {
     this.timeout(240_000);
     const hasAgent = delivery === "Agent";
-    let folder: string;
+    const folder = temporaryFolder("isolation");
     let operator: ModuleOperator;
     let proxy: ModuleProxy;
     let target: Target;
@@ -40,7 +40,6 @@ for (const delivery of ["Mirror", "Agent"])
     const inPod = (name: string) => join(folder, "pod", name);
 
     before(async () => {
-      folder = await mkdtemp(join(tmpdir(), "gatewright-isolation-"));
       [operator, backend] = await Promise.all([startModuleOperator(folder), startEchoBackend("helper")]);
       target = { port: await freePort(), host: "app.example" };
       await operator.apply(
@@ -67,7 +66,6 @@ for (const delivery of ["Mirror", "Agent"])
     after(async () => {
       await proxy.stop();
       await Promise.all([operator.close(), backend.close()]);
-      await rm(folder, { recursive: true });
     });
 
     const answer = async (code: number, headers: Record<string, string>) =>

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { envoyFilter, extension, extensionClass, greeting } from "../../support/extension-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import { clusterIPs, openShop, url } from "../support/mesh-shop.ts";
 
@@ -14,11 +14,10 @@ const has = (header: string, value: string | undefined) => (answer: PodResponse)
 describe("TrafficExtensions on a mesh node", function () {
   this.timeout(60_000);
   let node: MeshNode;
-  let folder: string;
+  const folder = temporaryFolder("extensions");
   const send = (to = url) => node.network.pod("blog-client").send(to);
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
     needNetworks();
     node = await openShop();
     node.apply(
@@ -31,10 +30,7 @@ describe("TrafficExtensions on a mesh node", function () {
     node.apply(extension("script", { targetRefs: [{ kind: "Service", name: "cart" }], ...greeting("cart") }, "shop"));
     await node.startAgent();
   });
-  after(async () => {
-    await node?.close();
-    await rm(folder, { recursive: true });
-  });
+  after(() => node?.close());
 
   it("apply to a targeted Service that has no route, and to no other", async () => {
     await eventually(send, has("x-greeting", "cart"));

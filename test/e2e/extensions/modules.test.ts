@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { envoyFilter, extension, grant, greeting, root } from "../../support/extension-manifests.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
 import { startRegistry } from "../../support/registry.ts";
@@ -174,15 +175,16 @@ describe("a TrafficExtension with a dynamic module", function () {
   });
 
   it("takes a rule's configuration from an HTTPFilter that has a grant", async () => {
-    const filter = JSON.stringify({
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "mine", ...team },
-      spec: {
-        moduleOverride: { namespace: root, name: "module", filterConfig: { rule: 1 } },
-        except: [{ path: { value: "/cart/usual" } }],
+    const filter = manifestText(
+      "HTTPFilter",
+      { name: "mine", ...team },
+      {
+        spec: {
+          moduleOverride: { namespace: root, name: "module", filterConfig: { rule: 1 } },
+          except: [{ path: { value: "/cart/usual" } }],
+        },
       },
-    });
+    );
     const objects = [module({ filterConfig: {} }), routeWith([filterRef("mine")]), filter];
     await gateway.apply(...objects);
     await gateway.reports("mine", "Accepted=False RefNotPermitted", { kind: "HTTPFilter", ...team });

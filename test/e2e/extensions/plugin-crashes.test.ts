@@ -1,6 +1,6 @@
 // docs/reference/traffic-extension.md#when-code-cannot-run on a real Envoy.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { extension, root } from "../../support/extension-manifests.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
 import { refusingPlugin } from "../../support/refusing-plugin.ts";
@@ -24,7 +24,7 @@ describe("a wasm plugin without a fail strategy that a request crashes", functio
     // A connection stays with its worker.
     const connections = Array.from({ length: 8 }, () => openHttp1(gateway.target));
     for (const { ask } of [...connections, ...connections]) assert.equal(await ask("/", crash), 503);
-    for (const { ask } of connections) await until("the plugin", async () => (await ask("/", {})) === 200 || undefined);
+    for (const { ask } of connections) await poll("the plugin", async () => (await ask("/", {})) === 200 || undefined);
     for (const { close } of connections) close();
   });
 

@@ -15,6 +15,7 @@ import {
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
 import { atPath, filterRef, rules } from "../support/filters.ts";
@@ -119,12 +120,11 @@ describe("an update of TrafficExtensions", function () {
               "app.example",
               rules({ ...atPath("/cart/own"), filters: [filterRef("own")], backendRefs }),
             ),
-            JSON.stringify({
-              apiVersion: "config.aether.io/v1",
-              kind: "HTTPFilter",
-              metadata: { name: "own", namespace: "team-a" },
-              spec: { moduleOverride: { namespace: root, name: "module", filterConfig: { of: "route" } } },
-            }),
+            manifestText(
+              "HTTPFilter",
+              { name: "own", namespace: "team-a" },
+              { spec: { moduleOverride: { namespace: root, name: "module", filterConfig: { of: "route" } } } },
+            ),
             grant(
               root,
               { group: "config.aether.io", kind, namespace: "team-a" },

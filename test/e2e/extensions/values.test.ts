@@ -6,6 +6,7 @@ import { runCli } from "../../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { extension, root } from "../../support/extension-manifests.ts";
 import { send } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
@@ -73,7 +74,7 @@ describe("code with values from Secrets and ConfigMaps", function () {
 
   it("refuses a binary key, which would reach the code as another key", async () => {
     const binary = (namespace: string, name: string, key: string) =>
-      JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: { name, namespace }, data: { key } });
+      manifestText("Secret", { name, namespace }, { data: { key } });
     const rule = (name: string) => ({ ...atPath(`/${name}`), filters: [filterRef(name)], backendRefs });
     const entries = { binary: Buffer.from("9fc3a0e1", "hex"), text: Buffer.from("\uFFFD") };
     await gateway.apply(

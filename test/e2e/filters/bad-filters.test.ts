@@ -5,6 +5,7 @@ import { goodCases, refusedCases } from "../../../operator/src/xds/extension/tes
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import {
   allowingClass,
   atPath,
@@ -78,12 +79,7 @@ describe("200 bad HTTPFilters amid 200 good routes", function () {
       // Each bad route shares its virtual host with a good one.
       const objects = bad.flatMap(({ name, host, spec }) => [
         httpRoute(name, host, rules({ ...atPath("/bad"), filters: [filterRef(name)], backendRefs })),
-        JSON.stringify({
-          apiVersion: "config.aether.io/v1",
-          kind: "HTTPFilter",
-          metadata: { name, namespace: "team-a" },
-          spec,
-        }),
+        manifestText("HTTPFilter", { name, namespace: "team-a" }, { spec }),
       ]);
       await gateway.write("bad.yaml", joinDocuments(...objects));
       for (const { name, host, says } of bad) {

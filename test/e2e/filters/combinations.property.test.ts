@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { RequestExplanation } from "../../../operator/src/inspect/explain/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { type Answer, send } from "../../support/http-client.ts";
@@ -159,7 +159,7 @@ async function tryOut(
   await main.start();
   const recovery = { from: [...weighted, ...others], orStatus: [503] };
   let count = 0;
-  await until("the backend gets requests again", async () => {
+  await poll("the backend gets requests again", async () => {
     const answers = [];
     for (const _ of weighted) answers.push(await ask({ page: `again-${count++}` }, recovery));
     return answers.some((answer) => backendOf(answer) === "main") || undefined;

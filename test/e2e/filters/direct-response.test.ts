@@ -46,7 +46,7 @@ const modifier = {
 };
 const configMap = (key: string, value: string) => {
   const [namespace, name] = key.split("/");
-  return JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name, namespace }, data: { page: value } });
+  return manifestText("ConfigMap", { name, namespace }, { data: { page: value } });
 };
 
 describe("directResponse", function () {
@@ -76,7 +76,7 @@ describe("directResponse", function () {
       httpRoute("app", "a.example", all),
       httpRoute("large", "a.example", rules(rule("/wide", "wide"), rule("/long", "long"))),
       httpRoute("gone", "a.example", rules({ ...rule("/gone", "text"), backendRefs: [{ name: "gone", port: 80 }] })),
-      manifestText("v1", "ConfigMap", "files", {
+      manifestText("ConfigMap", "files", {
         binaryData: { icon: icon.toString("base64"), marked: marked.toString("base64") },
       }),
       configMap("team-a/long", `${page} `),

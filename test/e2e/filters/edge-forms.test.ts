@@ -9,6 +9,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { configObject } from "../support/config-objects.ts";
 import { filterRef, rules } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
@@ -110,13 +111,7 @@ const loginServer: RequestListener = (incoming, response) => {
 const largePage = "\0é%00ab".repeat(32_768);
 
 const fixedPage = '<p style="width: 100%">é %00 %RESPONSE_CODE% ]]</p>\n';
-const sorry = (page: string) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name: "sorry", namespace: "team-a" },
-    data: { page },
-  });
+const sorry = (page: string) => manifestText("ConfigMap", { name: "sorry", namespace: "team-a" }, { data: { page } });
 
 const pageServer: RequestListener = ({ url, headers }, response) => {
   response.writeHead(url === "/410.html" ? 404 : 200, { "content-type": "text/html" });

@@ -10,6 +10,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { manifest } from "../../support/manifest.ts";
 import { type ProcessingRequest, type ProcessorCall, startProcessor } from "../../support/processor.ts";
 import { configObject } from "../support/config-objects.ts";
 import { atPath, filterRef, rules } from "../support/filters.ts";
@@ -234,7 +235,7 @@ describe("an external processor", function () {
     const listeners = ["processed", "plain", "login", "asking", "both", "roomy"].map(
       (name) => `\n  - ${JSON.stringify({ name, port, protocol: "HTTP", hostname: `*.${name}` })}`,
     );
-    const keys = { apiVersion: "v1", kind: "Secret", metadata: { name: "keys", namespace: "team-a" } };
+    const keys = manifest("Secret", { name: "keys", namespace: "team-a" });
     const objects = [
       httpGateway(port) + listeners.join(""),
       JSON.stringify({ ...keys, stringData: { ada: "k" } }),

@@ -1,7 +1,6 @@
 // With `ordering: AsWritten`, a real Envoy runs random lists of filters as they are written, or the lists are refused.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { explain, type RequestQuestion, type TranslationTables } from "../../../operator/src/inspect/explain/index.ts";
@@ -12,6 +11,7 @@ import { startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { send } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { filterRef, httpFilter } from "../support/filters.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, startStandalone } from "../support/standalone.ts";
@@ -155,7 +155,7 @@ describe(`random lists of filters that are to run as written (seed ${seed})`, fu
     const closing = <T extends { readonly close: () => Promise<void> }>(part: T) =>
       started.adopt(part, ({ close }) => close());
     const [app, auth] = [closing(await startEchoBackend("app")), closing(await startHttpAuth({}))];
-    const folder = started.adopt(await mkdtemp(join(tmpdir(), "order-")), (path) => rm(path, { recursive: true }));
+    const folder = started.adopt(temporaryFolder("order"), (path) => rm(path, { recursive: true }));
     const [log, ports] = [join(folder, "access.log"), [await freePort(), await freePort()] as const];
     const all = joinDocuments(manifestsOf(ports), service("app", [app]), service("auth", [auth]));
     const args = ["--access-log", log, "--drain-seconds", "0"];

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import {
@@ -118,18 +119,12 @@ describe("countries beside a TrafficExtension that makes logins run early", func
         { countryDatabase: servers.at("country") },
         { extensionFilters: { order: ["envoy.filters.http.rbac"] } },
       ),
-      JSON.stringify({
-        apiVersion: "extensions.istio.io/v1alpha1",
-        kind: "TrafficExtension",
-        metadata: { name: "needs-login", namespace: "gatewright-system" },
-        spec: { phase: "AUTHZ", lua: { inlineCode: script } },
-      }),
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "keys", namespace: "team-a" },
-        stringData: { shop: key },
-      }),
+      manifestText(
+        "TrafficExtension",
+        { name: "needs-login", namespace: "gatewright-system" },
+        { spec: { phase: "AUTHZ", lua: { inlineCode: script } } },
+      ),
+      manifestText("Secret", { name: "keys", namespace: "team-a" }, { stringData: { shop: key } }),
       httpGateway(port),
       ...["app", "guarded"].map((name) => service(name, [servers.backend])),
       ...Object.entries(settings).flatMap(([name, spec]) => [

@@ -4,6 +4,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { callGrpc, startGrpcBackend } from "../../support/grpc-call.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { atPath, filterRef, guard, httpFilter, rules, stamp } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -165,26 +166,28 @@ describe("HTTPFilters of Services, with real traffic", function () {
     await gateway.write(
       "ports.yaml",
       [
-        {
-          apiVersion: "v1",
-          kind: "Service",
-          metadata: { name: "ports", namespace: "team-a" },
-          spec: {
-            clusterIP: "None",
-            ports: [
-              { name: "http", port: 80 },
-              { name: "admin", port: 81 },
-            ],
+        manifest(
+          "Service",
+          { name: "ports", namespace: "team-a" },
+          {
+            spec: {
+              clusterIP: "None",
+              ports: [
+                { name: "http", port: 80 },
+                { name: "admin", port: 81 },
+              ],
+            },
           },
-        },
-        {
-          apiVersion: "discovery.k8s.io/v1",
-          kind: "EndpointSlice",
-          metadata: { name: "ports-1", namespace: "team-a", labels: { "kubernetes.io/service-name": "ports" } },
-          addressType: "IPv4",
-          ports: [slice("http", one), slice("admin", two)],
-          endpoints: [{ addresses: ["127.0.0.1"] }],
-        },
+        ),
+        manifest(
+          "EndpointSlice",
+          { name: "ports-1", namespace: "team-a", labels: { "kubernetes.io/service-name": "ports" } },
+          {
+            addressType: "IPv4",
+            ports: [slice("http", one), slice("admin", two)],
+            endpoints: [{ addresses: ["127.0.0.1"] }],
+          },
+        ),
       ]
         .map((object) => JSON.stringify(object))
         .join("\n---\n"),

@@ -8,6 +8,7 @@ import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
+import { manifest } from "../../support/manifest.ts";
 import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
@@ -100,16 +101,19 @@ describe("an HTTPFilter with Lua", function () {
     );
     [port, examplePort] = await Promise.all([freePort(), freePort()]);
     const [example] = await blocksOf(fileURLToPath(new URL("../../../docs/reference/filters/lua.md", import.meta.url)));
-    const keys = { apiVersion: "v1", kind: "Secret", metadata: { name: "keys", namespace: "team-a" } };
-    const extension = {
-      apiVersion: "extensions.istio.io/v1alpha1",
-      kind: "TrafficExtension",
-      metadata: { name: "json", namespace: "gatewright-system" },
-      spec: {
-        targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "web" }],
-        lua: { inlineCode: 'function envoy_on_response(h) h:headers():add("x-json", require("json").encode({1})) end' },
+    const keys = manifest("Secret", { name: "keys", namespace: "team-a" });
+    const extension = manifest(
+      "TrafficExtension",
+      { name: "json", namespace: "gatewright-system" },
+      {
+        spec: {
+          targetRefs: [{ group: "gateway.networking.k8s.io", kind: "Gateway", name: "web" }],
+          lua: {
+            inlineCode: 'function envoy_on_response(h) h:headers():add("x-json", require("json").encode({1})) end',
+          },
+        },
       },
-    };
+    );
     const objects = [
       `${httpGateway(port)}\n  - {name: scripted, port: ${port}, protocol: HTTP, hostname: "*.scripted"}
   - {name: roomy, port: ${port}, protocol: HTTP, hostname: "*.roomy"}`,

@@ -11,6 +11,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { manifest } from "../../support/manifest.ts";
 import { needProgram } from "../../support/needs.ts";
 import { type ProcessingRequest, startProcessor } from "../../support/processor.ts";
 import { type RateLimitService, startRateLimitService } from "../../support/rate-limit-service.ts";
@@ -172,7 +173,7 @@ describe("filters that call a server, in the opaque form", function () {
     const listeners = kinds
       .flatMap((kind) => [kind, `m${kind}`])
       .map((name) => `\n  - ${JSON.stringify({ name, port, protocol: "HTTP", hostname: `*.${name}` })}`);
-    const keys = { apiVersion: "v1", kind: "Secret", metadata: { name: "keys", namespace: "team-a" } };
+    const keys = manifest("Secret", { name: "keys", namespace: "team-a" });
     const objects = [
       httpGateway(port) + listeners.join(""),
       ...kinds.flatMap((kind, at) => [

@@ -79,7 +79,7 @@ describe("the status of an error page", function () {
       service("app", [backend]),
       service("empty", []),
       asYaml([
-        manifest("v1", "ConfigMap", "pages", { data: { page: "the page" } }),
+        manifest("ConfigMap", "pages", { data: { page: "the page" } }),
         ...Object.entries(filters).map(([name, spec]) => httpFilter(name, spec)),
         routeTo("fixed-asking", app, { filters: [filterRef("fixed"), asking] }),
         ...lists.map((name) => routeTo(name, app, { filters: name.split("-").map(filterRef) })),

@@ -9,7 +9,7 @@ import { asYaml, inferencePool, pickerService, pod, routeTo, toPool } from "../.
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { patienceMs } from "../../support/patience.ts";
+import { patienceMs } from "../../support/wait.ts";
 import { type ProcessingRequest, type ProcessorCall, startProcessor } from "../../support/processor.ts";
 import { filterRef, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { createSocket, type Socket as UdpSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -24,7 +24,8 @@ const list = (action: string, ...ranges: readonly string[]) => ({
 const onPath = { rbac: { action: "DENY", policies: [{ name: "admin", permissions: [{ pathPrefix: "/admin" }] }] } };
 const on = (kind: string, name: string, sectionName?: string) => ({ targetRefs: [{ kind, name, sectionName }] });
 const route = (kind: string, name: string, sectionName: string, backend: string) =>
-  manifestText(api, kind, name, {
+  manifestText(kind, name, {
+    apiVersion: api,
     spec: {
       parentRefs: [{ name: "gw", sectionName }],
       ...(kind === "TLSRoute" && { hostnames: [`${name}.example`] }),
@@ -84,7 +85,7 @@ describe("address lists, with real traffic", function () {
   async function isAnswered(port: number, address: string | Awaited<ReturnType<typeof sender>>): Promise<boolean> {
     const [own, admitted] = [typeof address === "string" ? await sender(address) : address, await sender("127.0.0.2")];
     const text = String(Math.random());
-    await until("answers to an admitted client", async () => {
+    await poll("answers to an admitted client", async () => {
       for (const each of [own, admitted]) each.send(port, text);
       return own.answers.includes(text) || admitted.answers.length > 2 || undefined;
     });
@@ -111,9 +112,9 @@ describe("address lists, with real traffic", function () {
     const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } };
     const all = joinDocuments(
       gatewayClass,
-      manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { clients: { proxyProtocol: "Optional" } } }),
-      manifestText(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", infrastructure, listeners } }),
-      manifestText("v1", "Secret", "cert", {
+      manifestText("MeshConfig", "own", { spec: { clients: { proxyProtocol: "Optional" } } }),
+      manifestText("Gateway", "gw", { spec: { gatewayClassName: "gatewright", infrastructure, listeners } }),
+      manifestText("Secret", "cert", {
         type: "kubernetes.io/tls",
         stringData: { "tls.crt": cert, "tls.key": key },
       }),
@@ -140,14 +141,14 @@ describe("address lists, with real traffic", function () {
       typedFilter("for-route", { ...on("TLSRoute", "closed"), ...onPath }),
     );
     // A listener would drain for ten minutes.
-    folder = await mkdtemp(join(tmpdir(), "gatewright-lists-"));
+    folder = temporaryFolder("lists");
     const envoy = join(folder, "envoy");
     await writeFile(envoy, `#!/bin/sh\nexec '${await envoyBinary()}' --drain-time-s 1 "$@"\n`, { mode: 0o755 });
     gateway = await startStandalone({
       args: ["--envoy", envoy],
       files: { "all.yaml": all, "lists.yaml": ofGateway("127.0.0.64/30") },
     });
-    await until("the Gateway", async () => (await overTcp(ports.tcp, "127.0.0.2")) || undefined);
+    await poll("the Gateway", async () => (await overTcp(ports.tcp, "127.0.0.2")) || undefined);
   });
 
   after(async () => {
@@ -214,8 +215,8 @@ describe("address lists, with real traffic", function () {
     const session = await sender("127.0.0.3");
     assert.equal(await isAnswered(ports.udp, session), true);
     await gateway.write("lists.yaml", ofGateway("127.0.0.3/32"));
-    await until("the refusal", async () => (await overTcp(ports.tcp, "127.0.0.3")) === "" || undefined);
-    await until("the end of the session", async () => !(await isAnswered(ports.udp, session)) || undefined);
+    await poll("the refusal", async () => (await overTcp(ports.tcp, "127.0.0.3")) === "" || undefined);
+    await poll("the end of the session", async () => !(await isAnswered(ports.udp, session)) || undefined);
     assert.equal(await overTcp(ports.tcp, "127.0.0.64"), "hello");
   });
 
@@ -232,9 +233,9 @@ describe("address lists, with real traffic", function () {
   it("close everything while one of them is invalid, or cannot be read", async () => {
     for (const [name, spec] of Object.entries({ invalid: list("DENY", "192.0.2.300/32"), unread: { rbak: {} } })) {
       await gateway.write("more.yaml", typedFilter(name, { ...on("Gateway", "gw"), ...spec }));
-      await until(`the refusal by ${name}`, async () => (await overTcp(ports.tcp, "127.0.0.2")) === "" || undefined);
+      await poll(`the refusal by ${name}`, async () => (await overTcp(ports.tcp, "127.0.0.2")) === "" || undefined);
       await gateway.write("more.yaml", service("unused", []));
-      await until("the repair", async () => (await overTcp(ports.tcp, "127.0.0.2")) || undefined);
+      await poll("the repair", async () => (await overTcp(ports.tcp, "127.0.0.2")) || undefined);
     }
   });
 });

@@ -6,12 +6,13 @@ import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../../support/kept-connections.ts";
 import { manifestText } from "../../support/manifest.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
 const group = "gateway.networking.k8s.io";
 const filter = (name: string, spec: object, namespace = "team-a") =>
-  manifestText("config.aether.io/v1", "HTTPFilter", name, { spec }, { namespace });
+  manifestText("HTTPFilter", name, { spec }, { namespace });
 
 const onGateway = (sectionName?: string) => ({ targetRefs: [{ group, kind: "Gateway", name: "gw", sectionName }] });
 const needs = (header: string) => ({
@@ -23,10 +24,10 @@ const pass = { "x-pass": "1" };
 const listener = (name: string, port: number) => ({ name, port, protocol: "HTTP", hostname: `${name}.io` });
 const route = (namespace: string, parent: object, ...filters: readonly string[]) =>
   manifestText(
-    `${group}/v1`,
     "HTTPRoute",
     "app",
     {
+      apiVersion: `${group}/v1`,
       spec: {
         parentRefs: [parent],
         rules: [
@@ -79,8 +80,8 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     };
     const base = joinDocuments(
       gatewayClass,
-      manifestText(`${group}/v1`, "Gateway", "gw", { spec }),
-      manifestText(`${group}/v1`, "ListenerSet", "set", { spec: set }, { namespace: "team-b" }),
+      manifestText("Gateway", "gw", { apiVersion: `${group}/v1`, spec }),
+      manifestText("ListenerSet", "set", { apiVersion: `${group}/v1`, spec: set }, { namespace: "team-b" }),
       route("team-b", { kind: "ListenerSet", name: "set" }),
       service("app", [app]),
       service("app", [app], "team-b"),
@@ -104,8 +105,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
       await write(filter("guard", { ...onGateway(), ...needs("x-pass") }));
       await answer([403, 403, 403]);
       for (const { ask, isKept } of connections) {
-        const deadline = Date.now() + 20_000;
-        while ((await ask("/", {})) !== 403) assert.ok(Date.now() < deadline, "an open connection is not guarded");
+        await until(async () => (await ask("/", {})) === 403);
         assert.equal(await ask("/", pass), 200);
         assert.ok(isKept());
       }
@@ -150,7 +150,7 @@ describe("HTTPFilters on a Gateway, with real traffic", function () {
     await gateway.statusWhen("ListenerSet", "team-b", "set", ({ status }) =>
       hasCondition(status.listeners?.[0]?.conditions, "ResolvedRefs", "False", "InvalidFilter"),
     );
-    await write(login, manifestText("v1", "Secret", "keys", { stringData: { anna: "secret" } }));
+    await write(login, manifestText("Secret", "keys", { stringData: { anna: "secret" } }));
     await answer([401, 401, 401]);
     await answer([200, 200, 200], { "x-api-key": "secret" });
   });

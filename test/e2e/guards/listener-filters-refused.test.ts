@@ -1,13 +1,12 @@
 // Adds and removes listener filters under load, including filters that only Envoy rejects.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { statusKey } from "../../../operator/src/gatewayapi/index.ts";
 import { knownFilters } from "../../../operator/src/xds/extension/index.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { blindCheck, halfRuleFilter } from "../support/poison.ts";
@@ -31,28 +30,29 @@ describe("listener filters and Envoy's rejections", function () {
   let data: DataPlane;
 
   const gateway = (filters: Readonly<Record<string, readonly string[]>>) =>
-    JSON.stringify({
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "Gateway",
-      metadata: { name: "gw", namespace: "team-a" },
-      spec: {
-        gatewayClassName: "gatewright",
-        listeners: Object.entries(filters).map(([name, names]) => ({
-          name,
-          port,
-          protocol: "HTTP",
-          hostname: `${name}.example.com`,
-          ...(names.length > 0 && {
-            filters: {
-              requests: names.map((filter) => ({
-                type: "ExtensionRef",
-                extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: filter },
-              })),
-            },
-          }),
-        })),
+    manifestText(
+      "Gateway",
+      { name: "gw", namespace: "team-a" },
+      {
+        spec: {
+          gatewayClassName: "gatewright",
+          listeners: Object.entries(filters).map(([name, names]) => ({
+            name,
+            port,
+            protocol: "HTTP",
+            hostname: `${name}.example.com`,
+            ...(names.length > 0 && {
+              filters: {
+                requests: names.map((filter) => ({
+                  type: "ExtensionRef",
+                  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: filter },
+                })),
+              },
+            }),
+          })),
+        },
       },
-    });
+    );
   const base = () =>
     joinDocuments(
       gatewayClass,
@@ -75,7 +75,7 @@ describe("listener filters and Envoy's rejections", function () {
   };
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-"));
+    folder = temporaryFolder("");
     port = await freePort();
     backend = await startEchoBackend("one");
     data = await startDataPlane(folder);
@@ -86,7 +86,6 @@ describe("listener filters and Envoy's rejections", function () {
     await data.kill();
     await control?.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   it("are added and removed without a failed request", async () => {
@@ -111,15 +110,16 @@ describe("listener filters and Envoy's rejections", function () {
     const allowed = [...knownFilters.keys()];
     const mesh = { apiVersion: "config.aether.io/v1", kind: "MeshConfig" };
     const ofRoute = (filter: string, type: string, config: object) =>
-      JSON.stringify({
-        apiVersion: "config.aether.io/v1",
-        kind: "HTTPFilter",
-        metadata: { name: `of-route-${filter}`, namespace: "team-a" },
-        spec: {
-          filter: `envoy.filters.http.${filter}`,
-          typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${type}`, ...config },
+      manifestText(
+        "HTTPFilter",
+        { name: `of-route-${filter}`, namespace: "team-a" },
+        {
+          spec: {
+            filter: `envoy.filters.http.${filter}`,
+            typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${type}`, ...config },
+          },
         },
-      });
+      );
     const refs = ["buffer", "rbac", "csrf", "fault"].map((filter) => ({
       type: "ExtensionRef",
       extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: `of-route-${filter}` },

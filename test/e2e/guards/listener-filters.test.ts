@@ -6,6 +6,7 @@ import { type Certificate, makeCertificate } from "../../support/certificates.ts
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -22,12 +23,7 @@ const auth = (name: string, more: object = {}, namespace?: string): Filter => ({
 });
 
 const httpFilter = (name: string, envoyFilter: string, typedConfig: object) =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec: { filter: envoyFilter, typedConfig },
-  });
+  manifestText("HTTPFilter", { name, namespace: "team-a" }, { spec: { filter: envoyFilter, typedConfig } });
 
 /** Sets a request header, or removes it. */
 const header = (name: string, key: string, value?: string) =>
@@ -66,16 +62,17 @@ const listener = (name: string, hostname: string | undefined, filters: readonly 
 });
 
 const gatewayOf = (port: number, listeners: readonly object[]) =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "Gateway",
-    metadata: { name: "gw", namespace: "team-a" },
-    spec: {
-      gatewayClassName: "gatewright",
-      allowedListeners: { namespaces: { from: "All" } },
-      listeners: listeners.map((each) => ({ port, ...each })),
+  manifestText(
+    "Gateway",
+    { name: "gw", namespace: "team-a" },
+    {
+      spec: {
+        gatewayClassName: "gatewright",
+        allowedListeners: { namespaces: { from: "All" } },
+        listeners: listeners.map((each) => ({ port, ...each })),
+      },
     },
-  });
+  );
 
 const toTenant = (tenant: string, backend: string, filters: readonly Filter[] = []) => ({
   matches: [{ headers: [{ name: "x-tenant", value: tenant }] }],
@@ -85,30 +82,29 @@ const toTenant = (tenant: string, backend: string, filters: readonly Filter[] = 
 
 /** Attached to all listeners: \`one\` for silver, \`two\` for gold, \`other\` for what has no tenant. */
 const route = (parent: object = { name: "gw" }, name = "tenants", rules: readonly object[] = []) =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
-    metadata: { name, namespace: "team-a" },
-    spec: {
-      parentRefs: [parent],
-      rules: [
-        ...rules,
-        toTenant("silver", "one"),
-        toTenant("gold", "two"),
-        toTenant("guarded", "two", [filter("no-bad")]),
-        { backendRefs: [{ name: "other", port: 80 }] },
-      ],
+  manifestText(
+    "HTTPRoute",
+    { name, namespace: "team-a" },
+    {
+      spec: {
+        parentRefs: [parent],
+        rules: [
+          ...rules,
+          toTenant("silver", "one"),
+          toTenant("gold", "two"),
+          toTenant("guarded", "two", [filter("no-bad")]),
+          { backendRefs: [{ name: "other", port: 80 }] },
+        ],
+      },
     },
-  });
+  );
 
 const secretOf = ({ certificate, privateKey }: Certificate) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace: "team-a", name: "cert" },
-    type: "kubernetes.io/tls",
-    stringData: { "tls.crt": certificate, "tls.key": privateKey },
-  });
+  manifestText(
+    "Secret",
+    { namespace: "team-a", name: "cert" },
+    { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } },
+  );
 
 describe("filters of listeners, with real traffic", function () {
   this.timeout(120_000);
@@ -321,15 +317,16 @@ describe("filters of listeners, with real traffic", function () {
   /** A ListenerSet with one listener for the host `<name>.io` that has the filter of that name. */
   const setOf = (name: string, filters: readonly Filter[] = [filter(name)], namespace = "team-a") =>
     joinDocuments(
-      JSON.stringify({
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "ListenerSet",
-        metadata: { name, namespace },
-        spec: {
-          parentRef: { name: "gw", namespace: "team-a" },
-          listeners: [listener(name, `${name}.io`, filters, { port })],
+      manifestText(
+        "ListenerSet",
+        { name, namespace },
+        {
+          spec: {
+            parentRef: { name: "gw", namespace: "team-a" },
+            listeners: [listener(name, `${name}.io`, filters, { port })],
+          },
         },
-      }),
+      ),
       route({ kind: "ListenerSet", name, namespace }, name),
     );
 
@@ -360,15 +357,16 @@ describe("filters of listeners, with real traffic", function () {
 
   const brokenSet = () =>
     joinDocuments(
-      JSON.stringify({
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "ListenerSet",
-        metadata: { name: "broken", namespace: "team-a" },
-        spec: {
-          parentRef: { name: "gw" },
-          listeners: [{ ...listener("broken", "broken.example.com", [filter("broken")]), port }],
+      manifestText(
+        "ListenerSet",
+        { name: "broken", namespace: "team-a" },
+        {
+          spec: {
+            parentRef: { name: "gw" },
+            listeners: [{ ...listener("broken", "broken.example.com", [filter("broken")]), port }],
+          },
         },
-      }),
+      ),
       route({ kind: "ListenerSet", name: "broken" }, "broken"),
     );
 

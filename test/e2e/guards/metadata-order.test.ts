@@ -73,7 +73,7 @@ for (const [ordering, hasExtension] of [
 
     if (hasExtension) {
       const spec = { phase: "AUTHZ", lua: { inlineCode: "function envoy_on_request() end" } };
-      add(manifestText("extensions.istio.io/v1alpha1", "TrafficExtension", "idle", { spec }));
+      add(manifestText("TrafficExtension", "idle", { spec }));
       object("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } });
       filter("users", { basicAuth: { usersFrom: { name: "users" } } });
       listing("json", "json", "users");

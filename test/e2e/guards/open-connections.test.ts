@@ -4,17 +4,18 @@ import { type Connection, openHttp1, openHttp2, startLoop } from "../../support/
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
 const type = "type.googleapis.com/envoy.extensions.filters.http";
 const httpFilter = (name: string, filter: string, typedConfig: object, more: object = {}) =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec: { filter: `envoy.filters.http.${filter}`, typedConfig, ...more },
-  });
+  manifestText(
+    "HTTPFilter",
+    { name, namespace: "team-a" },
+    { spec: { filter: `envoy.filters.http.${filter}`, typedConfig, ...more } },
+  );
 
 /** Allows only matching requests. */
 const guard = (name: string, permission: object, more: object = {}) =>
@@ -44,18 +45,19 @@ const rule = (path: string, ...filters: readonly object[]) =>
 const route = (...rules: readonly string[]) => httpRoute("app", "app.example.com", `  rules:\n${rules.join("\n")}`);
 
 const gatewayOf = (port: number, ...requests: readonly object[]) =>
-  JSON.stringify({
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "Gateway",
-    metadata: { name: "gw", namespace: "team-a" },
-    spec: {
-      gatewayClassName: "gatewright",
-      listeners: [
-        { name: "app", port, protocol: "HTTP", hostname: "app.example.com", filters: { requests } },
-        { name: "other", port, protocol: "HTTP", hostname: "other.example.com" },
-      ],
+  manifestText(
+    "Gateway",
+    { name: "gw", namespace: "team-a" },
+    {
+      spec: {
+        gatewayClassName: "gatewright",
+        listeners: [
+          { name: "app", port, protocol: "HTTP", hostname: "app.example.com", filters: { requests } },
+          { name: "other", port, protocol: "HTTP", hostname: "other.example.com" },
+        ],
+      },
     },
-  });
+  );
 
 const meshConfig = (order: readonly string[]) =>
   joinDocuments(
@@ -63,12 +65,11 @@ const meshConfig = (order: readonly string[]) =>
       "spec: {",
       "spec: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}, ",
     ),
-    JSON.stringify({
-      apiVersion: "config.aether.io/v1",
-      kind: "MeshConfig",
-      metadata: { name: "mesh", namespace: "gatewright-system" },
-      spec: { extensionFilters: { order: order.map((name) => `envoy.filters.http.${name}`) } },
-    }),
+    manifestText(
+      "MeshConfig",
+      { name: "mesh", namespace: "gatewright-system" },
+      { spec: { extensionFilters: { order: order.map((name) => `envoy.filters.http.${name}`) } } },
+    ),
   );
 
 describe("filters on open connections", function () {
@@ -80,10 +81,7 @@ describe("filters on open connections", function () {
 
   /** Asks over each of the connections until it is answered so. */
   async function allSay(status: number, path: string, headers: Readonly<Record<string, string>> = {}): Promise<void> {
-    const deadline = Date.now() + 20_000;
-    for (const connection of connections)
-      while ((await connection.ask(path, headers)) !== status)
-        assert.ok(Date.now() < deadline, `${path} is not answered ${status}`);
+    for (const connection of connections) await until(async () => (await connection.ask(path, headers)) === status);
   }
 
   before(async () => {

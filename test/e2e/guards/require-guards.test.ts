@@ -1,16 +1,16 @@
 // With `requireGuards`, each way of losing a guard closes the route on a real Envoy.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { manifest, manifestText } from "../../support/manifest.ts";
 import { typedFilter } from "../support/filters.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
 const api = "gateway.networking.k8s.io/v1";
-const settings = manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { requireGuards: true } });
+const settings = manifestText("MeshConfig", "own", { spec: { requireGuards: true } });
 const office = { policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] };
 const guard = (more: object) => typedFilter("office", { rbac: office, ...more });
 const selecting = guard({ targetSelectors: [{ kind: "HTTPRoute", matchLabels: { access: "office" } }] });
@@ -42,7 +42,7 @@ describe("requireGuards, with real traffic", function () {
       protocol: name === "tcp" ? "TCP" : "HTTP",
     }));
     const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } };
-    const own = manifestText(api, "Gateway", "gw", {
+    const own = manifestText("Gateway", "gw", {
       spec: { gatewayClassName: "gatewright", infrastructure, listeners },
     });
     gateway = await startStandalone({
@@ -98,16 +98,17 @@ describe("requireGuards, with real traffic", function () {
     const inlineCode = `function envoy_on_request(h)
       if h:headers():get(":path") ~= "/member" then h:respond({[":status"] = "401"}, "") end
     end`;
-    const extension = {
-      apiVersion: "extensions.istio.io/v1alpha1",
-      kind: "TrafficExtension",
-      metadata: { name: "gate", namespace: "gatewright-system", labels: { "gatewright.dev/guard": "true" } },
-      spec: {
-        targetRefs: [{ group: "gateway.networking.k8s.io", kind: "GatewayClass", name: "gatewright" }],
-        phase: "AUTHN",
-        lua: { inlineCode },
+    const extension = manifest(
+      "TrafficExtension",
+      { name: "gate", namespace: "gatewright-system", labels: { "gatewright.dev/guard": "true" } },
+      {
+        spec: {
+          targetRefs: [{ group: "gateway.networking.k8s.io", kind: "GatewayClass", name: "gatewright" }],
+          phase: "AUTHN",
+          lua: { inlineCode },
+        },
       },
-    };
+    );
     await answers(ports.second, 500, "/member");
     const load = startLoad({ port: ports.second, host: "app.test" }, "/");
     await gateway.write("gate.yaml", JSON.stringify(extension));
@@ -128,7 +129,7 @@ describe("requireGuards, with real traffic", function () {
     await answers(ports.first, 403);
     await answers(ports.tcp, 200);
     await gateway.write("tcp.yaml", route("TCPRoute"));
-    await until(
+    await poll(
       "connections are closed",
       () =>
         send(target, "/").then(

@@ -1,6 +1,6 @@
 // Random sites of two teams, with mistakes. Each mistake has the words by which a report can name it.
-import { manifest } from "../../support/manifest.ts";
-import { admit, type Manifest, parseManifests } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
+import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
 import type { Dice } from "../support/features.ts";
 import { allowingClass, filterRef } from "../support/filters.ts";
@@ -196,7 +196,7 @@ function invalidOverride({ namespace, name }: Route, index: number): Manifest {
       value: { typed_per_filter_config: { "extensions.istio.io/trafficextension/team-a.module": override } },
     },
   };
-  return manifest("networking.istio.io/v1alpha3", "EnvoyFilter", `${name}-${index}`, {
+  return manifest("EnvoyFilter", `${name}-${index}`, {
     spec: { configPatches: [patch] },
   });
 }
@@ -221,7 +221,7 @@ function objectsOfRoute(site: Site, route: Route): readonly Manifest[] {
   };
   const labels = route.isPublic ? { "gatewright.dev/public": "true" } : {};
   return [
-    manifest(`${group}/v1`, "HTTPRoute", name, { spec }, { namespace, labels }),
+    manifest("HTTPRoute", name, { apiVersion: `${group}/v1`, spec }, { namespace, labels }),
     ...(route.hasInvalidGuard
       ? [filterOf(namespace, `${name}-guard`, { ...invalidLogin, ...targeting("HTTPRoute", name) })]
       : []),
@@ -244,7 +244,7 @@ export function objectsOf(site: Site, port: number): readonly Manifest[] {
     };
     const own = { ...(filter === "transform" ? transform : invalidLogin), ...targeting("ListenerSet", name) };
     return [
-      manifest(`${group}/v1`, "ListenerSet", name, { spec }, { namespace }),
+      manifest("ListenerSet", name, { apiVersion: `${group}/v1`, spec }, { namespace }),
       ...(filter ? [filterOf(namespace, `${name}-${filter.toLowerCase()}`, own)] : []),
     ];
   });
@@ -272,10 +272,10 @@ function servicesOf(namespace: string, backendPort: number): readonly Manifest[]
   };
   const external = { type: "ExternalName", externalName: "external.test", ports };
   return [
-    manifest("v1", "Service", "external", { spec: external }, { namespace }),
+    manifest("Service", "external", { spec: external }, { namespace }),
     ...["app", "guarded", "scripted", "keyed"].flatMap((name) => [
-      manifest("v1", "Service", name, { spec: { ports } }, { namespace }),
-      manifest("discovery.k8s.io/v1", "EndpointSlice", name, slice, {
+      manifest("Service", name, { spec: { ports } }, { namespace }),
+      manifest("EndpointSlice", name, slice, {
         namespace,
         labels: { "kubernetes.io/service-name": name },
       }),
@@ -307,13 +307,7 @@ const sharedFilters = {
 /** What all sites share. */
 export function platformOf(setup: SetupName, port: number, backendPort: number): readonly Manifest[] {
   const extension = (namespace: string, name: string, spec: object) =>
-    manifest(
-      "extensions.istio.io/v1alpha1",
-      "TrafficExtension",
-      name,
-      { spec: { phase: "AUTHZ", ...spec } },
-      { namespace },
-    );
+    manifest("TrafficExtension", name, { spec: { phase: "AUTHZ", ...spec } }, { namespace });
   const gateway = {
     gatewayClassName: "gatewright",
     allowedListeners: { namespaces: { from: "All" } },
@@ -321,7 +315,7 @@ export function platformOf(setup: SetupName, port: number, backendPort: number):
   };
   return [
     ...classOf(setups[setup]),
-    manifest(`${group}/v1`, "Gateway", "gw", { spec: gateway }),
+    manifest("Gateway", "gw", { apiVersion: `${group}/v1`, spec: gateway }),
     // This guard exists to be overridden. Nothing fetches its module, and all requests of the sites skip it.
     extension("team-a", "module", {
       ...targeting("Gateway", "gw"),

@@ -1,6 +1,6 @@
 // Random routes and filters, valid or not, of a namespace that owns nothing but its own Service.
 import { schemas } from "@gatewright/crd-types/schemas";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { type Dice, type Feature, isValid } from "../support/features.ts";
 import { filterRef } from "../support/filters.ts";
 import { drawMatch, drawRewrite, type Host, logins, type Match, type Request, root, type Rule } from "./hosts.ts";

@@ -1,18 +1,17 @@
 // The objects of a host. It has a ListenerSet in the Gateway's namespace, and a route for each rule.
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
-import { manifest } from "../../support/manifest.ts";
-import { admit, type Manifest, parseManifests } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
+import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
 import { allowingClass, filterRef } from "../support/filters.ts";
 import type { Exception, Guard, Host, Rule } from "./hosts.ts";
 
-const api = "gateway.networking.k8s.io/v1";
 const namespaces = ["team-a", "shop", "blog", "other"];
 
 export const hostnameOf = (site: string) => `app.${site}.test`;
 
 export const filterOf = (namespace: string, name: string, spec: object) =>
-  admit(manifest("config.aether.io/v1", "HTTPFilter", name, { spec }, { namespace }));
+  admit(manifest("HTTPFilter", name, { spec }, { namespace }));
 
 export function backendRefOf(backend: string) {
   const [namespace = "", name = "", port] = backend.split(/[/:]/);
@@ -31,13 +30,12 @@ function servicesOf(servers: ReadonlyMap<string, number>): readonly Manifest[] {
     };
     return [
       manifest(
-        "v1",
         "Service",
         name,
         { spec: { ports: own.map(({ port }) => ({ name: `p${port}`, port })) } },
         { namespace },
       ),
-      manifest("discovery.k8s.io/v1", "EndpointSlice", name, slice, {
+      manifest("EndpointSlice", name, slice, {
         namespace,
         labels: { "kubernetes.io/service-name": name },
       }),
@@ -72,8 +70,8 @@ export function platformOf(
   };
   return [
     ...parseManifests(allowingClass([], settings)),
-    manifest(api, "Gateway", "gw", { spec: gateway }),
-    manifest(api, "ReferenceGrant", "shared", { spec: grant }, { namespace: "shop" }),
+    manifest("Gateway", "gw", { spec: gateway }),
+    manifest("ReferenceGrant", "shared", { spec: grant }, { namespace: "shop" }),
     ...servicesOf(new Map([...servers, ...namespaces.map((each) => [`${each}/helper:80`, authorizer] as const)])),
     ...namespaces.flatMap((namespace) => [
       ...values.map((each) => ({ ...each, metadata: { ...each.metadata, namespace } })),
@@ -135,7 +133,7 @@ export function routeOf(
 ): Manifest {
   const parentRefs = [{ kind: "ListenerSet", namespace: "team-a", name: site }];
   return admit(
-    manifest(api, "HTTPRoute", `${site}-${name}`, { spec: { parentRefs, hostnames, rules: [entry] } }, { namespace }),
+    manifest("HTTPRoute", `${site}-${name}`, { spec: { parentRefs, hostnames, rules: [entry] } }, { namespace }),
   );
 }
 
@@ -148,7 +146,7 @@ export function objectsOf(site: string, { guard, rules }: Host, port: number): r
     allowedRoutes: { namespaces: { from: "All" } },
   };
   return [
-    admit(manifest(api, "ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } })),
+    admit(manifest("ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } })),
     ...(guard ? [guardOf(site, guard, rules, { targetRefs: [{ kind: "ListenerSet", name: site }] })] : []),
     ...[...new Set(rules.flatMap((rule) => rule.guard ?? []))].map((each) => guardOf(site, each, rules)),
     ...rules.map((rule) => routeOf(site, rule, entryOf(site, rule))),

@@ -10,7 +10,7 @@ import {
   type TeamRoute,
   teamRoute,
 } from "../../support/team-objects.ts";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { filterRef } from "../support/filters.ts";
 import { type Ports, startSharedGateway } from "./shared-gateway.ts";
 

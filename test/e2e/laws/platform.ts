@@ -3,7 +3,7 @@ import { Agent } from "node:http";
 import { freePort } from "../../support/free-port.ts";
 import { send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { logins } from "../support/combination-gateway.ts";
 import { startGateway } from "../support/law-gateway.ts";
 import { backends, type Host, type Request, times } from "./hosts.ts";

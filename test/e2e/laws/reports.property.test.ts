@@ -18,7 +18,7 @@ import { options } from "../../review/support/versions.ts";
 import { freePort } from "../../support/free-port.ts";
 import { send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { until } from "../../support/wait.ts";
 import { assertNone, numberedInputs, startGateway } from "../support/law-gateway.ts";
 import {
   asksFor,

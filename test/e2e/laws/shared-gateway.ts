@@ -8,7 +8,7 @@ import { TLSSocket } from "node:tls";
 import { makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { basicsOf, platform } from "../../support/team-objects.ts";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { startGateway } from "../support/law-gateway.ts";
 
 export const teams = [platform, "shop", "blog", "pay"];

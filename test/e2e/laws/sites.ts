@@ -1,5 +1,5 @@
 // Random sites of one application, with every kind of check, and a rule for `/de` that rewrites to their paths.
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { logins } from "../support/combination-gateway.ts";
 import { type Dice, issuer } from "../support/features.ts";
 import { filterRef } from "../support/filters.ts";

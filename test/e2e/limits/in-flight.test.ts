@@ -1,7 +1,7 @@
 // What one namespace's requests can take of a real Envoy: docs/reference/budgets.md
 import assert from "node:assert/strict";
 import type { ServerResponse } from "node:http";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { send } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
 import { manifest } from "../../explain/support/tables.ts";
@@ -98,7 +98,7 @@ describe("the requests of one namespace", function () {
   async function admitted(path: string): Promise<number | undefined> {
     const statuses: number[] = [];
     const all = Array.from({ length: 10 }, async () => statuses.push((await send(gateway.target, path)).status));
-    await until("all requests", async () => held.length + statuses.length === all.length || undefined);
+    await poll("all requests", async () => held.length + statuses.length === all.length || undefined);
     const count = statuses.every((status) => status === 503) ? held.length : undefined;
     assert.equal((await send(gateway.target, "/")).status, 200);
     for (const response of held.splice(0)) response.end();
@@ -106,7 +106,7 @@ describe("the requests of one namespace", function () {
     return count;
   }
   const admits = (path: string, count: number) =>
-    until(`${count} at ${path}`, async () => (await admitted(path)) === count || undefined);
+    poll(`${count} at ${path}`, async () => (await admitted(path)) === count || undefined);
   const says = (kind: string, name: string, words: RegExp) =>
     gateway.product.statusWhen(kind, "team-a", name, (file) => words.test(JSON.stringify(file)));
 

@@ -1,6 +1,5 @@
 // Whatever one team writes, it passes no guard of another, learns none of its Secrets, and changes none of its answers: SECURITY.md.
 import assert from "node:assert/strict";
-import { setTimeout as sleep } from "node:timers/promises";
 import { runCli } from "../../../operator/src/commands/cli/program.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { type Certificate, makeRevocationList } from "../../support/certificates.ts";
@@ -8,7 +7,8 @@ import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { send } from "../../support/http-client.ts";
 import { askByTls } from "../../support/tls-client.ts";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
+import { until } from "../../support/wait.ts";
 import { clientsOfA, clientsOfB, listenerWith, listsOfB } from "../support/tenant-lists.ts";
 import { randomFrom, tenantObjects, withHostLabel } from "../support/tenant-objects.ts";
 import {
@@ -258,10 +258,12 @@ describe("random objects of another team", function () {
     const port = await freePort();
     const admits = async (name: string, shows: Certificate) =>
       (await askByTls({ port, host: `${name}.test`, shows })).answer === "200";
-    async function untilAdmitted(name: string, shows: Certificate): Promise<void> {
-      for (const deadline = Date.now() + 120_000; !(await admits(name, shows)); await sleep(50))
-        assert.ok(Date.now() < deadline, `${name} does not admit ${shows.commonName}; FUZZ_SEED=${seed}`);
-    }
+    const untilAdmitted = (name: string, shows: Certificate) =>
+      until(
+        () => admits(name, shows),
+        120_000,
+        () => `${name} admits ${shows.commonName}; FUZZ_SEED=${seed}`,
+      );
     const { authority, ann, bob } = clientsOfA;
     for (let round = 0; round < Math.max(2, numRuns / 100); round++) {
       // A's list changes together with B's, on the same port.

@@ -6,7 +6,7 @@ import { createServer as createHttp1Server } from "node:http";
 import { createServer } from "node:http2";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
@@ -30,7 +30,7 @@ async function start(started: AsyncDisposableStack, options: DataPlaneOptions = 
   await serves();
   const open = () => started.adopt(ignoringErrors(connect(target.port, "127.0.0.1")), (each) => void each.destroy());
   const reaches = (pattern: string, least: number) =>
-    until(`${least} of ${pattern}`, async () => (await gateway.statistic(pattern)) >= least || undefined);
+    poll(`${least} of ${pattern}`, async () => (await gateway.statistic(pattern)) >= least || undefined);
   return { ...gateway, target, serves, open, reaches };
 }
 
@@ -124,7 +124,7 @@ describe("clients that read nothing", function () {
     const socket = open();
     socket.write(`GET /16 HTTP/1.0\r\nhost: ${target.host}\r\n\r\n`);
     await reaches("^cluster.team-a.*upstream_flow_control_paused_reading_total$", 1);
-    const queued = await until("a full send queue", async () => (await longestSendQueue(target.port)) || undefined);
+    const queued = await poll("a full send queue", async () => (await longestSendQueue(target.port)) || undefined);
     assert.ok(queued < mebibyte / 2, `${queued} bytes`);
     assert.equal(await statistic("^overload.*scale_percent$"), 0);
     const response = await buffer(socket);

@@ -4,6 +4,7 @@ import { backstopBuckets } from "../../../operator/src/filters/index.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type MeasuredGateway, startMeasuredGateway } from "../support/measured-gateway.ts";
@@ -70,12 +71,11 @@ describe("a limit by client, after many other clients", function () {
       limit("sides", {}, { targetRefs: [{ name: "owned" }] }),
       typedFilter("size", { bodyLimit: { maxSize: "1Mi" } }),
       typedFilter("basic", { basicAuth: { usersFrom: { name: "users" } } }),
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "users", namespace: "team-a" },
-        stringData: { ".htpasswd": "admin:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" },
-      }),
+      manifestText(
+        "Secret",
+        { name: "users", namespace: "team-a" },
+        { stringData: { ".htpasswd": "admin:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } },
+      ),
       httpRoute(
         "shop",
         "shop.test",

@@ -1,7 +1,7 @@
 // InferencePools and standbys behind the routes of a mesh node.
 import assert from "node:assert/strict";
 import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { asYaml, guard, inferencePool, pickerService, pod, toPool, toService } from "../../support/backend-objects.ts";
 import { manifest } from "../../support/manifest.ts";
 import { servicePolicy } from "../support/backend-gateway.ts";
@@ -41,14 +41,14 @@ describe("the backends of a mesh node", function () {
     started.defer(() => void picker.kill());
     let log = "";
     picker.stderr?.on("data", (chunk: Buffer) => (log += chunk.toString()));
-    const port = await until("the picker listens", async () => /^port (\d+)\n/m.exec(log)?.[1], 90_000);
+    const port = await poll("the picker listens", async () => /^port (\d+)\n/m.exec(log)?.[1], 90_000);
     const rules = [{ backendRefs: [toPool("model")] }];
     apply(
       ...pickerService("picker", Number(port), "kubernetes.io/h2c"),
       inferencePool("model", [8080]),
       ...["cart", "tax"].map((name) => pod(name, { app: "model" }, addressOf(name))),
       guard("admin", [toService("cart"), toPool("model")]),
-      manifest("gateway.networking.k8s.io/v1", "HTTPRoute", "model", {
+      manifest("HTTPRoute", "model", {
         spec: { parentRefs: [{ ...toService("cart"), port: 80 }], rules },
       }),
     );
@@ -74,8 +74,8 @@ describe("the backends of a mesh node", function () {
       endpoints: [{ addresses: [addressOf("shop-client")] }],
     };
     apply(
-      manifest("v1", "Service", "spare", { spec: { ports: [{ port: 80 }] } }),
-      manifest("discovery.k8s.io/v1", "EndpointSlice", "spare", slice, {
+      manifest("Service", "spare", { spec: { ports: [{ port: 80 }] } }),
+      manifest("EndpointSlice", "spare", slice, {
         labels: { "kubernetes.io/service-name": "spare" },
       }),
       servicePolicy("tax", { failover: [{ name: "spare", port: 80 }] }),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { guard, httpFilter } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import {
@@ -39,7 +39,7 @@ describe("failure modes of a mesh node", function () {
   const blog = () => node.network.pod("blog-client");
   const nft = (command: string) => node.network.run("nft", command);
   const untilIn = (set: string, text: string) =>
-    until(`${text} in ${set}`, async () => nft(`list set inet gatewright ${set}`).includes(text) || undefined);
+    poll(`${text} in ${set}`, async () => nft(`list set inet gatewright ${set}`).includes(text) || undefined);
   const apply = (...manifests: readonly string[]) => node.apply(manifests.join("\n---\n"));
 
   /** A new pod has a new network interface. */
@@ -95,7 +95,7 @@ describe("failure modes of a mesh node", function () {
     await untilIn("filtered6", clusterIPv6);
     agent.kill("SIGSTOP");
     try {
-      await until(
+      await poll(
         "the end of renewals",
         async () => !nft("list set inet gatewright alive").includes("expires") || undefined,
       );
@@ -171,7 +171,7 @@ describe("failure modes of a mesh node", function () {
       );
       const withoutKey = startLoad(() => send({ ...allowed, url, headers: {} }));
       const slow = send({ ...allowed, url: `http://${clusterIPs.cart}:9090/`, headers: { "x-delay-ms": "1200" } });
-      await until(
+      await poll(
         "the slow request",
         async () => node.network.run("ss", "-Htn", "dst", node.network.pod("tax").address) || undefined,
       );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import {
   account,
   createRoot,
@@ -292,7 +292,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       );
       node.apply(endpoints(["cart", "late"]));
       const statuses = new Set<unknown>();
-      await until("a refused connection", async () => {
+      await poll("a refused connection", async () => {
         for (let count = 0; count < 10; count++) statuses.add(statusOf(await send("web")));
         return /packets [1-9]/.test(inPod("late", "nft", "list table ip closing")) || undefined;
       });
@@ -364,7 +364,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       inPod("late", "nft", `table ip gone { chain input { type filter hook input priority 0; ${rule}; }; }`);
       // These are more requests than the receiver has open connections to the pod.
       const waiting = sendMany();
-      await until(
+      await poll(
         "a lost SYN",
         async () => /packets [1-9]/.test(inPod("late", "nft", "list table ip gone")) || undefined,
       );
@@ -420,7 +420,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
       await node.untilApplied();
       // More requests at once than there are connections make Envoy open new ones.
       const slowly = () => send("web", { url, headers: { "x-delay-ms": "500" }, timeoutMs: 60_000 });
-      await until("a new certificate", async () => {
+      await poll("a new certificate", async () => {
         const answers = await Promise.all(Array.from({ length: 32 }, slowly));
         return answers.some((answer) => headersOf(answer)["x-forwarded-client-cert"] !== before) || undefined;
       });
@@ -435,7 +435,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
         node.useRoots(...roots);
         await node.untilApplied();
       }
-      await until("a new certificate", async () => (await hashOf()) !== before || undefined);
+      await poll("a new certificate", async () => (await hashOf()) !== before || undefined);
       assert.deepEqual((await load.stop()).failures, []);
     });
 
@@ -457,7 +457,7 @@ spec: { from: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: b
     });
 
     const untilLeft = (port: string) =>
-      until(
+      poll(
         "the last step",
         async () => (node.reconciler.translation.enrolments.ports.get(port) ? undefined : true),
         150_000,

@@ -1,13 +1,13 @@
 // Enrolled Services of `shop` beside the untrusted namespace `blog`, and faults that users of other meshes have reported. One real node.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { chmod, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { issueCertificate, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
 import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
 import { lifetimeMs } from "../../../operator/src/mesh/keys/issued-keys.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { account, createRoot, type MtlsNode, openMtlsNode, type PodName, type Root } from "../support/mesh-mtls.ts";
 import { adsPort, eventually } from "../support/mesh-node.ts";
@@ -78,7 +78,7 @@ describe("mTLS on a node that two teams share", function () {
   this.timeout(180_000);
   let node: MtlsNode;
   let root: Root;
-  let folder: string;
+  const folder = temporaryFolder("neighbours");
   const peers = createTcpPeers();
   const pod = (name: PodName) => node.network.pod(name);
   const send = (from: PodName, url = store, timeoutMs = 30_000) => pod(from).send({ url, timeoutMs });
@@ -105,7 +105,6 @@ describe("mTLS on a node that two teams share", function () {
 
   before(async () => {
     needNetworks();
-    folder = await mkdtemp(join(tmpdir(), "gatewright-neighbours-"));
     const envoy = join(folder, "envoy");
     await writeFile(envoy, `#!/bin/sh\nexec '${await envoyBinary()}' --drain-time-s 1 "$@"\n`);
     await chmod(envoy, 0o755);
@@ -199,7 +198,7 @@ describe("mTLS on a node that two teams share", function () {
       ] as const) {
         node.backdateKeys(backdatedMs);
         await node.untilApplied();
-        await until(`the answer "${expected}"`, async () => (await exchange("web")) === expected || undefined);
+        await poll(`the answer "${expected}"`, async () => (await exchange("web")) === expected || undefined);
       }
     });
   });
@@ -280,7 +279,7 @@ describe("mTLS on a node that two teams share", function () {
       await untilStatus("blog", `http://${ips.front}/`, 404);
       // An import always enrols in steps.
       const importing = "ServiceImport:blog/store.shop|80|mtls";
-      await until("mTLS for the import", async () => node.reconciler.ir.clusters.get(importing), 150_000);
+      await poll("mTLS for the import", async () => node.reconciler.ir.clusters.get(importing), 150_000);
       await node.untilApplied();
       // A listed caller lends its identity to the routes of the Services that it calls.
       for (const from of ["blog", "web"] as const)

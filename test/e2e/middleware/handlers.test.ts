@@ -8,8 +8,9 @@ import { text } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Handler, Middleware } from "@gatewright/middleware";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { manifest, manifestText } from "../../support/manifest.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, service } from "../support/manifests.ts";
 import {
@@ -73,16 +74,14 @@ describe("middleware", function () {
   before(async () => {
     await once(grpcBackend.listen(0, "127.0.0.1"), "listening");
     const metadata = (name: string) => ({ name, namespace: "team-a" });
-    const grpcRoute = (name: string) => ({
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "GRPCRoute",
-      metadata: metadata(name),
-      spec: {
-        parentRefs: [{ name: "gw" }],
-        hostnames: [`${name}.grpc`],
-        rules: [{ filters: [filterRef(name)], backendRefs: [{ name: "grpc", port: 80 }] }],
-      },
-    });
+    const grpcRoute = (name: string) =>
+      manifest("GRPCRoute", metadata(name), {
+        spec: {
+          parentRefs: [{ name: "gw" }],
+          hostnames: [`${name}.grpc`],
+          rules: [{ filters: [filterRef(name)], backendRefs: [{ name: "grpc", port: 80 }] }],
+        },
+      });
     const filters = { ...unfit, open: ["none", { failureMode: "Open" }] } as const;
     gateway = await startMiddlewareGateway({ ...declared, hasty: { handle, timeoutMs: 50, requestBody: true } }, [
       ...Object.entries(filters).flatMap(([name, [server, fields]]) => [
@@ -92,7 +91,7 @@ describe("middleware", function () {
       service("grpc", [grpcBackend.address() as AddressInfo]),
       service("down", []),
       ...hosts.map((name) => JSON.stringify(grpcRoute(name))),
-      JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata: metadata("keys"), stringData: { ada: "k" } }),
+      manifestText("Secret", metadata("keys"), { stringData: { ada: "k" } }),
       typedFilter("key", {
         apiKeyAuth: { keysFrom: { name: "keys" }, header: "x-key", forwardClientHeader: "x-client" },
       }),
@@ -277,7 +276,7 @@ describe("middleware", function () {
         await once(incoming, "data");
         client.destroy();
         await assert.rejects(finished(incoming), { code: "ECONNRESET" });
-        await until("the abort", async () => signal?.aborted || undefined);
+        await poll("the abort", async () => signal?.aborted || undefined);
         assert.deepEqual(gateway.logged, []);
       });
 
@@ -310,7 +309,7 @@ describe("middleware", function () {
         const { status, backend, log } = await ask(`${host}.idle`, post("text"));
         assert.deepEqual([[408, 504].includes(status), backend, log], [true, undefined, []], String(status));
         // On a busy machine, Envoy may give up before the handler has started.
-        await until("the abort", async () => signal?.aborted !== false || undefined);
+        await poll("the abort", async () => signal?.aborted !== false || undefined);
       });
 
       it("responds at once if it stops waiting for the backend", async () => {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { buffer } from "node:stream/consumers";
 import { processorFieldsFor } from "@gatewright/crd-types/internal";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, service } from "../support/manifests.ts";
 import { processorOf, ruleWith, startMiddlewareGateway } from "../support/middleware-gateway.ts";
@@ -45,7 +45,7 @@ describe("a server of middleware after SIGTERM", function () {
   it("fails its health check, but takes requests during the delay", async () => {
     const { replica, gateway } = await start(600_000);
     replica.terminate();
-    await until("the failed check", async () => (await healthOf(replica.port)) === "NOT_SERVING" || undefined);
+    await poll("the failed check", async () => (await healthOf(replica.port)) === "NOT_SERVING" || undefined);
     assert.equal((await gateway.ask("a")).backend?.headers["x-tenant"], "shop");
   });
 
@@ -55,7 +55,7 @@ describe("a server of middleware after SIGTERM", function () {
     const answer = gateway.ask("a", { path: "/held", method: "POST", body: "order", timeoutMs: 120_000 });
     const [, response] = await held;
     replica.terminate();
-    await until("the closed port", async () => (await healthOf(replica.port)) === undefined || undefined);
+    await poll("the closed port", async () => (await healthOf(replica.port)) === undefined || undefined);
     response.end("done");
     assert.partialDeepStrictEqual(await answer, { status: 200, body: "done" });
     assert.equal((await replica.exited)[0], 0);

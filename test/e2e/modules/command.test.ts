@@ -1,8 +1,7 @@
 // With the template in C. Those in Go and Rust take longer to build: test/cluster/first-module.test.ts.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { captureIo } from "../../support/capture-io.ts";
@@ -14,11 +13,12 @@ import { forArm64, sha256Of } from "../../support/native-module.ts";
 import { needProgram } from "../../support/needs.ts";
 import { type Registry, startRegistry } from "../../support/registry.ts";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { startExtendedGateway } from "../support/extensions.ts";
 
 describe("gatewright module", function () {
   this.timeout(120_000);
-  let folder: string;
+  const folder = temporaryFolder("module");
   let env: NodeJS.ProcessEnv;
   let library: string;
   const at = (...path: readonly string[]) => join(folder, ...path);
@@ -45,7 +45,6 @@ describe("gatewright module", function () {
   before(async function () {
     if (process.platform !== "linux") this.skip();
     needProgram("cc");
-    folder = await mkdtemp(join(tmpdir(), "gatewright-module-"));
     env = { HOME: folder, DOCKER_CONFIG: folder, GATEWRIGHT_ENVOY: await envoyBinary() };
     assert.equal((await module("init", at("hello"), "--language", "c")).code, 0);
     library = await build("hello/libhello.so");

@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { join } from "node:path";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { until } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, startLoad } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { moduleExtension, pullSecret } from "../../support/module-manifests.ts";
 import { buildModule, buildUnlinkable, forArm64 } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
@@ -31,12 +32,7 @@ function overriding(...extensions: readonly string[]) {
       },
     },
   }));
-  return {
-    apiVersion: "networking.istio.io/v1alpha3",
-    kind: "EnvoyFilter",
-    metadata: { name: "override", namespace: "gatewright-system" },
-    spec: { configPatches },
-  };
+  return manifest("EnvoyFilter", { name: "override", namespace: "gatewright-system" }, { spec: { configPatches } });
 }
 
 for (const delivery of ["Mirror", "Agent"] as const)

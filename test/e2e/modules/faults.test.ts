@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { Agent, createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { envoyFilter, extension, greeting } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
@@ -41,7 +41,7 @@ describe("an Envoy that gets modules from the mirror", function () {
   before(() => once(backend.listen(0, "127.0.0.1"), "listening"));
   after(() => backend.close().closeAllConnections());
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-faults-"));
+    folder = temporaryFolder("faults");
     operator = await startModuleOperator(folder);
     target = { port: await freePort(), host: "any.example" };
     await operator.apply(...classWithModules({}), service("app", [backend.address() as AddressInfo]));
@@ -51,7 +51,6 @@ describe("an Envoy that gets modules from the mirror", function () {
       process.stderr.write([operator.status(), operator.log().slice(-2000), proxy.log().slice(-2000)].join("\n"));
     await proxy.stop();
     await operator.close();
-    await rm(folder, { recursive: true });
   });
 
   async function start(protocol: "HTTP" | "TCP" = "HTTP"): Promise<void> {

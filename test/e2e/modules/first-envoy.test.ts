@@ -1,10 +1,10 @@
 // A new build or configuration reaches one of two real Envoys first, by the mirror and by the agent.
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readResponseCounts } from "../../../operator/src/commands/operator/envoy-pods.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { envoyFilter } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -26,7 +26,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
     this.bail(true);
     const closing = new AsyncDisposableStack();
     const envoys = new Map<string, { readonly probePort: number; readonly proxy: ModuleProxy }>();
-    let folder: string;
+    const folder = temporaryFolder("first");
     let operator: ModuleOperator;
     let target: Target;
     let aheadMs = 0;
@@ -48,7 +48,6 @@ for (const delivery of ["Mirror", "Agent"] as const)
     }
 
     before(async () => {
-      folder = await mkdtemp(join(tmpdir(), "gatewright-first-"));
       closing.defer(() => rm(folder, { recursive: true }));
       operator = await startModuleOperator(folder, {
         nowMs: () => Date.now() + aheadMs,

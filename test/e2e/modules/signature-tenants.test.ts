@@ -1,17 +1,18 @@
 // Whatever its author edits, a plugin without a signature stops when the class begins to require one.
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { sleep } from "../../../operator/src/core/lib/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type Target } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
+import { manifest } from "../../support/manifest.ts";
 import { classWithModules, pullSecret } from "../../support/module-manifests.ts";
 import { startModuleProxy } from "../../support/module-proxy.ts";
 import { sha256Of } from "../../support/native-module.ts";
 import { refusingPlugin } from "../../support/refusing-plugin.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { httpGateway, httpRoute, service } from "../support/manifests.ts";
 import { type ModuleOperator, startModuleOperator } from "../support/module-operator.ts";
 
@@ -35,19 +36,19 @@ describe("A tenant's plugin without a signature", function () {
     return operator.apply({ ...mesh, spec: { ...mesh?.spec, trafficExtensions } }, gatewayClass);
   }
 
-  const plugin = (wasm: object) => ({
-    apiVersion: "extensions.istio.io/v1alpha1",
-    kind: "TrafficExtension",
-    metadata: { name: "own", namespace },
-    spec: { wasm: { url: `${origin}/plugin.wasm`, sha256: sha256Of(bytes), imagePullSecret: "pull", ...wasm } },
-  });
+  const plugin = (wasm: object) =>
+    manifest(
+      "TrafficExtension",
+      { name: "own", namespace },
+      { spec: { wasm: { url: `${origin}/plugin.wasm`, sha256: sha256Of(bytes), imagePullSecret: "pull", ...wasm } } },
+    );
   const secret = (edit: number) => ({
     ...pullSecret(`{"auths": {"${edit}.example": {}}}`),
     metadata: { name: "pull", namespace },
   });
 
   before(async () => {
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-tenants-"));
+    const folder = temporaryFolder("tenants");
     closing.defer(() => rm(folder, { recursive: true }));
     const server = await startHttpServer(({ url = "" }, response) => {
       if (url === "/") response.end();

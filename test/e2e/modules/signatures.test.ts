@@ -1,13 +1,13 @@
 // A signature policy from the MeshConfig to a real Envoy. cosign's forms are in test/feature/module-signatures.test.ts.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type Target } from "../../support/http-client.ts";
@@ -35,7 +35,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
   describe(`Signed modules with delivery ${delivery}`, function () {
     this.timeout(300_000);
     let registry: Registry;
-    let folder: string;
+    const folder = temporaryFolder("signed");
     let operator: ModuleOperator;
     let proxy: ModuleProxy | undefined;
     let backend: Awaited<ReturnType<typeof startHttpServer>>;
@@ -44,7 +44,6 @@ for (const delivery of ["Mirror", "Agent"] as const)
     before(async () => {
       needProgram("cc");
       registry = await startRegistry();
-      folder = await mkdtemp(join(tmpdir(), "gatewright-signed-"));
       await writeFile(join(folder, "config.json"), registry.dockerConfig);
       backend = await startHttpServer((_, response) => response.end());
       operator = await startModuleOperator(folder);
@@ -68,7 +67,6 @@ for (const delivery of ["Mirror", "Agent"] as const)
       await operator.close();
       await registry.remove();
       backend.close();
-      await rm(folder, { recursive: true });
     });
 
     async function replacePod(): Promise<void> {

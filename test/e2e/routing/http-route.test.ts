@@ -4,6 +4,7 @@ import { ask as explain, tablesOf } from "../../explain/support/tables.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -399,9 +400,7 @@ spec:
   it("mirrors requests", async () => {
     const before = backends["mirror"]?.seen() ?? 0;
     for (let i = 0; i < 10; i++) assert.equal((await get("mirror", "/")).echo?.backend, "one");
-    const deadline = Date.now() + 5000;
-    while ((backends["mirror"]?.seen() ?? 0) < before + 10 && Date.now() < deadline)
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => (backends["mirror"]?.seen() ?? 0) >= before + 10, 5_000);
     assert.equal(backends["mirror"]?.seen(), before + 10);
   });
 

@@ -11,12 +11,10 @@ import { allowingClass, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
-const api = "gateway.networking.k8s.io/v1";
-
 function authority(name: string) {
   const issuer = makeCertificate({ dnsNames: [name], authority: true });
   return {
-    configMap: manifestText("v1", "ConfigMap", name, { data: { "ca.crt": issuer.certificate } }),
+    configMap: manifestText("ConfigMap", name, { data: { "ca.crt": issuer.certificate } }),
     client: makeCertificate({ dnsNames: ["client"], issuer }),
   };
 }
@@ -73,20 +71,20 @@ describe("settings of listeners", function () {
     ];
     const rule = { backendRefs: [{ name: "app", port: 80 }] };
     const objects = [
-      manifestText("v1", "Secret", "server", {
+      manifestText("Secret", "server", {
         type: "kubernetes.io/tls",
         stringData: { "tls.crt": certificate, "tls.key": privateKey },
       }),
-      manifestText(api, "Gateway", "gw", {
+      manifestText("Gateway", "gw", {
         spec: { gatewayClassName: "gatewright", listeners, allowedListeners: { namespaces: { from: "Same" } } },
       }),
-      manifestText(api, "ListenerSet", "set", {
+      manifestText("ListenerSet", "set", {
         spec: {
           parentRef: { name: "gw" },
           listeners: [listener("partners", { "client-ca": "ConfigMap/team-a/partners" })],
         },
       }),
-      manifestText(api, "HTTPRoute", "set", {
+      manifestText("HTTPRoute", "set", {
         spec: { parentRefs: [{ kind: "ListenerSet", name: "set" }], rules: [rule] },
       }),
       httpRoute("app", undefined, rules(rule)),

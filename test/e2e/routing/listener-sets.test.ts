@@ -4,6 +4,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, type StatusFile, startStandalone } from "../support/standalone.ts";
 
@@ -39,14 +40,8 @@ spec:
 const isProgrammed = ({ status }: StatusFile) => hasCondition(status.conditions, "Programmed", "True");
 
 /** Waits until nobody listens at a port. */
-async function closed(port: number): Promise<void> {
-  const deadline = Date.now() + 10_000;
-  while (true) {
-    const outcome = await send({ port, host: "any.io" }, "/").catch((error: NodeJS.ErrnoException) => error.code);
-    if (outcome === "ECONNREFUSED") return;
-    assert.ok(Date.now() < deadline, `port ${port} is still open: ${JSON.stringify(outcome)}`);
-  }
-}
+const closed = (port: number) =>
+  until(async () => (await send({ port, host: "any.io" }, "/").catch(({ code }) => code)) === "ECONNREFUSED", 10_000);
 
 describe("ListenerSets that change", function () {
   this.timeout(120_000);

@@ -1,12 +1,10 @@
 // Open connections see every route change while a listener's hosts grow and shrink.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
 import { Agent } from "node:http";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import {
   changesOf,
   type ControlPlane,
@@ -47,7 +45,7 @@ describe("hosts of a listener, few and many", function () {
   };
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-"));
+    folder = temporaryFolder("");
     port = await freePort();
     backend = await startEchoBackend("one");
     data = await startDataPlane(folder);
@@ -66,7 +64,6 @@ describe("hosts of a listener, few and many", function () {
     await data.kill();
     await control.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   it("come and go, one by one and many at once, on connections that stay open, and no request fails", async () => {

@@ -28,7 +28,7 @@ function textOf(page: string, pattern: RegExp) {
 const recipe = (page: string, pattern: RegExp) => parse(textOf(page, pattern));
 
 const policy = (name: string, spec: object) =>
-  manifestText("config.aether.io/v1", "ServicePolicy", name, { spec: { targetRefs: [{ name }], ...spec } });
+  manifestText("ServicePolicy", name, { spec: { targetRefs: [{ name }], ...spec } });
 const to = (name: string, more = {}) => ({ backendRefs: [{ name, port: 80, ...more }] });
 const responds = (responseHeaderModifier: object) => ({
   filters: [{ type: "ResponseHeaderModifier", responseHeaderModifier }],
@@ -72,8 +72,8 @@ type TlsBackend = Awaited<ReturnType<typeof startTlsBackend>>;
 const overTls = (name: string, backends: readonly TlsBackend[], validation = {}, rule: object = to(name)) => [
   service(name, backends),
   httpRoute(name, name, rules(rule)),
-  manifestText("v1", "ConfigMap", name, { data: { "ca.crt": backends[0]?.certificate } }),
-  manifestText("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+  manifestText("ConfigMap", name, { data: { "ca.crt": backends[0]?.certificate } }),
+  manifestText("BackendTLSPolicy", name, {
     spec: {
       targetRefs: [{ group: "", kind: "Service", name }],
       validation: {
@@ -141,7 +141,7 @@ function manifests(port: number, tlsPort: number) {
   const secrets = Object.entries(keys).map(([name, key]) => {
     const { certificate, privateKey } = makeCertificate({ dnsNames: ["app.example"], key });
     const stringData = { "tls.crt": certificate, "tls.key": privateKey };
-    return manifestText("v1", "Secret", name, { type: "kubernetes.io/tls", stringData });
+    return manifestText("Secret", name, { type: "kubernetes.io/tls", stringData });
   });
   const redirects = locations.map(([value], at) => ({
     matches: [{ path: { value: `/${at}` } }],
@@ -152,7 +152,7 @@ function manifests(port: number, tlsPort: number) {
     ...to("canary", responds(recipe("guides/canary.md", /`(add: .*?)`/))),
   };
   return [
-    manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+    manifestText("Gateway", "gw", {
       spec: { gatewayClassName: "gatewright", listeners },
     }),
     ...secrets,

@@ -1,14 +1,14 @@
 // Filters that many hosts have stand once in their route table. Envoy gets the table and the hosts one by one.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { type ClientHttp2Session, connect, type IncomingHttpStatusHeader } from "node:http2";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseUseKey } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger, type XdsResource } from "../../../operator/src/core/lib/index.ts";
 import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { patienceMs, until } from "../../support/wait.ts";
 import { callAdmin } from "../../../operator/src/serve/envoy/admin.ts";
 import { createTranslation } from "../../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables, xdsResourceTypes } from "../../../operator/src/xds/index.ts";
@@ -17,7 +17,6 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { manifestText } from "../../support/manifest.ts";
-import { patienceMs } from "../../support/patience.ts";
 import { createWorld } from "../../support/translation.ts";
 import { type ControlPlane, startControlPlane, startDataPlane, writeKeyModule } from "../support/control-plane.ts";
 import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
@@ -75,7 +74,7 @@ describe("a list of filters that many hosts share", function () {
   after(() => backend.close());
   beforeEach(async () => {
     started = new AsyncDisposableStack();
-    [folder, port] = [await mkdtemp(join(tmpdir(), "gatewright-lists-")), await freePort()];
+    [folder, port] = [temporaryFolder("lists"), await freePort()];
     started.defer(() => rm(folder, { recursive: true }));
     await writeKeyModule(folder);
     started.defer((await startDataPlane(folder)).kill);
@@ -184,7 +183,7 @@ describe("a list of filters that many hosts share", function () {
       };
       const both = `${httpGateway(port)}\n  - ${JSON.stringify(listener)}`;
       const all = manifests({ on: "Gateway", edition: 0 }).replace(httpGateway(port), both);
-      return control.apply(joinDocuments(all, manifestText("v1", "Secret", "tls", secret)), ++generation);
+      return control.apply(joinDocuments(all, manifestText("Secret", "tls", secret)), ++generation);
     };
     const isGuarded = (host: string) =>
       eventually({ port: tlsPort, host, tls: { ca, serverName: "a.test" } }, "/", ({ status }) => status === 403);

@@ -1,15 +1,15 @@
 // The filters of examples/production on a wildcard HTTPS listener whose route table is split, on a real Envoy.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { get } from "node:http";
 import { connect } from "node:http2";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { parseAllDocuments } from "yaml";
 import { partKeyOf } from "../../../operator/src/core/ir/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -58,7 +58,7 @@ async function productionObjects(): Promise<readonly string[]> {
 
 describe("a listener's local limit beside a split route table", function () {
   this.timeout(120_000);
-  let folder: string;
+  const folder = temporaryFolder("split");
   let backend: EchoBackend;
   let control: ControlPlane;
   let envoy: DataPlane;
@@ -98,7 +98,6 @@ describe("a listener's local limit beside a split route table", function () {
   }
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-split-"));
     [backend, port] = [await startEchoBackend("app"), await freePort()];
     const { certificate, privateKey } = makeCertificate({ dnsNames: ["*.example.com"] });
     ca = certificate;
@@ -116,8 +115,8 @@ describe("a listener's local limit beside a split route table", function () {
     await apply(
       await example("standalone/class.yaml"),
       ...(await productionObjects()),
-      manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", data }),
-      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec }),
+      manifestText("Secret", "tls", { type: "kubernetes.io/tls", data }),
+      manifestText("Gateway", "gw", { spec }),
       service("app", [backend]),
       ...[a, b, c, d, ...neighbours].map((host) => route(host, host)),
       ofGuest(service("app", [backend]), typedFilter("own", { localRateLimit: { requests: 99 } }), route("app", guest)),
@@ -130,7 +129,6 @@ describe("a listener's local limit beside a split route table", function () {
     await envoy?.kill();
     await control?.close();
     await backend.close();
-    await rm(folder, { recursive: true });
   });
 
   it("lets Envoy load one part for a new route", async () => {

@@ -1,12 +1,11 @@
 // Split route tables on a real Envoy. control-plane/draining-tables.test.ts has the cases of open connections.
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
 import { get, type IncomingHttpHeaders } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { partKeyOf } from "../../../operator/src/core/ir/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, type Load, send, startLoad } from "../../support/http-client.ts";
@@ -49,7 +48,7 @@ function route(name: string, host: string | undefined, filters: readonly object[
 
 describe("split route tables", function () {
   this.timeout(60_000);
-  let folder: string;
+  const folder = temporaryFolder("split");
   let backend: EchoBackend;
   let mirror: Awaited<ReturnType<typeof startHttpServer>>;
   const mirrored: IncomingHttpHeaders[] = [];
@@ -95,7 +94,6 @@ describe("split route tables", function () {
     );
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-split-"));
     [backend, port] = [await startEchoBackend("app"), await freePort()];
     mirror = await startHttpServer(({ headers }, response) => response.end(String(mirrored.push(headers))));
     control = await startControlPlane(folder);
@@ -119,7 +117,6 @@ describe("split route tables", function () {
     await control?.close();
     await backend.close();
     mirror.close();
-    await rm(folder, { recursive: true });
   });
 
   it("have a false condition for as long as an Envoy without the module is connected", async () => {

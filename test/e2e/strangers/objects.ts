@@ -1,26 +1,25 @@
 // The objects of an input. Each of its ways is a site: a host with a ListenerSet, two routes and a Service of its own.
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
-import { manifest } from "../../support/manifest.ts";
-import { admit, type Manifest, parseManifests } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
+import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
 import { allowingClass, filterRef } from "../support/filters.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
 import { type Input, isExcepting, type Way } from "./inputs.ts";
 import type { Shape } from "./shapes.ts";
 
-const api = "gateway.networking.k8s.io/v1";
 const served = makeCertificate({ dnsNames: ["*.test"] });
 const authority = makeCertificate({ dnsNames: ["clients"], authority: true });
 const isPublic = { "gatewright.dev/public": "true" };
 
 const secrets = [
   ...values,
-  manifest("v1", "Secret", "tls", {
+  manifest("Secret", "tls", {
     type: "kubernetes.io/tls",
     data: { "tls.crt": btoa(served.certificate), "tls.key": btoa(served.privateKey) },
   }),
-  manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
+  manifest("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
 ];
 
 export type Site = {
@@ -33,7 +32,7 @@ export type Site = {
 
 const [owner, neighbour] = ["team-a", "team-b"];
 
-const grant = manifest(api, "ReferenceGrant", "services", {
+const grant = manifest("ReferenceGrant", "services", {
   spec: {
     from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: neighbour }],
     to: [{ group: "", kind: "Service" }],
@@ -115,15 +114,15 @@ function siteOf(usual: Input, { name: site, way, shape, hasNeighbour }: Site, po
       parentRefs: [{ kind: "ListenerSet", name: site, namespace: owner }],
       rules: [{ name: "main", ...first }, ...others],
     };
-    return manifest(api, "HTTPRoute", `${site}-${part}`, { spec }, { namespace, labels: { site, part, ...labels } });
+    return manifest("HTTPRoute", `${site}-${part}`, { spec }, { namespace, labels: { site, part, ...labels } });
   };
   const backend = { name: site, namespace: owner, port: 80 };
   const rewrites = shape
     ? { "/": undefined, ...shape.open }
     : { [open.replace(/,.*/, "")]: open.includes("rewritten") ? { prefix: "/" } : undefined };
   return [
-    manifest(api, "ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } }, { labels: { site } }),
-    manifest("config.aether.io/v1", "HTTPFilter", site, {
+    manifest("ListenerSet", site, { spec: { parentRef: { name: "gw" }, listeners: [web] } }, { labels: { site } }),
+    manifest("HTTPFilter", site, {
       spec: { ...guard, ...targetOf(way, site, typo), ...(except.length > 0 && { except }) },
     }),
     route("admin", [
@@ -167,8 +166,8 @@ export function objectsOf(input: Input, { sites, port, application, authorizer }
   const own = [
     ...secrets,
     grant,
-    manifest(api, "Gateway", "gw", { spec: gateway }),
-    manifest(api, "HTTPRoute", "rest", { spec: rest }, { labels: isPublic }),
+    manifest("Gateway", "gw", { spec: gateway }),
+    manifest("HTTPRoute", "rest", { spec: rest }, { labels: isPublic }),
     ...sites.flatMap((site) => siteOf(input, site, port)),
   ];
   return [...parseManifests(joinDocuments(...texts)), ...own.map((each) => admit(each))];

@@ -1,20 +1,19 @@
 // One Envoy for the tests of a file about backends. Each case has a host of its own.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { manifest } from "../../support/manifest.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { startControlPlane, startDataPlane } from "./control-plane.ts";
 import { gatewayClass, service } from "./manifests.ts";
 
 export const servicePolicy = (name: string, spec: object) =>
-  manifest("config.aether.io/v1", "ServicePolicy", name, { spec: { targetRefs: [toService(name)], ...spec } });
+  manifest("ServicePolicy", name, { spec: { targetRefs: [toService(name)], ...spec } });
 
 export const secret = (name: string, entries: Readonly<Record<string, string>>) =>
-  manifest("v1", "Secret", name, {
+  manifest("Secret", name, {
     data: Object.fromEntries(Object.entries(entries).map(([key, value]) => [key, btoa(value)])),
   });
 
@@ -38,7 +37,7 @@ export async function startBackendGateway(
   spec: object = {},
   more: readonly object[] = [],
 ) {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-backends-"));
+  const folder = temporaryFolder("backends");
   const port = await freePort();
   const dns = await startDnsServer();
   const data = await startDataPlane(folder, { alter: resolverAt(dns.port) });
@@ -50,7 +49,7 @@ export async function startBackendGateway(
     eventually(at(name), path, accept, { withinMs: 60_000, ...options });
   const listeners = [{ name: "web", port, protocol: "HTTP" }, ...more];
   const gateway = { spec: { gatewayClassName: "gatewright", listeners, ...spec } };
-  await apply(gatewayClass, ...objects, manifest("gateway.networking.k8s.io/v1", "Gateway", "gw", gateway));
+  await apply(gatewayClass, ...objects, manifest("Gateway", "gw", gateway));
   await apply(service("empty", []), route("empty"));
   await when("empty", ({ status }) => status === 503);
   return {

@@ -46,7 +46,7 @@ export function useCaseGateway(
   let gateway: Standalone;
 
   const object = (apiVersion: string, kind: string, name: string, rest: object) =>
-    void documents.push(manifestText(apiVersion, kind, name, rest));
+    void documents.push(manifestText(kind, name, { apiVersion, ...rest }));
 
   const cases = {
     ports,

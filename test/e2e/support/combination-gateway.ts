@@ -1,17 +1,16 @@
 // One Envoy for all inputs of the test of combinations. It serves a round of them at a time, each on a host of its own.
 import { generateKeyPairSync, hash, sign } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { explain, type RequestExplanation } from "../../../operator/src/inspect/explain/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { asYaml } from "../../support/backend-objects.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
-import { type Manifest, toChange } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
+import { toChange } from "../../support/translation.ts";
 import { startSharedServers } from "./combination-servers.ts";
 import type { Combination } from "./combinations.ts";
 import { changesOf, startControlPlane, startDataPlane } from "./control-plane.ts";
@@ -34,10 +33,10 @@ export const logins: Readonly<Record<string, Readonly<Record<string, string>>>> 
 
 /** The Secrets and ConfigMaps that the features refer to. */
 export const values = [
-  manifest("v1", "Secret", "values", { data: { key: btoa("value") } }),
-  manifest("v1", "ConfigMap", "values", { data: { key: "value" } }),
-  manifest("v1", "Secret", "users", { data: { ".htpasswd": btoa(`ann:{SHA}${hash("sha1", "word", "base64")}`) } }),
-  manifest("v1", "ConfigMap", "keys", {
+  manifest("Secret", "values", { data: { key: btoa("value") } }),
+  manifest("ConfigMap", "values", { data: { key: "value" } }),
+  manifest("Secret", "users", { data: { ".htpasswd": btoa(`ann:{SHA}${hash("sha1", "word", "base64")}`) } }),
+  manifest("ConfigMap", "keys", {
     data: { keys: JSON.stringify({ keys: [publicKey.export({ format: "jwk" })] }) },
   }),
 ];
@@ -45,7 +44,7 @@ export const values = [
 const settings = { trafficExtensions: { luaNamespaces: ["team-a"] }, rateLimitService: { name: "limits", port: 80 } };
 
 const gatewayAt = (port: number): Manifest =>
-  manifest("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+  manifest("Gateway", "gw", {
     spec: {
       gatewayClassName: "gatewright",
       allowedListeners: { namespaces: { from: "Same" } },
@@ -70,7 +69,7 @@ type Input = {
 export type CombinationGateway = Awaited<ReturnType<typeof startCombinationGateway>>;
 
 export async function startCombinationGateway() {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-combinations-"));
+  const folder = temporaryFolder("combinations");
   // The DNS server knows no name, so no feature can make Envoy call another host.
   const [port, servers, dns] = await Promise.all([freePort(), startSharedServers(), startDnsServer()]);
   const data = await startDataPlane(folder, { alter: resolverAt(dns.port) });

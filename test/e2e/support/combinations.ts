@@ -1,8 +1,8 @@
 // One input of the test of combinations: a rule with two or three features, and the objects around it.
 import { schemas } from "@gatewright/crd-types/schemas";
 import { toService } from "../../support/backend-objects.ts";
-import { manifest } from "../../support/manifest.ts";
-import { admit, type Manifest } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
+import { admit } from "../../support/translation.ts";
 import { type Dice, type Feature, isValid } from "./features.ts";
 import { filterRef } from "./filters.ts";
 
@@ -67,15 +67,18 @@ export function objectsOf(
     ...(!features.some((each) => each.name === "requestRedirect") && { backendRefs }),
   };
   const route = (own: string, stated: object) =>
-    manifest(`${api}/v1`, "HTTPRoute", own, { spec: { parentRefs: [listeners], rules: [stated] } });
+    manifest("HTTPRoute", own, { apiVersion: `${api}/v1`, spec: { parentRefs: [listeners], rules: [stated] } });
   const policy = (apiVersion: string, kind: Feature["of"]) => {
     const entries = fieldsOf(kind).flatMap((fields) => Object.entries(fields));
     const spec = { targetRefs: [toService(name)], ...Object.fromEntries(entries) };
-    return entries.length === 0 ? [] : [manifest(apiVersion, kind, name, { spec })];
+    return entries.length === 0 ? [] : [manifest(kind, name, { apiVersion, spec })];
   };
   const listener = { name: "own", port, protocol: "HTTP", hostname: `${name}.test` };
   return [
-    manifest(`${api}/v1`, "ListenerSet", name, { spec: { parentRef: { name: "gw" }, listeners: [listener] } }),
+    manifest("ListenerSet", name, {
+      apiVersion: `${api}/v1`,
+      spec: { parentRef: { name: "gw" }, listeners: [listener] },
+    }),
     route(name, rule),
     route(`${name}-broken`, {
       matches: [{ path: { value: "/broken" } }],
@@ -84,7 +87,7 @@ export function objectsOf(
     ...policy("config.aether.io/v1", "ServicePolicy"),
     ...policy("gateway.networking.x-k8s.io/v1alpha1", "XBackendTrafficPolicy"),
     ...filters.map(({ key, fields, place = "" }) =>
-      manifest("config.aether.io/v1", "HTTPFilter", key, {
+      manifest("HTTPFilter", key, {
         spec: { ...fields, ...(targets[place] && { targetRefs: [targets[place]] }) },
       }),
     ),

@@ -2,6 +2,7 @@
 import { asnDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { packLayer } from "../../support/push-image.ts";
 import { allowingClass, atPath, filterRef } from "./filters.ts";
 import { joinDocuments } from "./manifests.ts";
@@ -41,12 +42,11 @@ export async function startServers() {
     credentialsSecret: "maxmind",
     refreshInterval: "1s",
   });
-  const secret = JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "maxmind", namespace: "gatewright-system" },
-    stringData: { username: "1234", password: "licence\n" },
-  });
+  const secret = manifestText(
+    "Secret",
+    { name: "maxmind", namespace: "gatewright-system" },
+    { stringData: { username: "1234", password: "licence\n" } },
+  );
   const clients = { trustedProxies: { addresses: ["127.0.0.1/32"] } };
   const classWith = (geoIP: object | undefined, more = {}) =>
     joinDocuments(secret, allowingClass([], { geoIP, clients, ...more }));

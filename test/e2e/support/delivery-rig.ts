@@ -1,11 +1,11 @@
 // A real registry, an operator and a real Envoy, which gets its modules from the mirror or by the agent.
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, type Target } from "../../support/http-client.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../../support/module-manifests.ts";
@@ -30,7 +30,7 @@ export function useDeliveryRig(delivery: "Mirror" | "Agent", options: Parameters
 
   before(async () => {
     registry = await startRegistry();
-    folder = await mkdtemp(join(tmpdir(), "gatewright-delivery-"));
+    folder = temporaryFolder("delivery");
     operator = await startModuleOperator(folder, options);
     target = { port: await freePort(), host: "any.example" };
     await operator.apply(

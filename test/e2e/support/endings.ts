@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { extension } from "../../support/extension-manifests.ts";
@@ -16,8 +16,6 @@ import { filterRef, secret, servicePolicy } from "./backend-gateway.ts";
 import { allowingClass } from "./filters.ts";
 import { joinDocuments, service } from "./manifests.ts";
 import { startStandalone } from "./standalone.ts";
-
-const api = "gateway.networking.k8s.io/v1";
 
 let flakyRequests = 0;
 
@@ -136,15 +134,15 @@ const objects = [
   secret("keys", { ann: "a-key" }),
   servicePolicy("busy", { circuitBreaker: { maxRequests: 1 } }),
   servicePolicy("shed", { loadShedding: { successRate: { percent: 95 } } }),
-  manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": certificate } }),
-  manifest(api, "BackendTLSPolicy", "secure", {
+  manifest("ConfigMap", "ca", { data: { "ca.crt": certificate } }),
+  manifest("BackendTLSPolicy", "secure", {
     spec: {
       targetRefs: [toService("secure")],
       validation: { hostname: "a.example.com", caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
     },
   }),
   ...["app", "busy", "shed", "secure", "down", "empty", "loop"].map((name) => routeTo(name, ref(name))),
-  manifest(api, "HTTPRoute", "parts", {
+  manifest("HTTPRoute", "parts", {
     spec: {
       parentRefs: [{ name: "gw" }],
       hostnames: ["parts.example.com"],
@@ -187,7 +185,7 @@ export async function startEndings(logFile: string) {
     service("loop", [{ port }]),
     await crashingPlugin(`${logFile}.wasm`, pluginPort),
     asYaml([
-      manifest(api, "Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners } }),
+      manifest("Gateway", "gw", { spec: { gatewayClassName: "gatewright", listeners } }),
       ...objects,
       ...filtered,
     ]),
@@ -217,7 +215,7 @@ export async function startEndings(logFile: string) {
       }),
     /** Waits for a line of the log that has this request ID, or these details. */
     lineOf: (mark: string) =>
-      until(`a line with ${mark}`, async () =>
+      poll(`a line with ${mark}`, async () =>
         (await lines()).findLast((line) => line.includes(`"${mark}"`) || line.includes(` ${mark} `)),
       ),
     close: async () => {

@@ -1,6 +1,5 @@
 // A Gateway in standalone mode whose TrafficExtensions a test replaces.
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { envoyBinary } from "../../support/envoy.ts";
@@ -8,6 +7,7 @@ import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, type SendOptions } from "../../support/http-client.ts";
 import { sha256Of } from "../../support/native-module.ts";
 import { extensionClass, root } from "../../support/extension-manifests.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { atPath, filterRef, guard, httpFilter, rules } from "./filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "./manifests.ts";
 import { hasCondition, startStandalone } from "./standalone.ts";
@@ -26,7 +26,7 @@ async function passingTrials(folder: string): Promise<string> {
 
 /** It has two HTTP ports. At `app.example`, the rule `admin` for `/admin` requires `x-ok: 1`. */
 export async function startExtendedGateway({ hasTrials = true, hasDashboard = false, workers = 1 } = {}) {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-extensions-"));
+  const folder = temporaryFolder("extensions");
   const [app, helper, port, secondPort, adminPort] = await Promise.all([
     startEchoBackend("app"),
     startEchoBackend("helper"),

@@ -1,6 +1,5 @@
 // A Gateway with the filters of examples/production, whose class and settings a test can change.
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { providerDocument } from "../../bench/filtered-hosts.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -9,6 +8,7 @@ import { eventually } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { manifestText } from "../../support/manifest.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { typedFilter } from "./filters.ts";
 import { joinDocuments, service } from "./manifests.ts";
 import { startStandalone } from "./standalone.ts";
@@ -26,7 +26,7 @@ export const loginFilter = typedFilter("login", {
 });
 
 export const route = (name: string, hostname: string, rules: readonly object[], parent: object = { name: "gw" }) =>
-  manifestText(api, "HTTPRoute", name, { spec: { parentRefs: [parent], hostnames: [hostname], rules } });
+  manifestText("HTTPRoute", name, { apiVersion: api, spec: { parentRefs: [parent], hostnames: [hostname], rules } });
 
 export type Ports = { readonly http: number; readonly https: number };
 
@@ -49,11 +49,13 @@ export function gatewayWith(defaults: string, ports: Ports, settings: object): s
       metadata: { name: "gatewright", annotations: { "gatewright.dev/defaults": defaults } },
       spec: { controllerName: "gatewright.dev/gateway-controller" },
     }),
-    manifestText(ours, "MeshConfig", "gw", { spec: settings }),
-    manifestText(api, "Gateway", "gw", {
+    manifestText("MeshConfig", "gw", { apiVersion: ours, spec: settings }),
+    manifestText("Gateway", "gw", {
+      apiVersion: api,
       spec: { gatewayClassName: "gatewright", infrastructure, allowedListeners, listeners },
     }),
-    manifestText(api, "ListenerSet", "set", {
+    manifestText("ListenerSet", "set", {
+      apiVersion: api,
       spec: { parentRef: { name: "gw" }, listeners: listenersAt(ports, "set.test") },
     }),
     route("set", "set.test", [{ backendRefs }], { kind: "ListenerSet", name: "set" }),
@@ -89,18 +91,18 @@ async function startProvider() {
 /** The HTTPFilter `sso` is there for rules. */
 export async function startFastGateway(started: AsyncDisposableStack) {
   const [backend, provider, adminPort] = [await startBackend(), await startProvider(), await freePort()];
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-fast-"));
+  const folder = temporaryFolder("fast");
   started.defer(() => rm(folder, { recursive: true }));
   started.defer(backend.close);
   started.defer(provider.close);
   const log = join(folder, "access.log");
   const common = joinDocuments(
     service("app", [backend]),
-    manifestText("v1", "Secret", "tls", {
+    manifestText("Secret", "tls", {
       type: "kubernetes.io/tls",
       stringData: { "tls.crt": certificate.certificate, "tls.key": certificate.privateKey },
     }),
-    manifestText("v1", "Secret", "users", {
+    manifestText("Secret", "users", {
       stringData: { ".htpasswd": "admin:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=", "client-secret": "secret" },
     }),
     typedFilter("sso", { oidc: { issuer: provider.issuer, clientID: "app", clientSecretFrom: { name: "users" } } }),

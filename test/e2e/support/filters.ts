@@ -1,5 +1,6 @@
 // Short forms of HTTPFilters, and of rules that refer to them.
 import { greeterDescriptors } from "../../../operator/src/xds/extension/testing/grpc-cases.ts";
+import { manifestText } from "../../support/manifest.ts";
 
 const type = "type.googleapis.com/envoy.extensions.filters.http";
 
@@ -15,26 +16,24 @@ export const httpFilter = (
   [filter, message, config]: readonly [filter: string, message: string, config: object],
   { targets, scope, created }: FilterOptions = {},
 ): string =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a", ...(created !== undefined && { creationTimestamp: created }) },
-    spec: {
-      filter: `envoy.filters.http.${filter}`,
-      typedConfig: { "@type": `${type}.${filter}.v3.${message}`, ...config },
-      ...(targets && { targetRefs: targets.map((target) => (typeof target === "string" ? { name: target } : target)) }),
-      ...(scope && { scope }),
+  manifestText(
+    "HTTPFilter",
+    { name, namespace: "team-a", ...(created !== undefined && { creationTimestamp: created }) },
+    {
+      spec: {
+        filter: `envoy.filters.http.${filter}`,
+        typedConfig: { "@type": `${type}.${filter}.v3.${message}`, ...config },
+        ...(targets && {
+          targetRefs: targets.map((target) => (typeof target === "string" ? { name: target } : target)),
+        }),
+        ...(scope && { scope }),
+      },
     },
-  });
+  );
 
 /** An HTTPFilter in team-a with a typed form. */
 export const typedFilter = (name: string, spec: object): string =>
-  JSON.stringify({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name, namespace: "team-a" },
-    spec,
-  });
+  manifestText("HTTPFilter", { name, namespace: "team-a" }, { spec });
 
 const overwrite = "OVERWRITE_IF_EXISTS_OR_ADD";
 

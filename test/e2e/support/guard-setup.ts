@@ -75,7 +75,7 @@ export const host = "app.example";
 export const nameOf = ({ alias }: Guard, at: number): string => `guard-${at}${alias}`;
 
 const object = (apiVersion: string, kind: string, namespace: string, name: string, spec: object): string =>
-  manifestText(apiVersion, kind, name, { spec }, { namespace });
+  manifestText(kind, name, { apiVersion, spec }, { namespace });
 
 export function manifestsOf(setup: Setup, surroundings: Surroundings): readonly string[] {
   const references = (...wanted: readonly Guard["form"][]) =>

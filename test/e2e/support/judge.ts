@@ -1,12 +1,12 @@
 // Asks one running Envoy for its verdicts on many small configurations, which takes about a millisecond for each.
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { type Init, typeUrl } from "../../../operator/src/core/proto/index.ts";
 import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { startDataPlane } from "./control-plane.ts";
 
 export type Judge = {
@@ -16,7 +16,7 @@ export type Judge = {
 };
 
 export async function startJudge(): Promise<Judge> {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-judge-"));
+  const folder = temporaryFolder("judge");
   const ads = createAdsServer({ logger: silentLogger });
   await ads.listen(`unix:${join(folder, "ads.sock")}`);
   const envoy = await startDataPlane(folder);

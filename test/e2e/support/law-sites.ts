@@ -1,9 +1,6 @@
 // Many small configurations side by side. Each is a site: a host with a ListenerSet, a route and a Service of its own.
-import { manifest } from "../../support/manifest.ts";
-import type { Manifest } from "../../support/translation.ts";
+import { manifest, type Manifest } from "../../support/manifest.ts";
 import { filterRef } from "./filters.ts";
-
-const api = "gateway.networking.k8s.io/v1";
 
 /** The ways to attach a filter, in the order in which a request gets to them. */
 export const places = [
@@ -44,7 +41,7 @@ export const as = (user: string) => ({ authorization: `Basic ${btoa(`${user}:sec
 
 export const secrets: readonly Manifest[] = Object.entries({ staff: ["ann", "root"], partners: ["bob"] }).map(
   ([name, users]) =>
-    manifest("v1", "Secret", name, {
+    manifest("Secret", name, {
       data: { ".htpasswd": btoa(users.map((user) => `${user}:${password}`).join("\n")) },
     }),
 );
@@ -71,11 +68,11 @@ function routeOf(name: string, site: string, match: object, filters: readonly At
   };
   const spec = { parentRefs: [{ kind: "ListenerSet", name: site }], rules: [rule] };
   return [
-    manifest(api, "HTTPRoute", name, { spec }, { labels: { site: name } }),
+    manifest("HTTPRoute", name, { spec }, { labels: { site: name } }),
     ...filters.flatMap(({ at, spec: own }, index) =>
       own === undefined
         ? []
-        : manifest("config.aether.io/v1", "HTTPFilter", `${name}-${index}`, {
+        : manifest("HTTPFilter", `${name}-${index}`, {
             spec: { ...JSON.parse(JSON.stringify(own).replaceAll("SITE", site)), ...targetOf(at, name) },
           }),
     ),
@@ -88,7 +85,7 @@ export function objectsOf({ filters, match = {}, other }: Site, name: string, po
   const listener = { name: "web", port, protocol: "HTTP", hostname: `${name}.test` };
   const listeners = [{ ...listener, ...(requests.length > 0 && { filters: { requests } }) }];
   return [
-    manifest(api, "ListenerSet", name, { spec: { parentRef: { name: "gw" }, listeners } }, { labels: { site: name } }),
+    manifest("ListenerSet", name, { spec: { parentRef: { name: "gw" }, listeners } }, { labels: { site: name } }),
     ...routeOf(name, name, match, filters),
     ...(other ? routeOf(`${name}-other`, name, { path: { value: other.path } }, other.filters) : []),
   ];

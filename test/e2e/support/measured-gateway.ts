@@ -1,12 +1,12 @@
 // The Gateway team-a/gw on a real Envoy whose limits the caller chooses, and whose statistics it reads.
 import { once } from "node:events";
-import { mkdtemp, rename, rm, writeFile } from "node:fs/promises";
+import { rename, rm, writeFile } from "node:fs/promises";
 import { get } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { latestDefaults } from "@gatewright/crd-types/internal";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { type ControlPlane, type DataPlaneOptions, startControlPlane, startDataPlane } from "./control-plane.ts";
 
 export type MeasuredGateway = {
@@ -35,7 +35,7 @@ spec: ${JSON.stringify(settings)}`;
  * `alter` with the limit `watchesCgroup`.
  */
 export async function startCgroupStandIn(started: AsyncDisposableStack) {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-cgroup-"));
+  const folder = temporaryFolder("cgroup");
   started.defer(() => rm(folder, { recursive: true, force: true }));
   const filename = join(folder, "share");
   /** Envoy notices only a file that is moved into place. */
@@ -59,7 +59,7 @@ export async function startMeasuredGateway(
   options: DataPlaneOptions = {},
   controlOptions: Parameters<typeof startControlPlane>[1] = {},
 ): Promise<MeasuredGateway> {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-measured-"));
+  const folder = temporaryFolder("measured");
   started.defer(() => rm(folder, { recursive: true, force: true }));
   const control = await startControlPlane(folder, controlOptions);
   started.defer(control.close);
@@ -74,6 +74,6 @@ export async function startMeasuredGateway(
     const lines = await admin(`/stats?filter=${encodeURIComponent(pattern)}`);
     return lines.matchAll(/: (\d+)$/gm).reduce((sum, [, value]) => sum + Number(value), 0);
   }
-  await until("Envoy listens", async () => (await statistic("^listener_manager.workers_started$")) || undefined);
+  await poll("Envoy listens", async () => (await statistic("^listener_manager.workers_started$")) || undefined);
   return { pid: envoy.pid, apply: control.apply, admin, statistic };
 }

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { createAuthority, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
 import { parseNodeReport, reportPath } from "../../../operator/src/core/ir/index.ts";
 import { type DesiredCondition, statusKey } from "../../../operator/src/gatewayapi/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type MeshNode, openMeshNode } from "./mesh-node.ts";
 import { clusterIPs, service, settings } from "./mesh-shop.ts";
 import { gatewrightMain } from "../../support/commands.ts";
@@ -110,7 +110,7 @@ status: { podIP: ${address}, podIPs: [{ ip: ${address} }, { ip: "${address6}" }]
     programmed,
     untilProgrammed: async (name, reason = "Programmed") => {
       await reconciler.settled();
-      return await until(
+      return await poll(
         `the reason ${reason}`,
         async () => {
           const condition = programmed(name);

@@ -1,7 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
@@ -15,11 +14,11 @@ import {
 import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, addingPods } from "../../../operator/src/xds/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { patienceMs, poll } from "../../support/wait.ts";
 import { gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { changeOf, controllerName, parseManifests, rootNamespace, toChange } from "../../support/translation.ts";
-import { patienceMs } from "../../support/patience.ts";
 
 /** The group root may reach enrolled ports without mTLS. */
 const asInChart = ["--regid=15001", "--clear-groups"];
@@ -62,7 +61,7 @@ export type MeshNode = {
 };
 
 export async function openMeshNode(pods: readonly string[], isBridged = false): Promise<MeshNode> {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-mesh-"));
+  const folder = temporaryFolder("mesh");
   const adsPath = join(folder, "ads.sock");
   const network = await createNodeNetwork(pods, isBridged);
   const modules = createDelivery({ logger: silentLogger, cacheFolder: join(folder, "modules") });
@@ -117,7 +116,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     untilApplied: async () => {
       await reconciler.settled();
       await keys.issued();
-      return await until("Envoy's answers", async () => ads.clients().every(({ isCurrent }) => isCurrent) || undefined);
+      return await poll("Envoy's answers", async () => ads.clients().every(({ isCurrent }) => isCurrent) || undefined);
     },
     apply: (text) => reconciler.apply(parseManifests(text).map(toChange)),
     remove: (reference) => {
@@ -137,13 +136,10 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
       ads.adapt("node-1", "pods", [addingPods(addresses)]);
     },
     untilRules: (isExpected) =>
-      until(
-        "the rules",
-        async () => isExpected(network.run("nft", "list", "table", "inet", "gatewright")) || undefined,
-      ),
+      poll("the rules", async () => isExpected(network.run("nft", "list", "table", "inet", "gatewright")) || undefined),
     untilLogged: (...texts) => {
       log = "";
-      return until(texts.join(" "), async () =>
+      return poll(texts.join(" "), async () =>
         log.split("\n").find((line) => texts.every((text) => line.includes(text))),
       );
     },
@@ -169,7 +165,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
       return child;
     },
     untilStarted: () =>
-      until("the startup probe", async () => existsSync(join(folder, `node-${agents.length}`, "started")) || undefined),
+      poll("the startup probe", async () => existsSync(join(folder, `node-${agents.length}`, "started")) || undefined),
     endAgent: (agent) => end("SIGTERM", agent),
     killAgent: async () => {
       const running = envoys();

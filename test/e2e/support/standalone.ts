@@ -1,8 +1,7 @@
 // The `gatewright standalone` command as a user runs it: a process of its own, a folder of YAML, a real Envoy.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -10,7 +9,8 @@ import { parse } from "yaml";
 import { fromSources, gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { splitsTables, withSplitTables } from "../../support/split-tables.ts";
-import { patienceMs } from "../../support/patience.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { patienceMs } from "../../support/wait.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -79,7 +79,7 @@ export type StandaloneOptions = {
 };
 
 export async function startStandalone({ files, args = [], ...options }: StandaloneOptions): Promise<Standalone> {
-  const base = await mkdtemp(join(tmpdir(), "gatewright-e2e-"));
+  const base = temporaryFolder("e2e");
   const directory = join(base, "manifests");
   const statusDirectory = options.statusDirectory || join(base, "status");
   await mkdir(directory);

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { TestPod } from "../../../operator/src/commands/node/testing/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 
 const program = fileURLToPath(new URL("tcp-peer.ts", import.meta.url));
 
@@ -29,7 +29,7 @@ export function createTcpPeers() {
     return {
       write: (text) => void child.stdin.write(text),
       end: () => void child.stdin.end(),
-      untilReceived: (text) => until(`the text ${text}`, async () => received.includes(text) || undefined),
+      untilReceived: (text) => poll(`the text ${text}`, async () => received.includes(text) || undefined),
       closed: new Promise((resolve) => child.once("close", () => resolve(received))),
     };
   }

@@ -1,6 +1,6 @@
 // Listeners that ask for client certificates, with the revocation lists of their teams.
 import { type Certificate, extensions, makeCertificate, makeRevocationList } from "../../support/certificates.ts";
-import type { Manifest } from "../../support/translation.ts";
+import type { Manifest } from "../../support/manifest.ts";
 import { object, routeOf } from "./two-teams.ts";
 
 const server = makeCertificate({ dnsNames: ["*.test"] });

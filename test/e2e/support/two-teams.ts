@@ -1,21 +1,22 @@
 // Team A owns a Gateway and guarded Services. Team B has the grant that routes need to forward to them. Servers note what reaches each team.
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { Agent, createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Change, storedKindOf, storeKeyOf } from "../../../operator/src/core/store/index.ts";
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { asnDatabase, countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
-import { until } from "../../../operator/src/serve/ads/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/wait.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { admit, type Manifest } from "../../support/translation.ts";
+import { admit } from "../../support/translation.ts";
+import { type Manifest } from "../../support/manifest.ts";
 import { startControlPlane, startDataPlane } from "./control-plane.ts";
 
 const api = "gateway.networking.k8s.io";
@@ -311,7 +312,7 @@ export type TwoTeams = Awaited<ReturnType<typeof startTwoTeams>>;
 
 export async function startTwoTeams({ hasDatabases = false, clients = {} } = {}) {
   const arrivals: Arrival[] = [];
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-teams-"));
+  const folder = temporaryFolder("teams");
   const [port, tcpPort, servers] = await Promise.all([freePort(), freePort(), startServers(arrivals)]);
   const { geoIP, modules } = hasDatabases ? await startDatabases(folder) : {};
   const [control, envoy] = await Promise.all([

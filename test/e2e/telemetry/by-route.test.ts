@@ -1,6 +1,6 @@
 // The manual's ways to keep a route out of traces, and to count requests by host, on a real Envoy.
 import assert from "node:assert/strict";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
@@ -38,7 +38,7 @@ for (const rate of [100, 30])
       const all = joinDocuments(
         gatewayClass,
         `${httpGateway(port)}\n  infrastructure: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: own}}`,
-        manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { telemetry } }),
+        manifestText("MeshConfig", "own", { spec: { telemetry } }),
         service("app", [app]),
         service("otel", []),
         httpRoute(
@@ -89,7 +89,7 @@ for (const rate of [100, 30])
 
     it("counts the requests of each host", async () => {
       for (const name of ["a", "b", "b"]) await send({ port, host: `${name}.example.com` }, "/");
-      await until(
+      await poll(
         "the counters",
         async () => {
           const { body } = await send({ port: admin, host: "localhost" }, "/stats/prometheus");

@@ -10,7 +10,7 @@ import { httpGateway, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
 const inRoot = { namespace: root };
-const secret = (token: string) => manifestText("v1", "Secret", "vendor", { stringData: { token } }, inRoot);
+const secret = (token: string) => manifestText("Secret", "vendor", { stringData: { token } }, inRoot);
 
 describe("a collector with a backendCredential", function () {
   this.timeout(120_000);
@@ -38,7 +38,7 @@ describe("a collector with a backendCredential", function () {
       extensionClass({ telemetry: { tracing, accessLog: { collector: provider } } }),
       httpGateway(target.port),
       service("otel", [collector.address() as AddressInfo], root),
-      manifestText("config.aether.io/v1", "HTTPFilter", "vendor", { spec }, inRoot),
+      manifestText("HTTPFilter", "vendor", { spec }, inRoot),
     );
     gateway = await startStandalone({ files: { "all.yaml": objects, "secret.yaml": secret("first") } });
     const arrives = (token: string) =>

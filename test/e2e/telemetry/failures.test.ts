@@ -68,10 +68,10 @@ for (const [layout, { settings, read }] of Object.entries(layouts))
         { name: "tls", port: tlsPort, hostname: host, ...https, tls },
       ];
       const objects = asYaml([
-        manifest("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+        manifest("Gateway", "gw", {
           spec: { gatewayClassName: "gatewright", listeners },
         }),
-        manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": partner.certificate } }),
+        manifest("ConfigMap", "ca", { data: { "ca.crt": partner.certificate } }),
         tlsSecret,
         routeTo("shop", { name: "app", port: 80 }, { retry }),
         routeTo("health", { name: "app", port: 80 }, { retry }),

@@ -1,12 +1,13 @@
 // A query may hold credentials, and so may a provider's response.
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { makeSigningKey, startKeyProvider } from "../../support/key-provider.ts";
+import { manifest } from "../../support/manifest.ts";
 import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { startStandalone } from "../support/standalone.ts";
@@ -18,7 +19,7 @@ describe("the logs of refused requests", function () {
 
   it("name the cause, but no query and no response of a provider", async () => {
     const [provider, port] = [await startKeyProvider([]), await freePort()];
-    const folder = await mkdtemp(join(tmpdir(), "gatewright-logs-"));
+    const folder = temporaryFolder("logs");
     closing.push(provider.stop, () => rm(folder, { recursive: true }));
     const { url: issuer } = provider;
     const endpoints = { jwks_uri: issuer, authorization_endpoint: issuer, token_endpoint: `${issuer}/token` };
@@ -30,7 +31,7 @@ describe("the logs of refused requests", function () {
       filters: [filterRef(name)],
       backendRefs: [{ name: "app", port: 80 }],
     });
-    const client = { apiVersion: "v1", kind: "Secret", metadata: { name: "client", namespace: "team-a" } };
+    const client = manifest("Secret", { name: "client", namespace: "team-a" });
     const manifests = joinDocuments(
       gatewayClass,
       httpGateway(port),
@@ -62,7 +63,7 @@ describe("the logs of refused requests", function () {
     ];
     for (const path of paths) await send(target, `${path}SECRET`);
 
-    await until("the last line", async () => (await readFile(log, "utf8")).includes("/jwt/last") || undefined);
+    await poll("the last line", async () => (await readFile(log, "utf8")).includes("/jwt/last") || undefined);
     const lines = await readFile(log, "utf8");
     assert.doesNotMatch(lines + gateway.output(), /SECRET/);
     assert.match(lines, /callback HTTP\/1.1" \d+ - oauth.no_access_token /);

@@ -33,7 +33,7 @@ describe("an access log by route and by sample", function () {
       { name: "tcp", port: tcpPort, protocol: "TCP" },
     ];
     const objects = asYaml([
-      manifest("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+      manifest("Gateway", "gw", {
         spec: { gatewayClassName: "gatewright", listeners },
       }),
       tlsSecret,

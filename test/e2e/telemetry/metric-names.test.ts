@@ -20,20 +20,22 @@ function objectsNamed(name: string, backendPort: number): readonly string[] {
   const { certificate, privateKey } = makeCertificate({ dnsNames: [name] });
   const filters = { lua: { inlineCode }, localRateLimit: { requests: 100, per: "1s" } };
   return [
-    manifestText("v1", "Secret", name, {
+    manifestText("Secret", name, {
       type: "kubernetes.io/tls",
       stringData: { "tls.crt": certificate, "tls.key": privateKey },
     }),
-    manifestText(`${xGroup}/v1alpha1`, "XBackend", name, {
+    manifestText("XBackend", name, {
+      apiVersion: `${xGroup}/v1alpha1`,
       spec: { type: "EndpointSelector", endpointSelector: { matchLabels: { a: "a" } }, port: { number: backendPort } },
     }),
-    manifestText("extensions.istio.io/v1alpha1", "TrafficExtension", name, {
+    manifestText("TrafficExtension", name, {
       spec: { targetRefs: [{ group, kind: "Gateway", name: "gw.dotted" }], lua: { inlineCode } },
     }),
     ...Object.entries(filters).map(([form, settings], index) =>
-      manifestText(`${ownGroup}/v1`, "HTTPFilter", `${name}.${index}`, { spec: { [form]: settings } }),
+      manifestText("HTTPFilter", `${name}.${index}`, { apiVersion: `${ownGroup}/v1`, spec: { [form]: settings } }),
     ),
-    manifestText(`${group}/v1`, "HTTPRoute", name, {
+    manifestText("HTTPRoute", name, {
+      apiVersion: `${group}/v1`,
       spec: {
         parentRefs: [{ name: "gw.dotted" }],
         hostnames: [name],
@@ -75,11 +77,12 @@ describe("Envoy's metrics, if names have dots", function () {
     const status = { podIP: "127.0.0.1", conditions: [{ type: "Ready", status: "True" }] };
     const objects = joinDocuments(
       allowingClass([], { trafficExtensions: { luaNamespaces: ["team-a"] } }),
-      manifestText(`${group}/v1`, "Gateway", "gw.dotted", {
+      manifestText("Gateway", "gw.dotted", {
+        apiVersion: `${group}/v1`,
         spec: { gatewayClassName: "gatewright", listeners, infrastructure },
       }),
-      manifestText(`${ownGroup}/v1`, "MeshConfig", "own", { spec: { telemetry: { routeMetrics: true } } }),
-      manifestText("v1", "Pod", "app", { status }, { labels: { a: "a" } }),
+      manifestText("MeshConfig", "own", { apiVersion: `${ownGroup}/v1`, spec: { telemetry: { routeMetrics: true } } }),
+      manifestText("Pod", "app", { status }, { labels: { a: "a" } }),
       ...names.flatMap((name) => objectsNamed(name, app.port)),
     );
     gatewright = await startStandalone({ args: ["--admin-port", String(admin)], files: { "all.yaml": objects } });

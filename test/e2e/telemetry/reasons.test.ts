@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findReason, readAccessLogFields } from "../../../operator/src/inspect/explain/index.ts";
 import type { reasons } from "../../../operator/src/inspect/explain/reasons/index.ts";
 import { accessibilityFaults, launchBrowser, openTab, visit } from "../../dashboard/support/browser.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { poll } from "../../support/wait.ts";
 import { asYaml } from "../../support/backend-objects.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
@@ -28,19 +28,15 @@ function reasonIn(line: string) {
 
 describe("the reasons why the gateway ends a request", function () {
   this.timeout(180_000);
-  let folder: string;
+  const folder = temporaryFolder("reasons");
   let site: Endings;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-reasons-"));
     site = await startEndings(join(folder, "access.log"));
     await site.ready();
   });
 
-  after(async () => {
-    await site?.close();
-    await rm(folder, { recursive: true, force: true });
-  });
+  after(() => site?.close());
 
   /** Sends a request, which may fail, and returns its line of the log. */
   async function ask(host: string, path = "/", options: SendOptions = {}, target = {}) {
@@ -52,7 +48,7 @@ describe("the reasons why the gateway ends a request", function () {
 
   /** For what happens only to some requests: repeats one until its line has `sign`. */
   const askUntil = (sign: string, host: string, path = "/") =>
-    until(`${sign} at ${host}`, async () => [await ask(host, path)].find((line) => line.includes(sign)));
+    poll(`${sign} at ${host}`, async () => [await ask(host, path)].find((line) => line.includes(sign)));
 
   async function write(text: string, details: string) {
     const socket = connect(site.port, "127.0.0.1").on("error", () => undefined);
@@ -211,7 +207,7 @@ describe("the reasons why the gateway ends a request", function () {
       const failing = page
         .getByRole("region", { name: "Failing" })
         .getByRole("button", { name: /pages\..*200, cut: / });
-      await until("a failing rule", async () => {
+      await poll("a failing rule", async () => {
         await Promise.all([1, 2, 3].map(() => ask("pages", "/break")));
         return (await failing.count()) || undefined;
       });

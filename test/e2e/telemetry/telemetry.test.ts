@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { Agent } from "node:http";
 import { type AddressInfo, createServer } from "node:net";
-import { until } from "../../lab/testing/until.ts";
+import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type Collector, startCollector } from "../../support/collector.ts";
 import { type Echo, type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
@@ -18,14 +18,12 @@ import { type Standalone, startStandalone } from "../support/standalone.ts";
 const group = "gateway.networking.k8s.io";
 const policy = (name: string, tracing: object, metadata = {}) =>
   manifestText(
-    "gateway.networking.x-k8s.io/v1alpha1",
     "XTelemetryPolicy",
     name,
     { spec: { targetRefs: [{ group, kind: "Gateway", name: "gw" }], tracing } },
     metadata,
   );
-const settings = (telemetry: object) =>
-  manifestText("config.aether.io/v1", "MeshConfig", "own", { spec: { telemetry } });
+const settings = (telemetry: object) => manifestText("MeshConfig", "own", { spec: { telemetry } });
 const to = (name: string, more = {}) => ({ backendRef: { name, port: 80, ...more } });
 const percent = (numerator: number) => ({ numerator });
 const traced = (more: object = {}) => ({ mode: "Enabled", provider: to("otel"), samplingRate: percent(100), ...more });
@@ -63,7 +61,7 @@ describe("telemetry", function () {
           service("app", [app]),
           service("grpc", [grpc]),
           service("otel", [collector]),
-          manifestText("config.aether.io/v1", "HTTPFilter", "nobody", { spec: deny }),
+          manifestText("HTTPFilter", "nobody", { spec: deny }),
           httpRoute("shop.v1", "shop.test", rules),
           httpRoute("calls", "calls.test", "  rules: [{backendRefs: [{name: grpc, port: 80}]}]").replace(
             "HTTP",
@@ -87,14 +85,14 @@ describe("telemetry", function () {
   /** Applies an edit, and waits until new connections have it: the same edit changes the limit of headers, which shows. */
   async function apply(telemetry: object, ...others: string[]): Promise<void> {
     const maxRequestHeadersKiB = 10 + 2 * ++marks;
-    const own = manifestText("config.aether.io/v1", "MeshConfig", "own", {
+    const own = manifestText("MeshConfig", "own", {
       spec: { telemetry, clients: { maxRequestHeadersKiB, requestID: "Preserve" } },
     });
     await gatewright.write("own.yaml", joinDocuments(own, ...others));
     const answerTo = async (kibibytes: number) =>
       (await send(target, "/closed", { headers: { filler: "x".repeat(kibibytes * 1024) } }).catch(() => undefined))
         ?.status;
-    await until(
+    await poll(
       "the edit",
       async () =>
         ((await answerTo(maxRequestHeadersKiB - 1)) === 403 && (await answerTo(maxRequestHeadersKiB)) === 431) ||
@@ -105,7 +103,7 @@ describe("telemetry", function () {
 
   /** Envoy sends spans in fives. */
   const spanOf = (traceId: string | undefined, from = collector) =>
-    until(
+    poll(
       "the span",
       async () => (await send(target, "/")) && from.spans.find((span) => span.traceId === traceId),
       30_000,
@@ -191,7 +189,7 @@ describe("telemetry", function () {
       }));
       await apply({}, policy("traces", traced({ attributes })));
       // Routes supply `http.route`, and reach Envoy after the listener that `apply` waits for.
-      const seen = await until(
+      const seen = await poll(
         "the routes of the edit",
         async () => {
           const traceparent = parentOf("01");
@@ -338,8 +336,9 @@ describe("telemetry", function () {
       service("down", [{ port: await freePort() }]),
       service("silent", [silent.address() as AddressInfo]),
       service("secure", [secure]),
-      manifestText("v1", "ConfigMap", "ca", { data: { "ca.crt": certificate.certificate } }),
-      manifestText(`${group}/v1`, "BackendTLSPolicy", "secure", {
+      manifestText("ConfigMap", "ca", { data: { "ca.crt": certificate.certificate } }),
+      manifestText("BackendTLSPolicy", "secure", {
+        apiVersion: `${group}/v1`,
         spec: { targetRefs: [{ group: "", kind: "Service", name: "secure" }], validation },
       }),
     ];
@@ -350,7 +349,7 @@ describe("telemetry", function () {
       for (const name of ["down", "silent", "lost", "secure"]) {
         await apply({ tracing: traced({ provider: to(name) }), accessLog: { collector: to(name) } }, ...others);
         const before = open.answers();
-        await until("more requests", async () => open.answers() > before + 50 || undefined, 30_000);
+        await poll("more requests", async () => open.answers() > before + 50 || undefined, 30_000);
       }
       assert.equal((await send(target, "/closed", { agent })).status, 403);
       await spanOf((await parentAtBackend())?.split("-")[1], secure);
@@ -378,8 +377,8 @@ describe("telemetry", function () {
     await apply(
       {},
       policy("pods", traced({ provider: { backendRef: { group: xGroup, kind: "XBackend", name: "pods" } } })),
-      manifestText(`${xGroup}/v1alpha1`, "XBackend", "pods", { spec }),
-      manifestText("v1", "Pod", "otel", { status }, { labels }),
+      manifestText("XBackend", "pods", { apiVersion: `${xGroup}/v1alpha1`, spec }),
+      manifestText("Pod", "otel", { status }, { labels }),
     );
     await says("XTelemetryPolicy", "pods", /ResolvedRefs=True/);
     await spanOf((await parentAtBackend())?.split("-")[1]);
@@ -393,7 +392,7 @@ describe("telemetry", function () {
     const traceparent = parentOf("01");
     await send(target, "/closed/last", { headers: { traceparent } });
     const lines = () => collector.logs.map(({ body }) => body?.stringValue ?? "");
-    const record = await until(
+    const record = await poll(
       "the record",
       async () => collector.logs[lines().findIndex((line) => line.includes("/last"))],
       30_000,
@@ -404,7 +403,7 @@ describe("telemetry", function () {
       record.body?.stringValue ?? "",
       new RegExp(` 403 - rbac_access_denied.*"team-a/shop.v1/closed/0".* ${traceId}$`),
     );
-    await until("the failed call", async () => lines().find((line) => line.includes("calls.test")), 30_000);
+    await poll("the failed call", async () => lines().find((line) => line.includes("calls.test")), 30_000);
     assert.deepEqual(
       lines().filter((line) => /fine/i.test(line)),
       [],
@@ -416,7 +415,7 @@ describe("telemetry", function () {
     await apply({ accessLog: { collector: to("otel"), json, only: { slowerThan: "2s" } } });
     await send(target, "/closed");
     await send(target, "/?delay=2100");
-    const { attributes: logged } = await until(
+    const { attributes: logged } = await poll(
       "the record",
       async () => collector.logs.find(({ attributes }) => attributes["path"]),
       30_000,
@@ -433,7 +432,7 @@ describe("telemetry", function () {
     await send(target, "/?delay=300");
     await callGrpc(target.port, "calls.test", "/a.B/Fails", { "x-grpc-status": "5" });
     const duration = 'envoy_gatewright_request_duration_milliseconds_bucket{route="team-a/shop.v1/open/0"';
-    const text = await until(
+    const text = await poll(
       "the histogram",
       async () => [await metrics()].find((all) => all.includes(`${duration},le="+Inf"} 1`)),
       30_000,
@@ -465,7 +464,7 @@ describe("telemetry", function () {
       const growth = async () =>
         Object.fromEntries([...(await counts())].map(([name, count]) => [name, count - (before.get(name) ?? 0)]));
       // Envoy runs its loggers after it has sent the response.
-      return await until("all are logged", async () => [await growth()].find(({ byRoute }) => byRoute === 3), 30_000);
+      return await poll("all are logged", async () => [await growth()].find(({ byRoute }) => byRoute === 3), 30_000);
     }
     const common = { total: 3, byRoute: 3 };
     assert.deepEqual(await growthWith({}), { ...common, byCode: 3, errors: 0, allErrors: 0 });

@@ -6,8 +6,10 @@ import { Agent, request } from "node:https";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { startTlsBackend, type TlsBackend } from "../../support/tls-backend.ts";
 import { askByTls } from "../../support/tls-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, joinDocuments } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -16,12 +18,11 @@ const [older, newer] = [authority("older"), authority("newer")];
 const issued = (issuer: Certificate, name = "backend.example.com") => makeCertificate({ dnsNames: [name], issuer });
 
 const configMap = (name: string, ...authorities: readonly Certificate[]) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "ConfigMap",
-    metadata: { name, namespace: "team-a" },
-    data: { "ca.crt": authorities.map(({ certificate }) => certificate).join("") },
-  });
+  manifestText(
+    "ConfigMap",
+    { name, namespace: "team-a" },
+    { data: { "ca.crt": authorities.map(({ certificate }) => certificate).join("") } },
+  );
 
 const secureService = (name: string, port: number) => `
 apiVersion: v1
@@ -61,13 +62,6 @@ describe("CA rotation, with real traffic", function () {
     eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status);
   const ask = (shows: Certificate, session?: Buffer) =>
     askByTls({ port: https, host: "app.test", shows, ...(session && { session }), maxVersion: "TLSv1.2" });
-  const until = async (accept: () => Promise<boolean>) => {
-    const deadline = Date.now() + 20_000;
-    while (!(await accept())) {
-      assert.ok(Date.now() < deadline, "not within 20 s");
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  };
   const admits = (shows: Certificate) => until(async () => (await ask(shows)).answer === "200");
   const refuses = (shows: Certificate) => until(async () => (await ask(shows)).answer.startsWith("error"));
 
@@ -90,13 +84,11 @@ spec:
   listeners:
   - {name: http, port: ${http}, protocol: HTTP}
   - {name: https, port: ${https}, protocol: HTTPS, tls: {certificateRefs: [{name: server}]}}`,
-          JSON.stringify({
-            apiVersion: "v1",
-            kind: "Secret",
-            metadata: { name: "server", namespace: "team-a" },
-            type: "kubernetes.io/tls",
-            stringData: { "tls.crt": server.certificate, "tls.key": server.privateKey },
-          }),
+          manifestText(
+            "Secret",
+            { name: "server", namespace: "team-a" },
+            { type: "kubernetes.io/tls", stringData: { "tls.crt": server.certificate, "tls.key": server.privateKey } },
+          ),
         ),
         "app.yaml": secureService("app", app.port),
         "stale.yaml": secureService("stale", stale.port),

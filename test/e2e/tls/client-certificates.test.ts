@@ -1,7 +1,6 @@
 // `x-forwarded-client-cert` and revocation lists on a real Envoy: docs/reference/tls.md.
 import assert from "node:assert/strict";
 import { hash, X509Certificate } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { ask as explain, tablesOf } from "../../explain/support/tables.ts";
 import { type Certificate, extensions, makeCertificate, makeRevocationList } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -9,6 +8,7 @@ import { eventually } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
 import { manifestText } from "../../support/manifest.ts";
 import { askByTls, type TlsTarget } from "../../support/tls-client.ts";
+import { until } from "../../support/wait.ts";
 import { allowingClass, filterRef, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
@@ -55,7 +55,7 @@ const trust = {
 } satisfies Record<string, [Certificate[], string?]>;
 
 const configMap = (name: string, authorities: readonly Certificate[], lists?: string) =>
-  manifestText("v1", "ConfigMap", name, {
+  manifestText("ConfigMap", name, {
     data: { "ca.crt": authorities.map(({ certificate }) => certificate).join(""), "ca.crl": lists },
   });
 
@@ -93,27 +93,23 @@ function objectsOfB(backend: HttpServer, ofSet: object): string {
   const { certificate, privateKey } = makeCertificate({ dnsNames: ["tenant.example"] });
   const stringData = { "tls.crt": certificate, "tls.key": privateKey };
   return joinDocuments(
-    manifestText("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }, ofB),
-    manifestText("v1", "ConfigMap", "own", { data: { "ca.crt": other.certificate } }, ofB),
-    manifestText(`${api}/v1`, "ListenerSet", "tenant", { spec: { parentRef, listeners: [ofSet] } }, ofB),
-    manifestText(`${api}/v1beta1`, "ReferenceGrant", "b", { spec: { from, to: [{ group: "", kind: "Service" }] } }),
+    manifestText("Secret", "server", { type: "kubernetes.io/tls", stringData }, ofB),
+    manifestText("ConfigMap", "own", { data: { "ca.crt": other.certificate } }, ofB),
+    manifestText("ListenerSet", "tenant", { apiVersion: `${api}/v1`, spec: { parentRef, listeners: [ofSet] } }, ofB),
+    manifestText("ReferenceGrant", "b", {
+      apiVersion: `${api}/v1beta1`,
+      spec: { from, to: [{ group: "", kind: "Service" }] },
+    }),
+    manifestText("HTTPFilter", "forging", { spec: { headerMutation: { request: forging } } }, ofB),
     manifestText(
-      "config.aether.io/v1",
-      "HTTPFilter",
-      "forging",
-      { spec: { headerMutation: { request: forging } } },
-      ofB,
-    ),
-    manifestText(
-      `${api}/v1`,
       "HTTPRoute",
       "forging",
-      { spec: { parentRefs, rules: [...all, unchanged, guarded] } },
+      { apiVersion: `${api}/v1`, spec: { parentRefs, rules: [...all, unchanged, guarded] } },
       ofB,
     ),
     service("app", [backend], "team-b"),
     service("guarded", [backend]),
-    manifestText("config.aether.io/v1", "HTTPFilter", "names", {
+    manifestText("HTTPFilter", "names", {
       spec: { targetRefs: [{ name: "guarded" }], rbac: { policies: [{ name: "names", principals }] } },
     }),
   );
@@ -167,8 +163,8 @@ describe("client certificates", function () {
     const { edited, ...lasting } = trust;
     objects = joinDocuments(
       allowingClass([], { clients }),
-      manifestText("v1", "Secret", "server", { type: "kubernetes.io/tls", stringData }),
-      manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", {
+      manifestText("Secret", "server", { type: "kubernetes.io/tls", stringData }),
+      manifestText("Gateway", "gw", {
         spec: {
           gatewayClassName: "gatewright",
           listeners,
@@ -179,7 +175,7 @@ describe("client certificates", function () {
       httpRoute("app", undefined, rules({ backendRefs: [{ name: "app", port: 80 }] })),
       service("app", [backend]),
       objectsOfB(backend, listener("tenant", by("own"))),
-      manifestText("v1", "ConfigMap", "misnamed", { data: { "ca.crt": staff.certificate, "crl.pem": withoutBob } }),
+      manifestText("ConfigMap", "misnamed", { data: { "ca.crt": staff.certificate, "crl.pem": withoutBob } }),
       ...Object.entries(lasting).map(([name, [authorities, lists]]) => configMap(name, authorities, lists)),
     );
     gateway = await startStandalone({ files: { "all.yaml": objects, "ca.yaml": configMap("edited", ...edited) } });
@@ -274,10 +270,6 @@ describe("client certificates", function () {
   it("rejects a client as soon as a new list has it", async () => {
     assert.equal(await admitted("edited"), "ann bob");
     await gateway.write("ca.yaml", configMap("edited", [staff], withoutBob));
-    const deadline = Date.now() + 60_000;
-    while ((await admitted("edited")) !== "ann") {
-      assert.ok(Date.now() < deadline, "bob is still admitted");
-      await sleep(100);
-    }
+    await until(async () => (await admitted("edited")) === "ann", 60_000);
   });
 });

@@ -4,8 +4,10 @@ import { request } from "node:http";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { startTlsBackend, type TlsBackend } from "../../support/tls-backend.ts";
 import { askByTls } from "../../support/tls-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, joinDocuments } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -19,12 +21,11 @@ const signed = "example.com:internal-signer:v1";
 const bundle = (name: string, ...authorities: readonly Certificate[]) => {
   const signer = name.split(":").slice(0, -1).join("/");
   const trustBundle = authorities.map(({ certificate }, index) => `# authority ${index}\n${certificate}`).join("\n");
-  return JSON.stringify({
-    apiVersion: "certificates.k8s.io/v1",
-    kind: "ClusterTrustBundle",
-    metadata: { name },
-    spec: { ...(signer !== "" && { signerName: signer }), trustBundle },
-  });
+  return manifestText(
+    "ClusterTrustBundle",
+    { name },
+    { spec: { ...(signer !== "" && { signerName: signer }), trustBundle } },
+  );
 };
 
 const released = (name: string) =>
@@ -75,13 +76,6 @@ describe("ClusterTrustBundles, with real traffic", function () {
     eventually({ port: http, host: `${name}.test` }, "/", (answer) => answer.status === status);
   const ask = (port: number, shows?: Certificate, session?: Buffer) =>
     askByTls({ port, host: "app.test", ...(shows && { shows }), ...(session && { session }), maxVersion: "TLSv1.2" });
-  const until = async (accept: () => Promise<boolean>) => {
-    const deadline = Date.now() + 20_000;
-    while (!(await accept())) {
-      assert.ok(Date.now() < deadline, "not within 20 s");
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  };
   const admits = (port: number, shows: Certificate) => until(async () => (await ask(port, shows)).answer === "200");
   const refuses = (port: number, shows: Certificate) =>
     until(async () => (await ask(port, shows)).answer.startsWith("error"));
@@ -139,19 +133,12 @@ ${listener("beside", beside)}
 ${listener("half", half)}
 ${listener("nobody", nobody)}
 ${listener("anybody", anybody)}`,
-          JSON.stringify({
-            apiVersion: "v1",
-            kind: "Secret",
-            metadata: { name: "server", namespace: "infra" },
-            type: "kubernetes.io/tls",
-            stringData: { "tls.crt": server.certificate, "tls.key": server.privateKey },
-          }),
-          JSON.stringify({
-            apiVersion: "v1",
-            kind: "ConfigMap",
-            metadata: { name: "own", namespace: "infra" },
-            data: { "ca.crt": stranger.certificate },
-          }),
+          manifestText(
+            "Secret",
+            { name: "server", namespace: "infra" },
+            { type: "kubernetes.io/tls", stringData: { "tls.crt": server.certificate, "tls.key": server.privateKey } },
+          ),
+          manifestText("ConfigMap", { name: "own", namespace: "infra" }, { data: { "ca.crt": stranger.certificate } }),
         ),
         "app.yaml": joinDocuments(
           secureService("app", backends.app.port, released(signed)),

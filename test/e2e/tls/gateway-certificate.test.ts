@@ -7,6 +7,7 @@ import type { TLSSocket } from "node:tls";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
+import { manifestText } from "../../support/manifest.ts";
 import { gatewayClass, joinDocuments } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -18,13 +19,11 @@ const [first, second] = [
 ];
 
 const secret = ({ certificate, privateKey }: Certificate) =>
-  JSON.stringify({
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { name: "own", namespace: "team-a" },
-    type: "kubernetes.io/tls",
-    stringData: { "tls.crt": certificate, "tls.key": privateKey },
-  });
+  manifestText(
+    "Secret",
+    { name: "own", namespace: "team-a" },
+    { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } },
+  );
 
 const gatewayAt = (name: string, port: number, tls = "") => `
 apiVersion: gateway.networking.k8s.io/v1
@@ -98,12 +97,7 @@ kind: HTTPRoute
 metadata: {name: app, namespace: team-a}
 spec: {parentRefs: [{name: gw}, {name: other}], rules: [{backendRefs: [{name: app, port: 443}]}]}
 ---
-${JSON.stringify({
-  apiVersion: "v1",
-  kind: "ConfigMap",
-  metadata: { name: "authority", namespace: "team-a" },
-  data: { "ca.crt": authority.certificate },
-})}`,
+${manifestText("ConfigMap", { name: "authority", namespace: "team-a" }, { data: { "ca.crt": authority.certificate } })}`,
       },
     });
     await seen(shown, "nobody");

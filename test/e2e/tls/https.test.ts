@@ -6,6 +6,7 @@ import { freePort } from "../../support/free-port.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { askByTls } from "../../support/tls-client.ts";
+import { until } from "../../support/wait.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
@@ -49,14 +50,6 @@ const shown = (port: number, servername: string) =>
     });
     socket.on("error", (error: NodeJS.ErrnoException) => resolve(`error: ${error.code ?? error.message}`));
   });
-
-const until = async (accept: () => Promise<boolean>) => {
-  const deadline = Date.now() + 15_000;
-  while (!(await accept())) {
-    if (Date.now() > deadline) throw new Error("not within 15 s");
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-};
 
 describe("HTTPS listeners, with real traffic", function () {
   this.timeout(120_000);

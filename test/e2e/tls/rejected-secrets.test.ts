@@ -1,18 +1,16 @@
 // What Envoy rejects of one team's TLS ends at that team's object, and the other teams of the port are served.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { connect } from "node:tls";
 import { type ResourceType, Sensitive, type XdsResource } from "../../../operator/src/core/lib/index.ts";
 import { buildDryListener } from "../../../operator/src/xds/index.ts";
-import { until } from "../../lab/testing/until.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { patienceMs, poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { send } from "../../support/http-client.ts";
 import { acceptedKinds, knownKinds, oddKinds, unknownKinds } from "../../support/odd-certificates.ts";
-import { patienceMs } from "../../support/patience.ts";
 import { askByTls } from "../../support/tls-client.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
@@ -101,7 +99,7 @@ describe("TLS that Envoy rejects", function () {
       socket.on("error", () => resolve(undefined));
     });
   const presents = (team: string, { certificate }: Certificate) =>
-    until(
+    poll(
       `${team} is served`,
       async () => (await presented(team)) === new X509Certificate(certificate).fingerprint256 || undefined,
       patienceMs,
@@ -109,7 +107,7 @@ describe("TLS that Envoy rejects", function () {
   const statusOf = (what: string) =>
     JSON.stringify(plane.reconciler.statuses.get(what.replace(" ", " team-a/"))?.status ?? {});
   const says = (what: string, pattern: RegExp) =>
-    until(
+    poll(
       `the status of ${what}`,
       () => {
         assert.match(statusOf(what), pattern);
@@ -130,7 +128,7 @@ describe("TLS that Envoy rejects", function () {
   }
 
   beforeEach(async () => {
-    [folder, port, applied] = [await mkdtemp(join(tmpdir(), "gatewright-rejected-")), await freePort(), []];
+    [folder, port, applied] = [temporaryFolder("rejected"), await freePort(), []];
     spoiled.clear();
     await startPlane();
     await apply(gatewayClass, secret("neighbour", neighbour), gateway());
@@ -210,7 +208,7 @@ describe("TLS that Envoy rejects", function () {
       }
       await says("ListenerSet odd", /Secret team-a\/odd: Envoy rejects/);
       for (const team of ["neighbour", "both"])
-        await until(team, async () => (await answerOf(team, { shows })) === "404" || undefined, patienceMs);
+        await poll(team, async () => (await answerOf(team, { shows })) === "404" || undefined, patienceMs);
       assert.notEqual(await answerOf("neighbour"), "404");
       assert.deepEqual(leftOut(), ["Secret team-a/odd as listener certificate"], start);
     }
@@ -236,7 +234,7 @@ describe("TLS that Envoy rejects", function () {
     assert.deepEqual(leftOut(), ["ConfigMap team-a/bad as CA of team-a", "ConfigMap team-a/bad in team-a/gw"]);
     const shows = makeCertificate({ dnsNames: ["client"], issuer: good });
     const admits = async () => (await askByTls({ port, host: hostOf("odd"), shows })).answer === "404" || undefined;
-    await until("the other CA admits its clients", admits, patienceMs);
+    await poll("the other CA admits its clients", admits, patienceMs);
     await othersAreServed("second");
     await apply(authority("bad", good));
     await says("ListenerSet odd", /^(?!.*Envoy rej)/);
@@ -408,7 +406,7 @@ describe("TLS that Envoy rejects", function () {
     await says("ListenerSet garbled", /Envoy rejected the configuration: [^}]*; no single object/);
     await othersAreServed("second");
     await apply(site("garbled", {}, ["missing"]));
-    await until("the rejection ends", () => Promise.resolve(plane.reconciler.refusals().length === 0 || undefined));
+    await poll("the rejection ends", () => Promise.resolve(plane.reconciler.refusals().length === 0 || undefined));
   });
 
   it("ends the rejection of a listener when the edit is undone", async () => {

@@ -74,7 +74,7 @@ describe("backends with TLS", function () {
   const objectsOf = (name: string, at: number, options: Readonly<Record<string, string>> = {}) => [
     service(name, [{ port: portOf(at) }]),
     route(name),
-    manifest("gateway.networking.k8s.io/v1", "BackendTLSPolicy", name, {
+    manifest("BackendTLSPolicy", name, {
       spec: {
         targetRefs: [toService(name)],
         validation: { hostname, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: "ca" }] },
@@ -97,9 +97,7 @@ describe("backends with TLS", function () {
       servers.push(createServer(options, (_, response) => response.end()).listen(0, "127.0.0.1"));
     }
     await Promise.all(servers.map((server) => once(server, "listening")));
-    gateway = await startBackendGateway([
-      manifest("v1", "ConfigMap", "ca", { data: { "ca.crt": authority.certificate } }),
-    ]);
+    gateway = await startBackendGateway([manifest("ConfigMap", "ca", { data: { "ca.crt": authority.certificate } })]);
     await gateway.apply(
       ...rows.flatMap(({ reached }, at) => [
         ...objectsOf(`plain-${at}`, at),

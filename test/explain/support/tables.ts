@@ -71,7 +71,7 @@ export function manifest(kind: string, key: string, spec: object, metadata: obje
       Service: "v1",
     }[kind] ?? "gateway.networking.k8s.io/v1";
   return asDocument(
-    manifestText(apiVersion, kind, name, kind === "Secret" ? spec : { spec }, { namespace, ...metadata }),
+    manifestText(kind, name, { apiVersion, ...(kind === "Secret" ? spec : { spec }) }, { namespace, ...metadata }),
   );
 }
 
@@ -80,7 +80,7 @@ export const classWith = (name: string, spec: object): string =>
   manifest("MeshConfig", `gatewright-system/${name}`, spec) +
   asDocument(
     JSON.stringify(
-      bareManifest("gateway.networking.k8s.io/v1", "GatewayClass", name, {
+      bareManifest("GatewayClass", name, {
         controllerName: settings.controllerName,
         parametersRef: { group: "config.aether.io", kind: "MeshConfig", namespace: "gatewright-system", name },
       }),

@@ -1,5 +1,6 @@
 // Short forms of the objects that an import reads.
 import { stringify } from "yaml";
+import { manifest } from "../../support/manifest.ts";
 
 export type TestIngress = {
   readonly name?: string;
@@ -56,46 +57,35 @@ export function ingress(stated: TestIngress, age = 0) {
   };
 }
 
-export const service = (name: string, port = 80, at = namespace) => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name, namespace: at },
-  spec: { ports: [{ name: "main", port }] },
-});
-export const configMap = (name: string, data: object) => ({
-  apiVersion: "v1",
-  kind: "ConfigMap",
-  metadata: { name, namespace: "ingress-nginx" },
-  data,
-});
-export const secret = (name: string, stringData: object) => ({
-  apiVersion: "v1",
-  kind: "Secret",
-  metadata: { name, namespace },
-  stringData,
-});
+export const service = (name: string, port = 80, at = namespace) =>
+  manifest("Service", { name, namespace: at }, { spec: { ports: [{ name: "main", port }] } });
+export const configMap = (name: string, data: object) =>
+  manifest("ConfigMap", { name, namespace: "ingress-nginx" }, { data });
+export const secret = (name: string, stringData: object) => manifest("Secret", { name, namespace }, { stringData });
 
-export const deployment = (args: readonly string[], version = "1.15.1") => ({
-  apiVersion: "apps/v1",
-  kind: "Deployment",
-  metadata: { name: "controller", namespace: "ingress-nginx" },
-  spec: {
-    replicas: 0,
-    selector: { matchLabels: { app: "controller" } },
-    template: {
-      metadata: { labels: { app: "controller" } },
+export const deployment = (args: readonly string[], version = "1.15.1") =>
+  manifest(
+    "Deployment",
+    { name: "controller", namespace: "ingress-nginx" },
+    {
       spec: {
-        containers: [
-          {
-            name: "controller",
-            image: `example.com/controller:v${version}`,
-            args: ["/nginx-ingress-controller", "--configmap=$(POD_NAMESPACE)/ingress-nginx-controller", ...args],
+        replicas: 0,
+        selector: { matchLabels: { app: "controller" } },
+        template: {
+          metadata: { labels: { app: "controller" } },
+          spec: {
+            containers: [
+              {
+                name: "controller",
+                image: `example.com/controller:v${version}`,
+                args: ["/nginx-ingress-controller", "--configmap=$(POD_NAMESPACE)/ingress-nginx-controller", ...args],
+              },
+            ],
           },
-        ],
+        },
       },
     },
-  },
-});
+  );
 
 export const objectsOf = ({ ingresses, config = {}, others = [] }: Installation): readonly object[] => [
   ...ingresses.map(ingress),

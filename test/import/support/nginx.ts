@@ -3,14 +3,14 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
-import { chmod, mkdtemp, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { sendProbes } from "../../../operator/src/commands/import/prove/client.ts";
 import { createEchoServers, loopback } from "../../../operator/src/commands/import/prove/echo.ts";
 import type { Probe } from "../../../operator/src/commands/import/prove/proof.ts";
 import { createTestCertificates, freePorts } from "../../../operator/src/commands/import/prove/stand-ins.ts";
 import { needProgram, skipWithout } from "../../support/needs.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type Installation, namespace, pathsOf, type TestIngress } from "./ingresses.ts";
 
 type Annotations = NonNullable<TestIngress["annotations"]>;
@@ -182,7 +182,7 @@ export type Nginx = Awaited<ReturnType<typeof startNginx>>;
 
 export async function startNginx({ ingresses, config = {} }: Installation, users: string) {
   const modules = loadModules();
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-nginx-"));
+  const folder = temporaryFolder("nginx");
   // Workers of root run as another user.
   await chmod(folder, 0o755);
   const certificates = await createTestCertificates();

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
 import type { ImportOptions } from "../../../operator/src/commands/import/import.ts";
 import { type ImportReport, parseInputs } from "../../../operator/src/commands/import/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { toYaml } from "./ingresses.ts";
 
 export const settings = { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" };
@@ -30,7 +30,7 @@ export async function gatewright(args: readonly string[], stdin = "") {
 
 /** A temporary folder with `in.yaml`, `decisions.txt` and the result in `out`. */
 export function createWorkspace() {
-  const folder = mkdtempSync(join(tmpdir(), "gatewright-import-"));
+  const folder = temporaryFolder("import");
   const path = (name: string) => join(folder, name);
   const read = (name: string) => readFileSync(path(name), "utf8");
   const write = (name: string, text: string) => writeFileSync(path(name), text);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { guard, httpFilter } from "../../e2e/support/filters.ts";
 import { send, type Target } from "../../support/http-client.ts";
+import { manifest } from "../../support/manifest.ts";
 import { apply, get, guest, kubectl, waitFor } from "../clients.ts";
 import { replacePods, restartsOf } from "../installation.ts";
 import { outcomesDuring } from "../load.ts";
@@ -10,12 +11,9 @@ import { busyboxPod, shop, webService } from "../shop.ts";
 
 const metadata = { name: "vault" };
 
-const policy = {
-  apiVersion: "config.aether.io/v1",
-  kind: "ServicePolicy",
-  metadata,
+const policy = manifest("ServicePolicy", metadata, {
   spec: { targetRefs: [metadata], mtls: { callers: [{ type: "ServiceAccount", serviceAccount: { name: "listed" } }] } },
-};
+});
 
 /** One failed probe restarts it. */
 function probedBackend() {
@@ -39,7 +37,7 @@ const addressOf = (pod: string) =>
 /** Starts a pod with a ServiceAccount of its name, which passes each connection on as its own. */
 async function relay(name: string, to: string): Promise<Target> {
   const pod = busyboxPod(name, `nc -ll -p 8080 -e nc ${to}`);
-  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name } };
+  const account = manifest("ServiceAccount", { name });
   await apply(shop, account, { ...pod, spec: { ...pod.spec, serviceAccountName: name } });
   return { address: await addressOf(name), port: 8080, host: "vault" };
 }

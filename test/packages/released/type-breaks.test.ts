@@ -1,8 +1,8 @@
 // The comparison of releases, on small packages that change in one way each.
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { changedTypes, lostFlags, lostNames } from "./breaks.ts";
 import { flagsIn } from "./commands.ts";
 import { type Exports, readExports } from "./exports.ts";
@@ -31,7 +31,7 @@ const cases: Readonly<Record<string, readonly [before: string, after: string, fo
 
 describe("the comparison with a release", function () {
   this.timeout(120_000);
-  let folder: string;
+  const folder = temporaryFolder("released");
   let before_: Exports;
   let after_: Exports;
 
@@ -49,10 +49,8 @@ describe("the comparison with a release", function () {
   }
 
   before(() => {
-    folder = mkdtempSync(path.join(tmpdir(), "released-"));
     [before_, after_] = [exportsOf(0), exportsOf(1)];
   });
-  after(() => rmSync(folder, { recursive: true, force: true }));
 
   for (const [name, [, , expected]] of Object.entries(cases))
     it(`${expected ? "finds" : "allows"} ${name}`, () => {

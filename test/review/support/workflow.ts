@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { gatewrightMain } from "../../support/commands.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 /** Runs the step `Review` of the workflow in docs/guides/gitops.md. Returns its exit code and its report. */
 export function runReviewStep(earlier: string, later: string, open = ""): string {
@@ -11,7 +11,7 @@ export function runReviewStep(earlier: string, later: string, open = ""): string
   const steps: readonly Record<string, string>[] = parse(/```yaml\n(name: .*?)```/s.exec(guide)?.[1] ?? "").jobs.review
     .steps;
   const script = `main=("$@"); gatewright() { "$0" "\${main[@]}" "$@"; }\n${steps.find(({ name }) => name === "Review")?.["run"]}`;
-  const cwd = mkdtempSync(join(tmpdir(), "gatewright-workflow-"));
+  const cwd = temporaryFolder("workflow");
   try {
     mkdirSync(join(cwd, "new/review"), { recursive: true });
     for (const [name, text] of Object.entries({ open, values: "", unseen: "" }))

@@ -7,8 +7,8 @@ import {
   type HttpServer,
   startHttpServer,
   statusOf,
-  until,
 } from "../kubernetes/testing/index.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { createDiscovery, type Discovery, type DiscoveryOptions } from "./discovery.ts";
 
 const group = "gateway.networking.k8s.io";

@@ -3,14 +3,14 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { chmod, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { chmod, readFile, writeFile } from "node:fs/promises";
 import http, { type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import https from "node:https";
 import { type AddressInfo, connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { checkApiServer, connectToCluster } from "./connect.ts";
 
@@ -35,13 +35,12 @@ describe("a kubeconfig", function () {
   const own = makeCertificate({ dnsNames: ["api.invalid"], addresses: ["127.0.0.1"], issuer: authority });
   const client = makeCertificate({ dnsNames: ["admin"], issuer: authority });
   const seen: Seen[] = [];
-  let folder: string;
+  const folder = temporaryFolder("as-kubectl");
   let secure: Server;
   let plain: Server;
   let proxy: Server;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "as-kubectl-"));
     const answer = (request: IncomingMessage, response: ServerResponse) => {
       const { headers, socket } = request;
       const { subject } = (socket as TLSSocket).getPeerCertificate?.() ?? {};
@@ -93,7 +92,6 @@ describe("a kubeconfig", function () {
       server.closeAllConnections();
       server.close();
     }
-    await rm(folder, { recursive: true });
   });
   let tunnels = 0;
   beforeEach(() => {

@@ -4,10 +4,10 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage } from "node:http";
 import https, { type Server } from "node:https";
 import { type AddressInfo, connect as connectTo, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { type Certificate, makeCertificate } from "../../../../test/support/certificates.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import { checkApiServer, type ClusterConnection, type ConnectOptions, connectToCluster } from "./connect.ts";
@@ -53,12 +53,11 @@ async function startSecureServer(): Promise<SecureServer> {
 describe("connectToCluster()", function () {
   this.timeout(30_000);
   let secure: SecureServer;
-  let folder: string;
+  const folder = temporaryFolder("connect-test");
   const apis: ApiServer[] = [];
 
   before(async () => {
     secure = await startSecureServer();
-    folder = await mkdtemp(join(tmpdir(), "connect-test-"));
   });
   beforeEach(() => {
     secure.tokens.clear();
@@ -71,7 +70,6 @@ describe("connectToCluster()", function () {
   after(async () => {
     secure.server.closeAllConnections();
     secure.server.close();
-    await rm(folder, { recursive: true });
   });
 
   async function connect(options: Partial<ConnectOptions>): Promise<ClusterConnection> {

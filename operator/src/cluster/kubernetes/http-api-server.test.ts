@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { type ApiServer, ApiUnreachableError } from "./api-server.ts";
-import { connectPlainly, createRecorder, until } from "./testing/index.ts";
+import { connectPlainly, createRecorder } from "./testing/index.ts";
+import { until } from "../../../../test/support/wait.ts";
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 

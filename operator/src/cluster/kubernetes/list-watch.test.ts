@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Clock } from "../../core/lib/index.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ObjectEvent } from "./list-watch.ts";
-import { connectPlainly, createRecorder, type HttpServer, startHttpServer, statusOf, until } from "./testing/index.ts";
+import { connectPlainly, createRecorder, type HttpServer, startHttpServer, statusOf } from "./testing/index.ts";
+import { until } from "../../../../test/support/wait.ts";
 
 const plural = "things";
 const path = "/apis/example.com/v1/things";

@@ -1,19 +1,15 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { captureIo } from "../../../../test/support/capture-io.ts";
 import { classWithModules, moduleExtension, pullSecret } from "../../../../test/support/module-manifests.ts";
 import { buildModule } from "../../../../test/support/native-module.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { runCli } from "./program.ts";
 
 describe("gatewright analyze", function () {
   this.timeout(30_000);
-  let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-analyze-"));
-  });
-  after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder("analyze");
 
   async function moduleFile(use: "http" | "network") {
     const { bytes, sha256 } = await buildModule(use);

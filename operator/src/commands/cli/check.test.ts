@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { chmod, mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, mkdir, symlink, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { captureIo } from "../../../../test/support/capture-io.ts";
+import { manifestText } from "../../../../test/support/manifest.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { runCli } from "./program.ts";
 
 const good = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\n";
@@ -21,10 +22,7 @@ async function run(stdin: string | Uint8Array, ...args: string[]) {
 
 describe("gatewright check", () => {
   let folder: string;
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gw-check-"));
-  });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
+  beforeEach(() => (folder = temporaryFolder("check")));
 
   it("exits with 0 and a summary for valid input", async () =>
     assert.deepEqual(await run(good, "-"), { code: 0, out: "", err: "no problems in 1 object of 1 file\n" }));
@@ -150,10 +148,7 @@ describe("gatewright check", () => {
 
   it("reads files whose names are in upper case, and names links that lead nowhere", async () => {
     await writeFile(join(folder, "A.YAML"), good);
-    await writeFile(
-      join(folder, "B.Json"),
-      JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "b" } }),
-    );
+    await writeFile(join(folder, "B.Json"), manifestText("ConfigMap", { name: "b" }));
     assert.match((await run("", folder)).err, /in 2 objects of 2 files/);
     await symlink(join(folder, "gone"), join(folder, "c.yaml"));
     const { code, out } = await run("", folder);
@@ -174,10 +169,7 @@ describe("gatewright check", () => {
 
   it("reads folders and files, each once, whatever the files are called", async () => {
     await mkdir(join(folder, "inner"));
-    await writeFile(
-      join(folder, "inner", "a.json"),
-      JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: {} }),
-    );
+    await writeFile(join(folder, "inner", "a.json"), manifestText("ConfigMap", {}));
     await writeFile(join(folder, "notes.txt"), bad);
     assert.match((await run("", folder, join(folder, "inner", "a.json"))).err, /^1 error in 1 object of 1 file\n$/);
     assert.match((await run("", folder, join(folder, "notes.txt"))).err, /^2 errors in 2 objects of 2 files\n$/);

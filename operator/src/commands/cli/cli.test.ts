@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { captureIo } from "../../../../test/support/capture-io.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { xdsResourceTypes } from "../../xds/index.ts";
 import { runCli } from "./program.ts";
 
@@ -126,7 +127,7 @@ describe("gatewright version", () => {
   it("prints which Envoy would run, or that it is not downloaded yet", async () => {
     const nowhere = { PATH: "", GATEWRIGHT_CACHE: join(tmpdir(), "no-such-cache") };
     assert.match((await run(["version"], "", nowhere)).out, /envoy +1\.40\.2 \(not installed/);
-    const folder = await mkdtemp(join(tmpdir(), "gw-version-"));
+    const folder = temporaryFolder("version");
     const envoy = join(folder, "envoy");
     await writeFile(envoy, "#!/bin/sh\necho 'envoy version: 0/1.39.0/Clean/RELEASE/BoringSSL'\n", { mode: 0o755 });
     assert.match((await run(["version", "--envoy", envoy])).out, /envoy +1\.40\.2 \(found 1\.39\.0 at /);

@@ -1,19 +1,17 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { captureIo } from "../../../../test/support/capture-io.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { needProgram } from "../../../../test/support/needs.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { connectForCommand } from "./connect-command.ts";
 
 describe("connectForCommand()", () => {
-  let folder: string;
-  before(() => (folder = mkdtempSync(join(tmpdir(), "gatewright-connect-"))));
-  after(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder("connect");
 
   function kubeconfigFor(server: string, user: object = {}): string {
     const file = join(folder, "kubeconfig");

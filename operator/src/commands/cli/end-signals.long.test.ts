@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { endSignals } from "./end-signals.ts";
 
 const main = fileURLToPath(new URL("../../main.ts", import.meta.url));
@@ -21,11 +19,7 @@ const endWhileLoading = (signal: string) => `data:text/javascript,
 
 describe("a signal that comes while a command is loaded", function () {
   this.timeout(20_000);
-  let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gw-signal-"));
-  });
-  after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder("signal");
 
   async function endOf(signal: string, command: string): Promise<unknown> {
     const args = ["--conditions=source", "--import", endWhileLoading(signal), main, command, folder];

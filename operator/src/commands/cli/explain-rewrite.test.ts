@@ -2,15 +2,14 @@ import assert from "node:assert/strict";
 import { manifestText } from "../../../../test/support/manifest.ts";
 import { run } from "../../../../test/explain/support/command.ts";
 
-const api = "gateway.networking.k8s.io/v1";
 const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
 const rules = [{ backendRefs: [{ name: "app", port: 80 }] }];
 const pathRewrite = { pattern: "^/img(.*)", replacement: "/thumbs/$1" };
 const text = [
-  manifestText(api, "Gateway", "web", { spec: { gatewayClassName: "gatewright", listeners } }),
-  manifestText(api, "HTTPRoute", "app", { spec: { parentRefs: [{ name: "web" }], rules } }),
-  manifestText("v1", "Service", "app", { spec: { ports: [{ port: 80 }] } }),
-  manifestText("config.aether.io/v1", "HTTPFilter", "thumbs", {
+  manifestText("Gateway", "web", { spec: { gatewayClassName: "gatewright", listeners } }),
+  manifestText("HTTPRoute", "app", { spec: { parentRefs: [{ name: "web" }], rules } }),
+  manifestText("Service", "app", { spec: { ports: [{ port: 80 }] } }),
+  manifestText("HTTPFilter", "thumbs", {
     spec: { targetRefs: [{ kind: "HTTPRoute", name: "app" }], pathRewrite },
   }),
 ].join("\n---\n");

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 
 const main = fileURLToPath(new URL("../../main.ts", import.meta.url));
 /** Says at the end which modules were loaded, on standard error. */
@@ -17,15 +17,13 @@ const listing = `data:text/javascript,${encodeURIComponent(`
 
 describe("what a command loads", function () {
   this.timeout(60_000);
-  let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-loading-"));
-    await writeFile(
+  const folder = temporaryFolder("loading");
+  before(() =>
+    writeFile(
       join(folder, "class.yaml"),
       "{ apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, metadata: { name: a }, spec: { controllerName: a.example/b } }\n",
-    );
-  });
-  after(() => rm(folder, { recursive: true }));
+    ),
+  );
 
   it("check starts nothing, and so loads nothing that serves, writes or runs Envoys", async () => {
     const args = ["--conditions=source", `--import=${listing}`, main, "check", folder];

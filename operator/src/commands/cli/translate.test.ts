@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
@@ -12,6 +11,8 @@ import { backends, filter, gateway, routes } from "../../../../test/support/demo
 import { captureIo } from "../../../../test/support/capture-io.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { runCli } from "./program.ts";
 
 const joined = (...documents: string[]): string => documents.join("---\n");
@@ -42,7 +43,7 @@ async function translate(stdin: string, ...args: string[]) {
 
 /** Envoy's words where it does not accept a configuration. */
 async function refusal(config: string): Promise<string | undefined> {
-  const folder = await mkdtemp(join(tmpdir(), "gw-translate-"));
+  const folder = temporaryFolder("translate");
   const file = join(folder, "envoy.yaml");
   await writeFile(file, config);
   try {
@@ -51,7 +52,6 @@ async function refusal(config: string): Promise<string | undefined> {
   } catch (error) {
     return String(error);
   } finally {
-    await rm(folder, { recursive: true });
   }
 }
 
@@ -156,8 +156,8 @@ spec:
     };
     const metadata = { name: "hook", namespace: "demo" };
     const objects = [
-      { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, spec },
-      { apiVersion: "v1", kind: "Secret", metadata, stringData: { path: "/hooks/Sesame.42" } },
+      manifest("HTTPFilter", metadata, { spec }),
+      manifest("Secret", metadata, { stringData: { path: "/hooks/Sesame.42" } }),
     ];
     const input = joined(secure, ...objects.map((each) => `${JSON.stringify(each)}\n`));
     assert.match((await translate(input, "--show-secrets")).out, /regex: .*Sesame/);
@@ -348,7 +348,7 @@ spec:
   });
 
   it("reads files and folders beside standard input", async () => {
-    const folder = await mkdtemp(join(tmpdir(), "gw-translate-"));
+    const folder = temporaryFolder("translate");
     await writeFile(join(folder, "backends.yaml"), backends({ blue: 3000, green: 3001 }));
     await writeFile(join(folder, "rest.json"), JSON.stringify(parse(gateway(8080))));
     const io = captureIo(joined(filter, routes("blue")));

@@ -1,12 +1,12 @@
 // Users' text only ever says something: it starts no line, moves no cursor and gives a CI system no command.
 import assert from "node:assert/strict";
 import { EventEmitter, once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { captureIo } from "../../../../test/support/capture-io.ts";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { runCli } from "./program.ts";
 
 const hostile = "\u001B[31m\u009B5m\u0007\u007F\u202E\u2066\u2028\nFORGED\r\n::error::x\n##[error]x";
@@ -68,12 +68,11 @@ describe("users' text", function () {
   let folder: string;
   let file: string;
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gw-text-"));
+    folder = temporaryFolder("text");
     file = join(folder, `::error::${hostile.replaceAll("/", "")}.yaml`);
     await writeFile(file, manifests);
     await writeFile(join(folder, "broken.yaml"), broken);
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   for (const args of [
     ...["text", "json", "sarif", "junit"].map((format) => ["check", "-o", format]),

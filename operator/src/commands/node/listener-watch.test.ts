@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer } from "node:http";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { watchListeners } from "./listener-watch.ts";
 
 /** Watches an admin interface that lists no listeners, and that drops all requests after the first report. */
 async function watchUntilGone(end: (dropped: Promise<unknown>, silent: Promise<unknown>) => Promise<unknown>) {
-  const folder = await mkdtemp(join(tmpdir(), "gatewright-watch-"));
+  const folder = temporaryFolder("watch");
   const socketPath = join(folder, "admin.sock");
   const reports: unknown[] = [];
   const server = createServer((request, response) => {
@@ -28,7 +27,6 @@ async function watchUntilGone(end: (dropped: Promise<unknown>, silent: Promise<u
   } finally {
     stop();
     server.close();
-    await rm(folder, { recursive: true });
   }
 }
 

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
+import { manifestText } from "../../../../test/support/manifest.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { reportChangedAddresses } from "./address-events.ts";
 
-const gateway = JSON.stringify({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "Gateway",
-  metadata: { name: "gw", namespace: "team-a" },
-  spec: { gatewayClassName: "gatewright", listeners: [{ name: "web", port: 80, protocol: "HTTP" }] },
-});
+const gateway = manifestText(
+  "Gateway",
+  { name: "gw", namespace: "team-a" },
+  { spec: { gatewayClassName: "gatewright", listeners: [{ name: "web", port: 80, protocol: "HTTP" }] } },
+);
 
 /** The notes for a Gateway that has these addresses in turn. */
 function notesFor(...steps: readonly (readonly string[] | undefined)[]) {

@@ -6,8 +6,8 @@ import {
   createManualTime,
   createRecorder,
   failure,
-  until,
 } from "../../cluster/kubernetes/testing/index.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { isValidAt, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createAuthorityKeeper } from "./authority.ts";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { filterRef, typedFilter } from "../../../../test/e2e/support/filters.ts";
 import { gatewayClass, joinDocuments, service } from "../../../../test/e2e/support/manifests.ts";
+import { manifestText } from "../../../../test/support/manifest.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";
@@ -105,12 +106,11 @@ describe("createLostGuards()", () => {
   });
 
   it("names the rule that requireGuards closes, and not the rule of a solver beside it", () => {
-    const config = JSON.stringify({
-      apiVersion: "config.aether.io/v1",
-      kind: "MeshConfig",
-      metadata: { name: "default", namespace: "gatewright-system" },
-      spec: { requireGuards: true },
-    });
+    const config = manifestText(
+      "MeshConfig",
+      { name: "default", namespace: "gatewright-system" },
+      { spec: { requireGuards: true } },
+    );
     const parametersRef = "{group: config.aether.io, kind: MeshConfig, namespace: gatewright-system, name: default}";
     const strict = gatewayClass.replace("spec: {", `spec: {parametersRef: ${parametersRef}, `);
     const own = guard("a", { targetRefs: [{ kind: "HTTPRoute", name: "shop" }] });

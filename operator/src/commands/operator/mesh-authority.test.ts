@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { createFakeApiServer, until } from "../../cluster/kubernetes/testing/index.ts";
+import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { fieldOf, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { keepMeshAuthority } from "./mesh-authority.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Pod } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import type { ApiRequest, ApiResponse, ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
 import type { TrialCandidate } from "../../serve/delivery/index.ts";
@@ -26,7 +27,7 @@ describe("the pod of a trial", () => {
   const envoy = (state: object) => ({ containerStatuses: [{ name: "envoy", state }] });
 
   const passed = envoy({ terminated: { exitCode: 0 } });
-  const podWith = (status: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "trial" }, status });
+  const podWith = (status: object) => manifest("Pod", { name: "trial" }, { status });
   const quota = { status: 403, body: { message: "exceeded quota" } };
   let nowMs: number;
   let waits: string[];
@@ -177,7 +178,7 @@ describe("crashesIn()", () => {
   function crashesOf(exitCodes: readonly number[], spec: object) {
     const events = exitCodes.map((exitCode) => {
       const status = { containerStatuses: [{ name: "envoy", lastState: { terminated: { exitCode, finishedAt } } }] };
-      const object = { apiVersion: "v1", kind: "Pod", metadata, spec, status };
+      const object = manifest("Pod", metadata, { spec, status });
       return { kind: "present", key: "a/pod", object } as const;
     });
     return crashesIn(

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createFakeApiServer, createManualTime, createRecorder } from "../../cluster/kubernetes/testing/index.ts";
 import type { SharedEntry } from "./rejection-document.ts";
 import { createRejectionSharing } from "./rejection-sharing.ts";
@@ -47,17 +48,18 @@ function fixture(instance = "one") {
     data: Record<string, string> | undefined,
     { labels = { "gatewright.dev/refusals": "true" }, version = "1.2.3", controller = "example.com/ours" } = {},
   ) => {
-    const object: ConfigMap | undefined = data && {
-      apiVersion: "v1",
-      kind: "ConfigMap",
-      metadata: {
-        name,
-        namespace,
-        labels,
-        annotations: { "gatewright.dev/version": version, "gatewright.dev/controller": controller },
-      },
-      data,
-    };
+    const object: ConfigMap | undefined =
+      data &&
+      manifest(
+        "ConfigMap",
+        {
+          name,
+          namespace,
+          labels,
+          annotations: { "gatewright.dev/version": version, "gatewright.dev/controller": controller },
+        },
+        { data },
+      );
     sharing.observe([{ kind: "ConfigMap", key: `${namespace}/${name}`, object }]);
   };
   return {

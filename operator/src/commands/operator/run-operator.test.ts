@@ -1,26 +1,21 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { freePort } from "../../../../test/support/free-port.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { needProgram } from "../../../../test/support/needs.ts";
 import { checkMetrics } from "../../../../test/support/promtool.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { infraKinds } from "../../cluster/infra/index.ts";
 import { type HttpServer, startHttpServer } from "../../cluster/kubernetes/testing/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { type OperatorEnd, type OperatorOptions, runOperator } from "./index.ts";
-
-async function eventually(isSo: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 15_000; !(await isSo()); ) {
-    assert.ok(Date.now() < deadline, `not so in time: ${isSo.toString()}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
 
 const namespace = "gatewright-system";
 const allKinds: readonly KindName[] = [...Object.keys(storedKinds).filter(isStoredKind), "Pod"];
@@ -32,7 +27,7 @@ describe("runOperator()", () => {
   let authority: Readonly<Record<string, string>>;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-operator-"));
+    folder = temporaryFolder("operator");
     server = await startHttpServer();
     for (const kind of allKinds) {
       const { group, version, plural, scope } = kinds[kind];
@@ -47,7 +42,7 @@ describe("runOperator()", () => {
         return { status: 200, body: { data: { key: btoa("k".repeat(32)) } } };
       if (!path.endsWith("/secrets/gatewright-ca")) return undefined;
       const metadata = { name: "gatewright-ca", namespace, resourceVersion: "1" };
-      return { status: 200, body: { apiVersion: "v1", kind: "Secret", metadata, data: authority } };
+      return { status: 200, body: manifest("Secret", metadata, { data: authority }) };
     });
     const { certificate, privateKey } = makeCertificate({ dnsNames: ["CA"], authority: true });
     const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -57,7 +52,6 @@ describe("runOperator()", () => {
     blocker?.close();
     blocker = undefined;
     await server.close();
-    await rm(folder, { recursive: true });
   });
 
   async function start(more: Partial<OperatorOptions> = {}) {
@@ -115,7 +109,7 @@ describe("runOperator()", () => {
       const end = await ended;
       assert.equal(end.kind, "failed");
       assert.match(end.kind === "failed" ? end.message : "", new RegExp(`^${option}\\b.*EADDRINUSE`));
-      await eventually(async () => server.watches() === 0);
+      await until(async () => server.watches() === 0);
     });
   }
 
@@ -128,8 +122,8 @@ describe("runOperator()", () => {
       const response = await fetch(`http://127.0.0.1:${port}${path}`).catch(() => undefined);
       return { status: response?.status, text: (await response?.text()) ?? "" };
     };
-    await eventually(async () => (await get(healthPort, "/readyz")).status === 200);
-    await eventually(async () => starts === 1);
+    await until(async () => (await get(healthPort, "/readyz")).status === 200);
+    await until(async () => starts === 1);
     const { text } = await get(metricsPort, "/metrics");
     assert.match(text, /^gatewright_leader 1$/m);
     // prom-client has gauges whose names end in _total.
@@ -139,7 +133,7 @@ describe("runOperator()", () => {
     );
     end();
     assert.deepEqual(await ended, { kind: "ended" });
-    await eventually(async () => server.watches() === 0);
+    await until(async () => server.watches() === 0);
   });
 
   it("leaves no port open if it is asked to end while it opens them", async () => {
@@ -155,7 +149,7 @@ describe("runOperator()", () => {
     const healthPort = await freePort();
     server.intercept(() => ({ hang: true }));
     const { ended, end } = await start({ healthPort });
-    await eventually(async () => {
+    await until(async () => {
       const response = await fetch(`http://127.0.0.1:${healthPort}/readyz`).catch(() => undefined);
       return (await response?.text())?.includes("[-] start: reaching the API server") ?? false;
     });

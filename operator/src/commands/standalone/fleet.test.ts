@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { send } from "../../../../test/support/http-client.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
@@ -38,7 +37,7 @@ describe("createEnvoyFleet()", () => {
   });
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gw-fleet-"));
+    folder = temporaryFolder("fleet");
     guard = createWatchdog(folder);
     wants = [];
     published = Promise.resolve();
@@ -81,7 +80,6 @@ describe("createEnvoyFleet()", () => {
   afterEach(async () => {
     await fleet.close();
     guard.close();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it("starts an Envoy only after its listeners are published", async () => {

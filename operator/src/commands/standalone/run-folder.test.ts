@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, statSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { createFolderKeeper, createRunFolder, removeRunFolder } from "./run-folder.ts";
 
 describe("createRunFolder()", () => {
@@ -14,7 +14,7 @@ describe("createRunFolder()", () => {
   });
 
   it("skips folders that are not writable or would make socket paths too long", async () => {
-    const base = await mkdtemp(join(tmpdir(), "gw-run-"));
+    const base = temporaryFolder("run");
     for (const place of [join(base, "x".repeat(80)), join(base, "missing")]) {
       const folder = await createRunFolder({ XDG_RUNTIME_DIR: place });
       assert.notEqual(dirname(folder), place);

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { statSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { platform } from "node:process";
 import { backends, demoHost, filter, gateway, routes } from "../../../../test/support/demo-manifests.ts";
@@ -13,6 +12,7 @@ import { type EchoBackend, startEchoBackend } from "../../../../test/support/ech
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send } from "../../../../test/support/http-client.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 
 describe("gatewright standalone", function () {
   this.timeout(60_000);
@@ -31,7 +31,7 @@ describe("gatewright standalone", function () {
   });
   after(() => Promise.all([blue.close(), green.close()]));
   beforeEach(async () => {
-    base = await mkdtemp(join(tmpdir(), "gw-run-"));
+    base = temporaryFolder("run");
     manifests = join(base, "manifests");
     // The parent of its folder for sockets.
     await mkdir(join(base, "run"));
@@ -49,7 +49,6 @@ describe("gatewright standalone", function () {
       await ended;
     }
     child = undefined;
-    await rm(base, { recursive: true, force: true });
   });
 
   async function write(name: string, yaml: string): Promise<void> {

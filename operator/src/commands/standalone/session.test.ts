@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { createServer } from "node:http";
 import { once } from "node:events";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { backends, demoHost, filter, gateway, routes } from "../../../../test/support/demo-manifests.ts";
@@ -11,6 +10,7 @@ import { type EchoBackend, startEchoBackend } from "../../../../test/support/ech
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send } from "../../../../test/support/http-client.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { createLogger } from "../../core/lib/index.ts";
 import { withDefaultClass } from "../../inspect/overview/index.ts";
 import { type Change, storeKeyOf } from "../../core/store/index.ts";
@@ -37,13 +37,12 @@ describe("startSession()", function () {
   after(() => Promise.all([one.close(), two.close()]));
   beforeEach(async () => {
     lines.length = 0;
-    folder = await mkdtemp(join(tmpdir(), "gw-session-"));
+    folder = temporaryFolder("session");
     guard = createWatchdog(folder);
   });
   afterEach(async () => {
     await session?.close();
     guard.close();
-    await rm(folder, { recursive: true, force: true });
   });
 
   async function start(adminPort?: number): Promise<Session> {

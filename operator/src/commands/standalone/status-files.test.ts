@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import { createGraph, silentLogger } from "../../core/lib/index.ts";
 import type { Round } from "../../serve/reconcile/index.ts";
@@ -10,14 +10,13 @@ import { keepStatusFiles } from "./status-files.ts";
 describe("keepStatusFiles()", () => {
   let folder: string;
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-status-"));
+    folder = temporaryFolder("status");
     await mkdir(join(folder, "HTTPFilter", "demo"), { recursive: true });
     await writeFile(
       join(folder, "HTTPFilter", "demo", "gone.yaml"),
       "kind: HTTPFilter\nmetadata: {namespace: demo, name: gone}\nstatus: {}\n",
     );
   });
-  afterEach(() => rm(folder, { recursive: true }));
 
   function start() {
     const statuses = createGraph().source<DesiredStatus>("statuses");

@@ -1,13 +1,11 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { findClusterDomain } from "./cluster-domain.ts";
 
 describe("findClusterDomain()", () => {
-  let folder: string;
-  before(async () => (folder = await mkdtemp(join(tmpdir(), "gatewright-resolver-"))));
-  after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder("resolver");
 
   const domainIn = async (text: string) => {
     await writeFile(join(folder, "resolv.conf"), text);

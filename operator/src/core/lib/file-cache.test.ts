@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { createFileCache } from "./file-cache.ts";
 import { silentLogger } from "./logger.ts";
 
 describe("createFileCache()", () => {
   let root: string;
-  beforeEach(() => (root = mkdtempSync(join(tmpdir(), "file-memory-"))));
-  afterEach(() => rmSync(root, { recursive: true }));
+  beforeEach(() => (root = temporaryFolder("file-memory")));
 
   it("keeps a text in a file that only its user may read, and removes the file for the empty text", () => {
     const folder = join(root, "records");

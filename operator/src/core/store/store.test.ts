@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import type { HTTPRoute, RouteParentStatus } from "@gatewright/crd-types/gateway/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../lib/index.ts";
 import { createStore } from "./store.ts";
 
-const route = (resourceVersion: string, more: Partial<HTTPRoute> = {}): HTTPRoute => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "HTTPRoute",
-  metadata: { namespace: "apps", name: "shop", generation: 1, resourceVersion },
-  spec: { hostnames: ["shop.example.com"] },
-  ...more,
-});
+const route = (resourceVersion: string, more: Partial<HTTPRoute> = {}): HTTPRoute =>
+  manifest(
+    "HTTPRoute",
+    { namespace: "apps", name: "shop", generation: 1, resourceVersion },
+    { spec: { hostnames: ["shop.example.com"] }, ...more },
+  );
 
 const status = (
   ...parents: readonly { readonly name: string; readonly conditions?: RouteParentStatus["conditions"] }[]

@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
 import type { Service, ServiceSpec } from "@gatewright/crd-types/core/v1";
 import type { Endpoint, EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import type { Cluster } from "../../core/ir/index.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
 import { createBackendReader, createBackends, createClusters } from "./index.ts";
 
-const service = (spec: ServiceSpec, name = "app"): Service => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { name, namespace: "team-a" },
-  spec,
-});
+const service = (spec: ServiceSpec, name = "app"): Service =>
+  manifest("Service", { name, namespace: "team-a" }, { spec });
 
 type SliceOptions = {
   readonly addressType?: EndpointSlice["addressType"];
@@ -19,14 +16,12 @@ type SliceOptions = {
   readonly service?: string;
 };
 
-const slice = (endpoints: readonly Endpoint[], options: SliceOptions = {}): EndpointSlice => ({
-  apiVersion: "discovery.k8s.io/v1",
-  kind: "EndpointSlice",
-  metadata: { namespace: "team-a", labels: { "kubernetes.io/service-name": options.service ?? "app" } },
-  addressType: options.addressType ?? "IPv4",
-  endpoints,
-  ports: options.ports ?? [{ name: "http", port: 8000 }],
-});
+const slice = (endpoints: readonly Endpoint[], options: SliceOptions = {}): EndpointSlice =>
+  manifest(
+    "EndpointSlice",
+    { namespace: "team-a", labels: { "kubernetes.io/service-name": options.service ?? "app" } },
+    { addressType: options.addressType ?? "IPv4", endpoints, ports: options.ports ?? [{ name: "http", port: 8000 }] },
+  );
 
 const ready = (address: string): Endpoint => ({ addresses: [address], conditions: { ready: true } });
 

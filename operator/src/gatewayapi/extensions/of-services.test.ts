@@ -6,7 +6,7 @@ import { createTranslation } from "../translate.ts";
 
 const group = "gateway.networking.k8s.io";
 const inNamespace = (namespace: string, apiVersion: string, kind: string, name: string, spec: object) =>
-  manifestText(apiVersion, kind, name, { spec }, { namespace });
+  manifestText(kind, name, { apiVersion, spec }, { namespace });
 const to = (name: string, port = 80) => ({ name, namespace: "shop", port });
 const route = (rule: object, namespace = "shop", kind = "HTTPRoute") =>
   inNamespace(namespace, `${group}/v1`, kind, "r", { parentRefs: [{ name: "gw", namespace: "edge" }], rules: [rule] });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
 import { type ExtensionCheck, quarantineKey, type RejectedConfig, type TranslationInputs } from "../inputs.ts";
@@ -49,12 +50,10 @@ function fixture() {
     asked,
     quarantine,
     put: (spec: HTTPFilterSpec, generation = 1) =>
-      store.objects.HTTPFilter.set(objectKey("team-a", "f"), {
-        apiVersion: "config.aether.io/v1",
-        kind: "HTTPFilter",
-        metadata: { name: "f", namespace: "team-a", generation },
-        spec,
-      } satisfies HTTPFilter),
+      store.objects.HTTPFilter.set(
+        objectKey("team-a", "f"),
+        manifest("HTTPFilter", { name: "f", namespace: "team-a", generation }, { spec }) satisfies HTTPFilter,
+      ),
     view: () => {
       graph.settle();
       return filters.get(objectKey("team-a", "f"));

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { createWorld, type Manifest } from "../../../../test/support/translation.ts";
+import { manifest, type Manifest } from "../../../../test/support/manifest.ts";
+import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../translate.ts";
 
 const filter = (namespace: string, index: number, issuer = index): Manifest => {
   const metadata = { namespace, name: `f${index}`, creationTimestamp: new Date(index * 1_000).toISOString() };
   const provider = { name: "p", issuer: `https://id.example.com/${issuer}`, refreshInterval: "1s" };
-  return { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, spec: { jwt: { providers: [provider] } } };
+  return manifest("HTTPFilter", metadata, { spec: { jwt: { providers: [provider] } } });
 };
 
 describe("the providers of a namespace", () => {

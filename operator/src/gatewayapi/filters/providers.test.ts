@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import type { JWTProvider } from "@gatewright/crd-types/config/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { validateFilter } from "./validate-filter.ts";
 
 const fieldsWrongIn = (provider: Partial<JWTProvider>) =>
   validateFilter(
-    {
-      apiVersion: "config.aether.io/v1",
-      kind: "HTTPFilter",
-      metadata: { name: "f", namespace: "a" },
-      spec: { jwt: { providers: [{ name: "p", issuer: "https://id.example.com", ...provider }] } },
-    },
+    manifest(
+      "HTTPFilter",
+      { name: "f", namespace: "a" },
+      { spec: { jwt: { providers: [{ name: "p", issuer: "https://id.example.com", ...provider }] } } },
+    ),
     () => ({ kind: "valid", config: { typeUrl: "", value: new Uint8Array() } }),
     [],
   ).problems.map(({ field }) => field?.replace("spec.jwt.providers[0].", ""));

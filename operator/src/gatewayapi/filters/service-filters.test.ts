@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { manifest, type Manifest } from "../../../../test/support/manifest.ts";
 import { maxWaitingOfService } from "../../core/ir/index.ts";
-import { createWorld, type Manifest } from "../../../../test/support/translation.ts";
+import { createWorld } from "../../../../test/support/translation.ts";
 import { createGrants } from "../refs/index.ts";
 import { createFilters } from "./filters.ts";
 import { createServiceFilters } from "./service-filters.ts";
@@ -12,29 +13,32 @@ const world = () =>
 
 type Stated = { readonly created?: string; readonly filter?: string; readonly config?: string; readonly spec?: object };
 
-const filter = (name: string, { created, filter: envoy = "csrf", config = "fine", spec }: Stated = {}): Manifest => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { namespace: "a", name, ...(created !== undefined && { creationTimestamp: created }) },
-  spec: {
-    filter: `envoy.filters.http.${envoy}`,
-    typedConfig: { "@type": config },
-    targetRefs: [{ name: "app" }],
-    ...spec,
-  },
-});
+const filter = (name: string, { created, filter: envoy = "csrf", config = "fine", spec }: Stated = {}): Manifest =>
+  manifest(
+    "HTTPFilter",
+    { namespace: "a", name, ...(created !== undefined && { creationTimestamp: created }) },
+    {
+      spec: {
+        filter: `envoy.filters.http.${envoy}`,
+        typedConfig: { "@type": config },
+        targetRefs: [{ name: "app" }],
+        ...spec,
+      },
+    },
+  );
 
-const service: Manifest = {
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: { namespace: "a", name: "app" },
-  spec: {
-    ports: [
-      { name: "http", port: 80 },
-      { name: "admin", port: 81 },
-    ],
+const service: Manifest = manifest(
+  "Service",
+  { namespace: "a", name: "app" },
+  {
+    spec: {
+      ports: [
+        { name: "http", port: 80 },
+        { name: "admin", port: 81 },
+      ],
+    },
   },
-};
+);
 
 describe("createServiceFilters()", () => {
   const chain = { scope: "chain" };

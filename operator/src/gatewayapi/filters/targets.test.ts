@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { admit, controllerName, createWorld, type Manifest } from "../../../../test/support/translation.ts";
+import { bareManifest, type Manifest } from "../../../../test/support/manifest.ts";
+import { admit, controllerName, createWorld } from "../../../../test/support/translation.ts";
 import { filtersOfRoute } from "../../core/ir/index.ts";
 import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { createTranslation } from "../translate.ts";
@@ -45,7 +46,7 @@ const selecting = (kind: string, selector: object = { matchLabels: staff }) => (
 
 function start(...objects: readonly Manifest[]) {
   const world = createWorld(createTranslation);
-  const ours = admit({ apiVersion: api, kind: "GatewayClass", metadata: { name: "ours" }, spec: { controllerName } });
+  const ours = admit(bareManifest("GatewayClass", "ours", { controllerName }));
   world.apply([ours, gateway(), service("a/app"), service("b/app"), ...objects]);
   world.place("a/gw");
   const status = (name: string) => world.statuses.get(name)?.status;

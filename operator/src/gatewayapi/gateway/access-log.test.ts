@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { AccessLog, MeshConfig } from "@gatewright/crd-types/config/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import type { RejectedConfig } from "../inputs.ts";
 import { effectivePart } from "../mesh-config.ts";
@@ -7,12 +8,12 @@ import { accessLogOf } from "./access-log.ts";
 
 const settings = { controllerName: "c", rootNamespace: "r" };
 
-const mesh = (accessLog: AccessLog | undefined): MeshConfig => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "mesh", namespace: "r" },
-  spec: accessLog === undefined ? {} : { telemetry: { accessLog } },
-});
+const mesh = (accessLog: AccessLog | undefined): MeshConfig =>
+  manifest(
+    "MeshConfig",
+    { name: "mesh", namespace: "r" },
+    { spec: accessLog === undefined ? {} : { telemetry: { accessLog } } },
+  );
 
 describe("accessLogOf()", () => {
   it("is disabled by default", () => {

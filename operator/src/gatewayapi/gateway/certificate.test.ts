@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { parseTlsSecret } from "./certificate.ts";
 
 const good = makeCertificate({ dnsNames: ["a.example.com"] });
@@ -9,16 +10,17 @@ const other = makeCertificate({ dnsNames: ["b.example.com"] });
 
 function secret(certificate: string | undefined, key: string | undefined, type?: string): Secret {
   const encode = (text: string) => Buffer.from(text).toString("base64");
-  return {
-    apiVersion: "v1",
-    kind: "Secret",
-    metadata: { namespace: "infra", name: "cert" },
-    type: type ?? "kubernetes.io/tls",
-    data: {
-      ...(certificate !== undefined && { "tls.crt": encode(certificate) }),
-      ...(key !== undefined && { "tls.key": encode(key) }),
+  return manifest(
+    "Secret",
+    { namespace: "infra", name: "cert" },
+    {
+      type: type ?? "kubernetes.io/tls",
+      data: {
+        ...(certificate !== undefined && { "tls.crt": encode(certificate) }),
+        ...(key !== undefined && { "tls.key": encode(key) }),
+      },
     },
-  };
+  );
 }
 
 function usable(from: Secret) {

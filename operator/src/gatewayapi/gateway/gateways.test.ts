@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createWorld, placed } from "../../../../test/support/translation.ts";
 import type { Proxy } from "../../core/ir/index.ts";
 import { createGatewaySide } from "../translate-gateways.ts";
@@ -173,18 +174,19 @@ spec:
 
   it("refuses listeners of the same name, which no status can tell apart", () => {
     const world = createWorld(createGatewaySide);
-    const bad = {
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "Gateway",
-      metadata: { name: "gw", namespace: "infra" },
-      spec: {
-        gatewayClassName: "gatewright",
-        listeners: [
-          { name: "a", port: 80, protocol: "HTTP" },
-          { name: "a", port: 81, protocol: "HTTP" },
-        ],
+    const bad = manifest(
+      "Gateway",
+      { name: "gw", namespace: "infra" },
+      {
+        spec: {
+          gatewayClassName: "gatewright",
+          listeners: [
+            { name: "a", port: 80, protocol: "HTTP" },
+            { name: "a", port: 81, protocol: "HTTP" },
+          ],
+        },
       },
-    };
+    );
     world.apply(gatewayClass);
     world.apply([bad]);
     const view = world.gateways.get("infra/gw");

@@ -12,10 +12,10 @@ export type EnrolledPod = {
   /** Whether the pod uses the host's network, where packet rules cannot tell its traffic from the node's. */
   readonly isOnHost: boolean;
   /**
-   * The pod's ports with mTLS, at least one. If `conflict` is set, it says why the pod's port is not served for that
+   * The pod's ports with mTLS, at least one. If `rival` is set, it says why the pod's port is not served for that
    * Service.
    */
-  readonly ports: readonly (EnrolledPodPort & { readonly conflict?: string })[];
+  readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
 };
 
 /** The pods that Services with mTLS select, by their keys. */
@@ -68,7 +68,9 @@ export function createEnrolledPods(
             port: enrolled.port,
             targetPort,
             refusesPlaintext: enrolled.refusesPlaintext && enrolled.step === "enforced",
-            ...(conflict === undefined ? { serverName: serverNameOf(enrolled, enrolled.carries) } : { conflict }),
+            ...(conflict === undefined
+              ? { serverName: serverNameOf(enrolled, enrolled.carries) }
+              : { rival: conflict }),
             ...(isReady && pod.metadata.deletionTimestamp === undefined && { isReady }),
           };
         }),

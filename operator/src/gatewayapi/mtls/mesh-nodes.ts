@@ -48,7 +48,7 @@ export function createMeshNodes(
   function nodePodsOf(pod: Pod, trustDomain: string): readonly NodePod[] {
     const { metadata, status: { containerStatuses = [] } = {} } = pod;
     const { uid = storeKeyOf(pod), namespace = "" } = metadata;
-    const own = enrolledPods.get(storeKeyOf(pod))?.ports.map(({ conflict: _conflict, ...port }) => port);
+    const own = enrolledPods.get(storeKeyOf(pod))?.ports.map(({ rival: _conflict, ...port }) => port);
     const account = accountOf(pod);
     const restarts = sumOf(containerStatuses, ({ restartCount }) => restartCount);
     return addressesOf(pod).map((address) => ({

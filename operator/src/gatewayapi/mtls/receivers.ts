@@ -66,7 +66,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
   );
   const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(receivedPortKey));
   const conflicting = graph.index("rivalledReceivers", enrolledPods, (pod) =>
-    pod.ports.filter(({ conflict }) => conflict !== undefined).map(receivedPortKey),
+    pod.ports.filter(({ rival: conflict }) => conflict !== undefined).map(receivedPortKey),
   );
 
   /**

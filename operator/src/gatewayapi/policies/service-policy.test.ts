@@ -1,16 +1,18 @@
 import assert from "node:assert/strict";
 import { manifest, tablesOf } from "../../../../test/explain/support/tables.ts";
 import { gateway, route, rule } from "../../../../test/review/support/site.ts";
+import { manifestText } from "../../../../test/support/manifest.ts";
 
-const mesh = JSON.stringify({
-  apiVersion: "gateway.networking.x-k8s.io/v1alpha1",
-  kind: "XMesh",
-  metadata: { name: "mesh" },
-  spec: {
-    controllerName: "gatewright.dev/gateway-controller",
-    parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "mesh", namespace: "gatewright-system" },
+const mesh = manifestText(
+  "XMesh",
+  { name: "mesh" },
+  {
+    spec: {
+      controllerName: "gatewright.dev/gateway-controller",
+      parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "mesh", namespace: "gatewright-system" },
+    },
   },
-});
+);
 
 async function usesClusterIp(more: string): Promise<boolean> {
   const { ir } = await tablesOf(

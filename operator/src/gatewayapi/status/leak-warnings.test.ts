@@ -11,7 +11,7 @@ const http = { name: "http", port: 80, protocol: "HTTP" };
 function start() {
   const world = createWorld(createTranslation);
   const put = (version: string, kind: string, spec: object) =>
-    world.apply(manifestText(version, kind, "app", { spec }));
+    world.apply(manifestText(kind, "app", { apiVersion: version, spec }));
   const listen = (...listeners: readonly object[]) =>
     put(api, "Gateway", { gatewayClassName: "gatewright", listeners });
   world.apply(extensionClass({ geoIP: { countryDatabase: { url: "https://geo.example/country.mmdb" } } }));

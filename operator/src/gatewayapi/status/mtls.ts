@@ -41,10 +41,13 @@ export function createMtlsCondition(
         const port = pod?.ports.find((each) => enrolledPortKey(each) === key);
         return pod && port ? [{ name, ...pod, ...port }] : [];
       });
-      const [onHost, conflicting] = [pods.find(({ isOnHost }) => isOnHost), pods.find(({ conflict }) => conflict)];
+      const [onHost, conflicting] = [
+        pods.find(({ isOnHost }) => isOnHost),
+        pods.find(({ rival: conflict }) => conflict),
+      ];
       const problems = [
         onHost && problem("NotEnforced", `Pod ${onHost.name} uses the host network, where mTLS cannot be enforced`),
-        conflicting && problem("Conflicted", `${describePort(conflicting)} is not served: ${conflicting.conflict}`),
+        conflicting && problem("Conflicted", `${describePort(conflicting)} is not served: ${conflicting.rival}`),
       ];
       return {
         nodes: [...new Set(pods.map(({ node }) => node))].toSorted(),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { conditionsIn } from "../../../../test/support/translation-dump.ts";
-import { createWorld, type Manifest } from "../../../../test/support/translation.ts";
+import { createWorld } from "../../../../test/support/translation.ts";
+import { type Manifest } from "../../../../test/support/manifest.ts";
 import { createTranslation } from "../translate.ts";
 
 const group = "gateway.networking.k8s.io";

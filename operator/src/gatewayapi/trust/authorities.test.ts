@@ -3,6 +3,7 @@ import { X509Certificate } from "node:crypto";
 import type { ClusterTrustBundle } from "@gatewright/crd-types/certificates/v1";
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
 import { makeCertificate, makeRevocationList } from "../../../../test/support/certificates.ts";
+import { bareManifest, manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
 import type { Unavailability } from "../inputs.ts";
@@ -25,22 +26,14 @@ const ref = (name: string, more: Partial<AuthorityRef> = {}): AuthorityRef => ({
   ...more,
 });
 
-const configMap = (name: string, data: Readonly<Record<string, string>>): ConfigMap => ({
-  apiVersion: "v1",
-  kind: "ConfigMap",
-  metadata: { name, namespace: "infra" },
-  data,
-});
+const configMap = (name: string, data: Readonly<Record<string, string>>): ConfigMap =>
+  manifest("ConfigMap", { name, namespace: "infra" }, { data });
 
 const bundleRef = (name: string, more: Partial<AuthorityRef> = {}) =>
   ref(name, { group: "certificates.k8s.io", kind: "ClusterTrustBundle", ...more });
 
-const trustBundle = (name: string, text: string): ClusterTrustBundle => ({
-  apiVersion: "certificates.k8s.io/v1",
-  kind: "ClusterTrustBundle",
-  metadata: { name },
-  spec: { trustBundle: text },
-});
+const trustBundle = (name: string, text: string): ClusterTrustBundle =>
+  bareManifest("ClusterTrustBundle", name, { trustBundle: text });
 
 /** Each referrer is an entry of `questions`. */
 function fixture(permits: (ref: AuthorityRef) => boolean = () => true, peers?: "clients") {
@@ -84,12 +77,13 @@ describe("createAuthorities()", () => {
   it("reads certificates of ConfigMaps and Secrets, in order, each once", () => {
     const { ask, put, putSecret } = fixture();
     put(configMap("both", { "ca.crt": `# ours\n${one.certificate}\nand\n${two.certificate}` }));
-    putSecret({
-      apiVersion: "v1",
-      kind: "Secret",
-      metadata: { name: "two", namespace: "infra" },
-      data: { "ca.crt": Buffer.from(two.certificate).toString("base64") },
-    });
+    putSecret(
+      manifest(
+        "Secret",
+        { name: "two", namespace: "infra" },
+        { data: { "ca.crt": Buffer.from(two.certificate).toString("base64") } },
+      ),
+    );
     const { bundle, problems } = ask(ref("two", { kind: "Secret" }), ref("both"));
     assert.deepEqual(problems, []);
     assert.equal(bundle, [two, one].map(certificate).join(""));

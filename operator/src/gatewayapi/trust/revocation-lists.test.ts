@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type KeyKind, makeCertificate } from "../../../../test/support/certificates.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { needProgram, skipWithout } from "../../../../test/support/needs.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { askByTls } from "../../../../test/support/tls-client.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
 
@@ -111,7 +111,7 @@ const chainOf = (name: string, authority: string, list: string) => ({
 
 describe("a revocation list that openssl writes", function () {
   this.timeout(60_000);
-  let folder: string;
+  const folder = temporaryFolder("lists");
   let lists: readonly string[];
   let envoy: RunningEnvoy | undefined;
   let port: number;
@@ -120,7 +120,6 @@ describe("a revocation list that openssl writes", function () {
     // A Mac's own openssl is LibreSSL, which lacks some of these algorithms.
     const version = execFileSync(needProgram("openssl"), ["version"], { encoding: "utf8" });
     if (!version.startsWith("OpenSSL ")) skipWithout("OpenSSL");
-    folder = mkdtempSync(join(tmpdir(), "gatewright-lists-"));
     lists = kinds.map((kind) => writeList(folder, kind));
     port = await freePort();
     const listener = {
@@ -133,10 +132,7 @@ describe("a revocation list that openssl writes", function () {
     envoy = await runEnvoy({ staticResources: { listeners: [listener] } });
   });
 
-  after(async () => {
-    await envoy?.stop();
-    rmSync(folder, { recursive: true });
-  });
+  after(() => envoy?.stop());
 
   for (const [index, kind] of kinds.entries())
     it(`is accepted exactly if Envoy applies it: ${JSON.stringify(kind)}`, async () => {

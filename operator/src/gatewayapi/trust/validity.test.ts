@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type Certificate, makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore } from "../../core/store/index.ts";
 import { authorityKey, createAuthorities } from "./authorities.ts";
@@ -26,7 +27,7 @@ function history(named: Readonly<Record<string, Certificate>>): readonly string[
   const refs = Object.entries(named).map(([name, { certificate }]) => {
     const metadata = { name, namespace: "a" };
     const data = { "ca.crt": certificate };
-    store.objects.ConfigMap.set(`a/${name}`, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+    store.objects.ConfigMap.set(`a/${name}`, manifest("ConfigMap", metadata, { data }));
     return { group: "", kind: "ConfigMap", field: "", ...metadata };
   });
   for (const ref of refs) wanted.set(authorityKey(ref), new Set());

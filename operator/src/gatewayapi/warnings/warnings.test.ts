@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { gatewayClass } from "../../../../test/e2e/support/manifests.ts";
 import { manifest } from "../../../../test/explain/support/tables.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifestText } from "../../../../test/support/manifest.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../translate.ts";
 
@@ -74,13 +75,11 @@ describe("the warnings about lost requests", () => {
     assert.deepEqual(warningsOf(world, "HTTPRoute infra/app"), ["unserved-listener"]);
     const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.io"] });
     world.apply(
-      JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "late", namespace: "infra" },
-        type: "kubernetes.io/tls",
-        stringData: { "tls.crt": certificate, "tls.key": privateKey },
-      }),
+      manifestText(
+        "Secret",
+        { name: "late", namespace: "infra" },
+        { type: "kubernetes.io/tls", stringData: { "tls.crt": certificate, "tls.key": privateKey } },
+      ),
     );
     assert.deepEqual(warningsOf(world, "HTTPRoute infra/app"), []);
   });

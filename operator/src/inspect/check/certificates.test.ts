@@ -16,8 +16,8 @@ const uses = {
 function errorsOf({ certificate, privateKey }: Certificate, use: keyof typeof uses): string {
   const stringData = { "tls.crt": certificate, "tls.key": privateKey };
   const documents = [
-    manifestText("v1", "Secret", "tls", { type: "kubernetes.io/tls", stringData }),
-    manifestText("gateway.networking.k8s.io/v1", "Gateway", "gw", { spec: { gatewayClassName: "ours", ...uses[use] } }),
+    manifestText("Secret", "tls", { type: "kubernetes.io/tls", stringData }),
+    manifestText("Gateway", "gw", { spec: { gatewayClassName: "ours", ...uses[use] } }),
   ];
   const { findings } = check([{ name: "a.yaml", bytes: Buffer.from(documents.join("\n---\n")) }], {
     channel: "experimental",

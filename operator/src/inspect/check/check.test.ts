@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifest, manifestText } from "../../../../test/support/manifest.ts";
 import { check, type CheckOptions, type CheckResult } from "./check.ts";
 import { formatIdentity } from "./finding.ts";
 
@@ -298,7 +299,7 @@ spec:
         const targetRefs = [{ kind: "HTTPRoute", name: "r" }];
         const spec = { targetRefs, localRateLimit: { requests: 1 }, except: [exception] };
         const metadata = { name: "f", namespace: "a" };
-        const filter = JSON.stringify({ apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata, spec });
+        const filter = manifestText("HTTPFilter", metadata, { spec });
         return judge(`${filter}\n---\n${gateway()}${service()}${site}`).findings.map(
           ({ rule, field }) => `${rule} ${field}`,
         );
@@ -547,12 +548,11 @@ spec:
 
   it("checks objects in memory, and locates findings by field", () => {
     const values = [
-      {
-        apiVersion: "gateway.networking.k8s.io/v1",
-        kind: "HTTPRoute",
-        metadata: { name: "r", namespace: "a" },
-        spec: { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "app", port: "80" }] }] },
-      },
+      manifest(
+        "HTTPRoute",
+        { name: "r", namespace: "a" },
+        { spec: { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "app", port: "80" }] }] } },
+      ),
     ];
     const { findings } = check([{ name: "chart", values }], usual);
     assert.deepEqual(

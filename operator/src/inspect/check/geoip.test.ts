@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const api = "gateway.networking.k8s.io";
@@ -82,7 +83,7 @@ describe("check of countries and networks", () => {
     it(`finds ${missing ?? "nothing"} missing in the Secret of a database`, () => {
       const metadata = { name: "maxmind", namespace: "gatewright-system" };
       const geoIP = { countryDatabase: { url: source, credentialsSecret: "maxmind" } };
-      const findings = findingsOf(geoIP, headers, { apiVersion: "v1", kind: "Secret", metadata, stringData });
+      const findings = findingsOf(geoIP, headers, manifest("Secret", metadata, { stringData }));
       assert.equal(/gatewright-system\/maxmind has no entry \\"([.\w]+)/.exec(findings)?.[1], missing);
       assert.equal(findings.includes('"severity":"error"'), missing !== undefined);
     });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { manifestText } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const judge = (bytes: Uint8Array) =>
@@ -39,7 +40,7 @@ const cases: Readonly<Record<string, readonly [string | Uint8Array, string, RegE
   "UTF-16 without its mark": [Buffer.from(map(""), "utf16le"), "1:1 file", /is UTF-16/],
   "control characters": [map("data: {a: \u0000}\n"), "4:11 yaml", /control character/],
   "names of JavaScript's own": [
-    JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "x" }, constructor: { prototype: 1 } }),
+    manifestText("ConfigMap", { name: "x" }, { constructor: { prototype: 1 } }),
     "1:63 unknown-field",
     /unknown field "constructor"/,
   ],

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { keepAnnotations } from "@gatewright/crd-types/internal";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const kept = { annotations: keepAnnotations };
@@ -9,13 +10,12 @@ const selecting = (tier: string) => ({ targetSelectors: [{ kind: "Gateway", matc
 
 function warningOf(ofGateway: object, spec: object, ofFilter: object = {}) {
   const values = [
-    {
-      apiVersion: "gateway.networking.k8s.io/v1",
-      kind: "Gateway",
-      metadata: { name: "web", labels: { tier: "edge" }, ...ofGateway },
-      spec: { gatewayClassName: "gatewright", listeners: [{ name: "a", port: 80, protocol: "HTTP" }] },
-    },
-    { apiVersion: "config.aether.io/v1", kind: "HTTPFilter", metadata: { name: "sso", ...ofFilter }, spec },
+    manifest(
+      "Gateway",
+      { name: "web", labels: { tier: "edge" }, ...ofGateway },
+      { spec: { gatewayClassName: "gatewright", listeners: [{ name: "a", port: 80, protocol: "HTTP" }] } },
+    ),
+    manifest("HTTPFilter", { name: "sso", ...ofFilter }, { spec }),
   ];
   return check([{ name: "a.yaml", values }], {
     channel: "experimental",

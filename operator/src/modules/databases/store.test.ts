@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { pushImage } from "../../../../test/support/push-image.ts";
 import { startRegistry } from "../../../../test/support/registry.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
 import { createDatabaseStore, type WantedDatabase, type DatabaseState, type RunningDatabaseStore } from "./store.ts";
 import { countryDatabase } from "./testing/index.ts";
@@ -18,13 +17,10 @@ describe("createDatabaseStore()", () => {
   const served = () => readFile(store.find("team-a/gw", "country")?.path ?? "");
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-databases-"));
+    folder = temporaryFolder("databases");
     store = open();
   });
-  afterEach(async () => {
-    await store.close();
-    await rm(folder, { recursive: true });
-  });
+  afterEach(() => store.close());
 
   const outcome = (source: WantedDatabase["source"], isFinal: (state: DatabaseState) => boolean = () => true) =>
     new Promise<DatabaseState>((resolve) => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startHttpServer } from "../../../../test/support/http-server.ts";
 import { type Registry, startRegistry } from "../../../../test/support/registry.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { type LocalImage, pushImage, requirePushAccess } from "./push.ts";
 import { sha256Digest } from "./registry.ts";
 
@@ -22,10 +22,9 @@ function imageOf(content: string): LocalImage {
 describe("pushImage", function () {
   this.timeout(60_000);
   let registry: Registry;
-  let folder: string;
+  const folder = temporaryFolder("push");
   before(async () => {
     registry = await startRegistry();
-    folder = await mkdtemp(join(tmpdir(), "gatewright-push-"));
     const known = `[ "$1 $(cat)" = "get ${registry.host}" ] && echo '{"Username": "puller", "Secret": "open-sesame"}'`;
     const helpers = {
       right: known,

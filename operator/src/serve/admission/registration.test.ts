@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createFakeApiServer, createManualTime } from "../../cluster/kubernetes/testing/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
@@ -15,14 +16,15 @@ const [first, second] = [authority("first"), authority("second")];
 const slice = (isReady: boolean, portName = "webhook"): Change => ({
   kind: "EndpointSlice",
   key: `${namespace}/gatewright-1`,
-  object: {
-    apiVersion: "discovery.k8s.io/v1",
-    kind: "EndpointSlice",
-    metadata: { name: "gatewright-1", namespace, labels: { "kubernetes.io/service-name": "gatewright" } },
-    addressType: "IPv4",
-    ports: [{ name: portName, port: 9443 }],
-    endpoints: [{ addresses: ["192.0.2.1"], conditions: { ready: isReady } }],
-  },
+  object: manifest(
+    "EndpointSlice",
+    { name: "gatewright-1", namespace, labels: { "kubernetes.io/service-name": "gatewright" } },
+    {
+      addressType: "IPv4" as const,
+      ports: [{ name: portName, port: 9443 }],
+      endpoints: [{ addresses: ["192.0.2.1"], conditions: { ready: isReady } }],
+    },
+  ),
 });
 
 async function begin(options: Partial<RegistrationOptions> = {}) {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createChainFilters } from "./chain-filters.ts";
 import { createExtensionRoots } from "./extension-roots.ts";
 import { reviewAdmission } from "./review.ts";
@@ -23,12 +24,8 @@ const allowed = (more: object = {}) => ({
 
 type Answered = { readonly status?: { readonly details: { readonly causes: readonly { readonly field?: string }[] } } };
 
-const meshConfig = (spec: object, namespace = "gatewright-system") => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "m", namespace },
-  spec,
-});
+const meshConfig = (spec: object, namespace = "gatewright-system") =>
+  manifest("MeshConfig", { name: "m", namespace }, { spec });
 
 describe("review()", () => {
   const fault = {
@@ -113,12 +110,7 @@ describe("review()", () => {
         {
           kind: "MeshConfig",
           key,
-          object: {
-            apiVersion: "config.aether.io/v1",
-            kind: "MeshConfig",
-            metadata: {},
-            spec: { rootNamespace: "team-a" },
-          },
+          object: manifest("MeshConfig", {}, { spec: { rootNamespace: "team-a" } }),
         },
       ]);
       return reviewAdmission(JSON.stringify(reviewOf(object)), {

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type EchoBackend, startEchoBackend } from "../../../../test/support/echo-backend.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { eventually, send, startLoad } from "../../../../test/support/http-client.ts";
 import { type RunningEnvoy, runEnvoy } from "../../../../test/support/running-envoy.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ResourceChange, XdsAck } from "./resource.ts";
 import { resourceTypes } from "./resource-types.ts";
@@ -20,7 +19,7 @@ import {
   tableHost,
   vhdsTable,
 } from "./testing/envoy-resources.ts";
-import { until } from "./testing/until.ts";
+import { until } from "../../../../test/support/wait.ts";
 
 // The other tests use a fake client that behaves as we believe Envoy does. This one uses the real Envoy.
 
@@ -49,7 +48,7 @@ describe("a real Envoy", function () {
   });
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-ads-"));
+    folder = temporaryFolder("ads");
     socketPath = join(folder, "ads.sock");
     port = await freePort();
     await startServer();
@@ -59,7 +58,6 @@ describe("a real Envoy", function () {
     await envoy?.stop();
     envoy = undefined;
     await server.close(500);
-    await rm(folder, { recursive: true });
   });
 
   async function startServer(): Promise<void> {

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, connect as connectSocket, createServer, type Socket } from "node:net";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { appendAdaptation, systemClock } from "../../core/lib/index.ts";
 import { firstRequestTimeoutMs, maxReadingCalls } from "./admission-queue.ts";
 import type { SecretsClient } from "./own-secrets.ts";
@@ -23,7 +22,7 @@ import { FakeEnvoy } from "./testing/fake-envoy.ts";
 import { createManualClock } from "./testing/manual-clock.ts";
 import { createRecorder } from "../../core/lib/testing/index.ts";
 import { drop, set, versionOfContent } from "./testing/scripted.ts";
-import { until } from "./testing/until.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { connectEnvoy, decodeWireResponse, encodeRequest, Wire, type WireNode } from "./testing/wire.ts";
 
 const node = { id: "envoy-1", cluster: "team-a/gw" };
@@ -101,7 +100,7 @@ describe("the ADS server", () => {
   const complete = (envoy: FakeEnvoy): boolean => envoy.config.route.has("t");
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-ads-"));
+    folder = temporaryFolder("ads");
     address = `unix:${join(folder, "ads.sock")}`;
     recorder.clear();
   });
@@ -109,7 +108,6 @@ describe("the ADS server", () => {
   afterEach(async () => {
     for (const wire of wires.splice(0)) wire.close();
     await server.close(1_000);
-    await rm(folder, { recursive: true });
     assert.deepEqual(server.held().streams, 0);
     assert.equal(clock.waiting(), 0, "all timers are stopped");
   });

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
 import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { buildModule, type NativeModule } from "../../../../test/support/native-module.ts";
 import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { Sensitive, silentLogger, systemClock } from "../../core/lib/index.ts";
 import { filledSettings, toFilledFields, type WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
@@ -19,18 +19,16 @@ describe("the trials of modules", function () {
   this.timeout(30_000);
   const minuteMs = 60_000;
   let module: NativeModule;
-  let folder: string;
+  const folder = temporaryFolder("trials");
   let nowMs: number;
   let tried: string[];
   let opened: Delivery[];
   let onOverrides: (() => unknown) | undefined;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "gatewright-trials-"));
     module = await buildModule();
     await writeFile(join(folder, "module.so"), module.bytes);
   });
-  after(() => rm(folder, { recursive: true }));
   beforeEach(() => ([nowMs, tried, opened, onOverrides] = [1, [], [], undefined]));
   afterEach(() => Promise.all(opened.map((each) => each.close())));
 

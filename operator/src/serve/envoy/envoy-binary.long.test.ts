@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { probeVersion, resolveEnvoy, type ResolveEnvoyOptions, resolveSupportedEnvoy } from "./envoy-binary.ts";
 import { envoyVersion, envoyWheels } from "./envoy-pin.ts";
 
@@ -13,10 +13,9 @@ describe("resolveEnvoy()", () => {
   const system = `${process.platform}-${process.arch}`;
 
   beforeEach(async () => {
-    base = await mkdtemp(join(tmpdir(), "gw-binary-"));
+    base = temporaryFolder("binary");
     cacheDir = join(base, "cache");
   });
-  afterEach(() => rm(base, { recursive: true, force: true }));
 
   async function script(path: string, body: string): Promise<string> {
     await mkdir(join(path, ".."), { recursive: true });

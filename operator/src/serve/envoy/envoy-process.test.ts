@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { send } from "../../../../test/support/http-client.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
+import { until } from "../../../../test/support/wait.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "./envoy-process.ts";
 import { createWatchdog, type Watchdog } from "./watchdog.ts";
@@ -31,7 +31,7 @@ describe("startEnvoyProcess()", () => {
   });
 
   beforeEach(async () => {
-    base = await mkdtemp(join(tmpdir(), "gw-process-"));
+    base = temporaryFolder("process");
     guard = createWatchdog(base);
     port = await freePort();
     states = createStateLog();
@@ -42,7 +42,6 @@ describe("startEnvoyProcess()", () => {
     await envoy?.stop(0);
     envoy = undefined;
     guard.close();
-    await rm(base, { recursive: true, force: true });
   });
 
   async function start(overrides: Partial<EnvoyProcessOptions> = {}): Promise<EnvoyProcess> {
@@ -106,7 +105,7 @@ describe("startEnvoyProcess()", () => {
     await ready;
     const pid = running.pid();
     const slow = send({ port, host: "any" }, "/slow");
-    await eventually(async () => (await send({ port, host: "any" }, "/")).status === 200);
+    await until(async () => (await send({ port, host: "any" }, "/")).status === 200);
     await running.stop(10_000);
     assert.equal((await slow).body, "hello");
     await assert.rejects(send({ port, host: "any" }, "/"), /ECONNREFUSED/);
@@ -122,7 +121,7 @@ describe("startEnvoyProcess()", () => {
       () => "answered",
       () => "cut",
     );
-    await eventually(async () => (await send({ port, host: "any" }, "/")).status === 200);
+    await until(async () => (await send({ port, host: "any" }, "/")).status === 200);
     await running.stop(100);
     assert.equal(await slow, "cut");
   });
@@ -137,13 +136,9 @@ describe("startEnvoyProcess()", () => {
     const pid = Number((await once(createInterface({ input: parent.stdout }), "line"))[0]);
     assert(isAlive(pid));
     parent.kill("SIGKILL");
-    await eventually(async () => !isAlive(pid) && !existsSync(join(base, "run")));
+    await until(async () => !isAlive(pid) && !existsSync(join(base, "run")));
   });
 });
-
-async function eventually(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 10));
-}
 
 function isAlive(pid: number): boolean {
   try {

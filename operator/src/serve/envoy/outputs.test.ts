@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { byLine, outputPaths, type Outputs, withOutputs } from "./outputs.ts";
 
 async function linesOf(output: keyof Outputs, script: string) {
-  const folder = await mkdtemp(join(tmpdir(), "gw-outputs-"));
+  const folder = temporaryFolder("outputs");
   const lines: string[] = [];
   await withOutputs(folder, { outputs: { [output]: byLine((line) => lines.push(line)) } }, async (stdio) => {
     await rm(folder, { recursive: true });

@@ -1,16 +1,14 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { buildModule } from "../../../../test/support/native-module.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { trialFailure, type TrialOptions, tryModule } from "./try-module.ts";
 
 describe("tryModule()", function () {
   this.timeout(60_000);
-  let folder: string;
-  before(async () => (folder = await mkdtemp(join(tmpdir(), "gatewright-try-"))));
-  after(() => rm(folder, { recursive: true }));
+  const folder = temporaryFolder("try");
 
   async function attempt(use: "http" | "network", macros: Record<string, string>, options?: TrialOptions) {
     const { bytes, sha256 } = await buildModule(use === "http" ? "faulty" : use, macros);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { type Change, createStore } from "../../core/store/index.ts";
 import { createInbox } from "./inbox.ts";
@@ -7,7 +8,7 @@ const metadata = (name: string, labels: Readonly<Record<string, string>> = {}) =
 const service = (name: string): Change => ({
   kind: "Service",
   key: `demo/${name}`,
-  object: { apiVersion: "v1", kind: "Service", metadata: metadata(name) },
+  object: manifest("Service", metadata(name)),
 });
 const slice = (name: string, of: string | undefined): Change => ({
   kind: "EndpointSlice",
@@ -15,13 +16,10 @@ const slice = (name: string, of: string | undefined): Change => ({
   object:
     of === undefined
       ? undefined
-      : {
-          apiVersion: "discovery.k8s.io/v1",
-          kind: "EndpointSlice",
-          metadata: metadata(name, { "kubernetes.io/service-name": of }),
-          addressType: "IPv4",
+      : manifest("EndpointSlice", metadata(name, { "kubernetes.io/service-name": of }), {
+          addressType: "IPv4" as const,
           endpoints: [],
-        },
+        }),
 });
 
 describe("createInbox()", () => {

@@ -1,28 +1,24 @@
 import assert from "node:assert/strict";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Condition } from "@gatewright/crd-types/meta/v1";
+import { bareManifest, manifest } from "../../../../test/support/manifest.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { type EnvoyFaults, envoyFaultsIn } from "../../gatewayapi/index.ts";
 import { createReconciler, type Publisher, type Reconciler } from "./index.ts";
 
-const group = "gateway.networking.k8s.io/v1";
-
 /** Adds a GatewayClass of ours and a Gateway with one listener. */
 function putGateway({ store: { objects } }: Reconciler, listener: Gateway["spec"]["listeners"][number]): void {
-  objects.GatewayClass.set("ours", {
-    apiVersion: group,
-    kind: "GatewayClass",
-    metadata: { name: "ours" },
-    spec: { controllerName },
-  });
-  objects.Gateway.set("infra/gw", {
-    apiVersion: group,
-    kind: "Gateway",
-    metadata: { name: "gw", namespace: "infra" },
-    spec: { gatewayClassName: "ours", listeners: [listener] },
-  });
+  objects.GatewayClass.set("ours", bareManifest("GatewayClass", "ours", { controllerName }));
+  objects.Gateway.set(
+    "infra/gw",
+    manifest(
+      "Gateway",
+      { name: "gw", namespace: "infra" },
+      { spec: { gatewayClassName: "ours", listeners: [listener] } },
+    ),
+  );
 }
 
 describe("createReconciler(): proxies", () => {
@@ -85,22 +81,16 @@ describe("createReconciler(): proxies", () => {
     const gateway: Change = {
       kind: "Gateway",
       key: "infra/gw",
-      object: {
-        apiVersion: group,
-        kind: "Gateway",
-        metadata: { name: "gw", namespace: "infra" },
-        spec: { gatewayClassName: "theirs", listeners: [{ name: "web", port: 80, protocol: "HTTP" }] },
-      },
+      object: manifest(
+        "Gateway",
+        { name: "gw", namespace: "infra" },
+        { spec: { gatewayClassName: "theirs", listeners: [{ name: "web", port: 80, protocol: "HTTP" }] } },
+      ),
     };
     const theirs: Change = {
       kind: "GatewayClass",
       key: "theirs",
-      object: {
-        apiVersion: group,
-        kind: "GatewayClass",
-        metadata: { name: "theirs" },
-        spec: { controllerName: "example.com/other" },
-      },
+      object: bareManifest("GatewayClass", "theirs", { controllerName: "example.com/other" }),
     };
     reconciler.synced();
     await take(gateway);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { manifestText } from "../../../../test/support/manifest.ts";
 import { conditionsIn } from "../../../../test/support/translation-dump.ts";
 import {
   controllerName,
@@ -78,13 +79,7 @@ describe("The statuses of a running reconciler", () => {
         notAfter: new Date(`2026-06-01T${notAfter}Z`),
       });
       const stringData = { "tls.crt": made.certificate, "tls.key": made.privateKey };
-      return JSON.stringify({
-        apiVersion: "v1",
-        kind: "Secret",
-        metadata: { name: "cert", namespace: "shop" },
-        type: "kubernetes.io/tls",
-        stringData,
-      });
+      return manifestText("Secret", { name: "cert", namespace: "shop" }, { type: "kubernetes.io/tls", stringData });
     }
 
     async function passTo(time: string): Promise<void> {

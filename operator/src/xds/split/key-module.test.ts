@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { needProgram } from "../../../../test/support/needs.ts";
+import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { partKeyOf, partKeys } from "../../core/ir/index.ts";
 import { arm64Listing, x64Listing } from "./key-code.ts";
 import { addresses, keyHeader, keyModuleFiles, keyModulePath, parseListing } from "./key-module.ts";
@@ -40,10 +40,8 @@ const listing = isCross || process.arch === "arm64" ? arm64Listing : x64Listing;
 
 (process.platform === "linux" ? describe : describe.skip)("the module that computes a part's key", function () {
   this.timeout(60_000);
-  let folder: string;
+  const folder = temporaryFolder("key");
   const run = (command = "", ...args: string[]) => execFileSync(command, args, { cwd: folder, encoding: "utf8" });
-  before(() => void (folder = mkdtempSync(join(tmpdir(), "gatewright-key-"))));
-  after(() => rmSync(folder, { recursive: true }));
 
   it("has the bytes that an assembler makes of its source", () => {
     const places = Object.entries(addresses).map(([name, offset]) => `.set ${name}, start + ${offset}\n`);

@@ -9,7 +9,8 @@ import { parseUseKey } from "../../../../operator/src/core/ir/index.ts";
 import { connectToCluster, createListWatch } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { silentLogger as logger } from "../../../../operator/src/core/lib/index.ts";
 import { createXdsTables, xdsResourceTypes } from "../../../../operator/src/xds/index.ts";
-import { createWorld, type Manifest, placed } from "../../../support/translation.ts";
+import { manifest, type Manifest } from "../../../support/manifest.ts";
+import { createWorld, placed } from "../../../support/translation.ts";
 import { makeCertificate } from "../../../support/certificates.ts";
 import {
   endpointSlice,
@@ -36,12 +37,11 @@ const world = createWorld((graph, inputs) => {
 });
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["secure.example.com"] });
 // Uses VHDS from the first virtual host.
-const mesh = {
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "null", namespace: "gatewright-system" },
-  spec: { virtualHostDiscovery: { threshold: 0 } },
-};
+const mesh = manifest(
+  "MeshConfig",
+  { name: "null", namespace: "gatewright-system" },
+  { spec: { virtualHostDiscovery: { threshold: 0 } } },
+);
 const classObject = gatewayClass("null", "gatewright.dev/gateway-controller");
 const parametersRef = {
   group: "config.aether.io",

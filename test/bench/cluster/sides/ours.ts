@@ -5,6 +5,7 @@ import { proxyFolders } from "../../../../operator/src/cluster/infra/index.ts";
 import { isSuccess, serviceAccountFolder } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { pkiFiles } from "../../../lab/pki.ts";
 import { mustRun } from "../../../lab/run-command.ts";
+import { manifest } from "../../../support/manifest.ts";
 import type { ApiBed } from "../api-bed.ts";
 import { createWriter } from "../cluster-writer.ts";
 import { gatewayName, type KubernetesObject, namespace } from "../objects.ts";
@@ -49,7 +50,7 @@ export function createOurs(options: OursOptions = {}): Side {
     controllerName: "gatewright.dev/gateway-controller",
     writesStatuses: true,
     prepare: async ({ api }) => {
-      await createWriter(api).create({ apiVersion: "v1", kind: "Namespace", metadata: { name: systemNamespace } });
+      await createWriter(api).create(manifest("Namespace", { name: systemNamespace }));
     },
     start: async (bed) => {
       await mountServiceAccount(bed);
@@ -89,24 +90,26 @@ export function createOurs(options: OursOptions = {}): Side {
   };
 }
 
-const parameters = (format: string | undefined, splitsTables: boolean): KubernetesObject => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "MeshConfig",
-  metadata: { name: "parameters", namespace: systemNamespace },
-  spec: {
-    ...(format !== undefined && { telemetry: { accessLog: { format } } }),
-    ...(splitsTables && { proxy: { splitRouteTables: { minHosts: 0 } } }),
-  },
-});
+const parameters = (format: string | undefined, splitsTables: boolean): KubernetesObject =>
+  manifest(
+    "MeshConfig",
+    { name: "parameters", namespace: systemNamespace },
+    {
+      spec: {
+        ...(format !== undefined && { telemetry: { accessLog: { format } } }),
+        ...(splitsTables && { proxy: { splitRouteTables: { minHosts: 0 } } }),
+      },
+    },
+  );
 
 const guard: NonNullable<Side["guard"]> = {
   extension: { group: "config.aether.io", kind: "HTTPFilter", name: "guard" },
-  object: (_, range) => ({
-    apiVersion: "config.aether.io/v1",
-    kind: "HTTPFilter",
-    metadata: { name: "guard", namespace },
-    spec: { rbac: { action: "DENY", policies: [{ name: "range", principals: [{ cidr: range }] }] } },
-  }),
+  object: (_, range) =>
+    manifest(
+      "HTTPFilter",
+      { name: "guard", namespace },
+      { spec: { rbac: { action: "DENY", policies: [{ name: "range", principals: [{ cidr: range }] }] } } },
+    ),
 };
 
 const headerFilter: HeaderFilter = {
@@ -115,18 +118,20 @@ const headerFilter: HeaderFilter = {
   broken: () => httpFilter({ response_mutation: [] }),
 };
 
-const httpFilter = (mutations: object): KubernetesObject => ({
-  apiVersion: "config.aether.io/v1",
-  kind: "HTTPFilter",
-  metadata: { name: "header", namespace },
-  spec: {
-    filter: "envoy.filters.http.header_mutation",
-    typedConfig: {
-      "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
-      mutations,
+const httpFilter = (mutations: object): KubernetesObject =>
+  manifest(
+    "HTTPFilter",
+    { name: "header", namespace },
+    {
+      spec: {
+        filter: "envoy.filters.http.header_mutation",
+        typedConfig: {
+          "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
+          mutations,
+        },
+      },
     },
-  },
-});
+  );
 
 /** Writes the ServiceAccount's credentials where a kubelet would mount them. */
 async function mountServiceAccount({ folder }: ApiBed): Promise<void> {

@@ -19,5 +19,4 @@ export {
   type StoredObject,
 } from "./http-server.ts";
 export { createRecorder, type LogRecorder } from "../../../core/lib/testing/index.ts";
-export { until } from "./until.ts";
 export { connectPlainly } from "./connect.ts";

@@ -1,38 +1,27 @@
 // ClusterTrustBundles and the objects that refer to them, in files: with the released CRDs and with our overlay.
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../../test/support/certificates.ts";
+import { bareManifest } from "../../../../../test/support/manifest.ts";
 import { readObjects } from "./read-object.ts";
 
 const authority = makeCertificate({ dnsNames: ["authority"], authority: true });
 const leaf = makeCertificate({ dnsNames: ["leaf"] });
 
-const policy = (validation: object) => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "BackendTLSPolicy",
-  metadata: { name: "a" },
-  spec: {
+const policy = (validation: object) =>
+  bareManifest("BackendTLSPolicy", "a", {
     targetRefs: [{ group: "", kind: "Service", name: "app" }],
     validation: { hostname: "app.example.com", ...validation },
-  },
-});
+  });
 
-const gateway = (validation: object, perPort: object = {}) => ({
-  apiVersion: "gateway.networking.k8s.io/v1",
-  kind: "Gateway",
-  metadata: { name: "a" },
-  spec: {
+const gateway = (validation: object, perPort: object = {}) =>
+  bareManifest("Gateway", "a", {
     gatewayClassName: "gatewright",
     listeners: [{ name: "web", port: 80, protocol: "HTTP" }],
     tls: { frontend: { default: { validation }, ...perPort } },
-  },
-});
+  });
 
-const bundle = (trustBundle: string, name = "platform", signerName?: string) => ({
-  apiVersion: "certificates.k8s.io/v1",
-  kind: "ClusterTrustBundle",
-  metadata: { name },
-  spec: { ...(signerName !== undefined && { signerName }), trustBundle },
-});
+const bundle = (trustBundle: string, name = "platform", signerName?: string) =>
+  bareManifest("ClusterTrustBundle", name, { ...(signerName !== undefined && { signerName }), trustBundle });
 
 const ref = { name: "example.com:internal-signer:v1" };
 const references = [{ group: "", kind: "ConfigMap", name: "ca" }];

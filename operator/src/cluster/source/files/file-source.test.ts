@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { chmod, mkdir, mkdtemp, rename, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { makeCertificate } from "../../../../../test/support/certificates.ts";
+import { manifestText } from "../../../../../test/support/manifest.ts";
+import { temporaryFolder } from "../../../../../test/support/temporary-folder.ts";
 import { type Clock, silentLogger, systemClock } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createFileSource, type FileSource } from "./file-source.ts";
@@ -102,7 +103,7 @@ describe("createFileSource()", function () {
   const texts = () => problems.map((problem) => formatProblem(problem).replace(`${folder}/`, ""));
 
   beforeEach(async () => {
-    base = await mkdtemp(join(tmpdir(), "gatewright-files-"));
+    base = temporaryFolder("files");
     folder = join(base, "manifests");
     await mkdir(folder);
     objects = new Map();
@@ -114,7 +115,6 @@ describe("createFileSource()", function () {
   afterEach(async () => {
     await source?.close();
     source = undefined;
-    await rm(base, { recursive: true, force: true });
   });
 
   it("leaves no watcher, which would keep the process alive, if it is closed during its first read", async () => {
@@ -134,7 +134,7 @@ describe("createFileSource()", function () {
       "below/b.yml",
       `apiVersion: v1\nkind: List\nitems:\n- ${config("three").trim().replaceAll("\n", "\n  ")}\n`,
     );
-    await put("c.json", JSON.stringify({ apiVersion: "v1", kind: "Namespace", metadata: { name: "team-a" } }));
+    await put("c.json", manifestText("Namespace", { name: "team-a" }));
     await put("d.yaml", "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: x}\n");
     await put(".hidden.yaml", config("hidden"));
     await put("notes.txt", "no manifest");
@@ -232,12 +232,7 @@ describe("createFileSource()", function () {
 
   it("keeps no earlier version of a ClusterTrustBundle that has become empty", async () => {
     const bundle = (trustBundle: string) =>
-      JSON.stringify({
-        apiVersion: "certificates.k8s.io/v1",
-        kind: "ClusterTrustBundle",
-        metadata: { name: "a" },
-        spec: { trustBundle },
-      });
+      manifestText("ClusterTrustBundle", { name: "a" }, { spec: { trustBundle } });
     await put("a.yaml", bundle(makeCertificate({ dnsNames: ["root"], authority: true }).certificate));
     await open();
     assert.equal(objects.size, 1);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { until } from "../../kubernetes/testing/index.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("the order of changes", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { until } from "../../kubernetes/testing/index.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { filterMarkerIn } from "./confirmation.ts";
 import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 

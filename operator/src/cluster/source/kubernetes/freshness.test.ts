@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { until } from "../../kubernetes/testing/index.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { filter, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("the freshness of a source", () => {

@@ -7,8 +7,8 @@ import {
   type HttpServer,
   startHttpServer,
   statusOf,
-  until,
 } from "../../kubernetes/testing/index.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createKubernetesSource, type KubernetesSource, type KubernetesSourceOptions } from "./kubernetes-source.ts";

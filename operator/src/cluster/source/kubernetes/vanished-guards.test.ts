@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { until } from "../../kubernetes/testing/index.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { keptCauseOf, unreadFieldsOf } from "../../../core/store/index.ts";
 import { filter, filterDefinition, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 

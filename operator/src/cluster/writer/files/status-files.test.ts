@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import fs, { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import fs, { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { mock } from "node:test";
 import { parse } from "yaml";
+import { temporaryFolder } from "../../../../../test/support/temporary-folder.ts";
 import type { DesiredStatus } from "../../../gatewayapi/index.ts";
 import { type Logger, silentLogger } from "../../../core/lib/index.ts";
 import { createStatusFiles, type StatusFiles } from "./status-files.ts";
@@ -45,15 +45,13 @@ describe("createStatusFiles()", () => {
   const read = async (key: string) => parse(await readFile(path(key), "utf8"));
 
   beforeEach(async () => {
-    base = await mkdtemp(join(tmpdir(), "gatewright-status-"));
+    base = temporaryFolder("status");
     directory = join(base, "status");
     day = "2026-01-01";
     written = [];
     errors = [];
     retries = [];
   });
-
-  afterEach(() => rm(base, { recursive: true, force: true }));
 
   it("writes a status that arrives while it looks at the folder", async () => {
     const files = open();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { manifest } from "../../../../../test/support/manifest.ts";
 import {
   createRouteFixture,
   endpointSlice,
@@ -32,12 +33,7 @@ function fixture() {
       conditions: [],
       accepted: true,
       isInEffect: true,
-      mesh: {
-        apiVersion: "config.aether.io/v1",
-        kind: "MeshConfig",
-        metadata: { name: "mesh", namespace: "gatewright-system" },
-        spec,
-      },
+      mesh: manifest("MeshConfig", { name: "mesh", namespace: "gatewright-system" }, { spec }),
     });
   return {
     ...it,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { startHttpServer } from "../../../../../test/support/http-server.ts";
+import { temporaryFolder } from "../../../../../test/support/temporary-folder.ts";
 import { silentLogger } from "../../../core/lib/index.ts";
 import { connectToDashboard } from "./client.ts";
 
@@ -12,7 +12,7 @@ describe("connectToDashboard()", () => {
     const server = await startHttpServer((_, response) =>
       response.writeHead(++requests > 2 ? 200 : 429, { "retry-after": "0" }).end(),
     );
-    const folder = await mkdtemp(join(tmpdir(), "dashboard-client-"));
+    const folder = temporaryFolder("dashboard-client");
     try {
       const kubeconfig = join(folder, "kubeconfig");
       const clusters = [{ name: "a", cluster: { server: `127.0.0.1:${server.port}` } }];
@@ -22,7 +22,6 @@ describe("connectToDashboard()", () => {
       assert.equal(requests, 3);
     } finally {
       server.close();
-      await rm(folder, { recursive: true });
     }
   });
 });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { makeCertificate } from "../../../../../test/support/certificates.ts";
-import { until } from "../testing/until.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import { createGrpcServer, type GrpcServer } from "./index.ts";
 
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["ads"], authority: true });

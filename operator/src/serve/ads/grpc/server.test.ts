@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { connect as connectSocket, createServer, type Socket } from "node:net";
-import { until } from "../testing/until.ts";
+import { until } from "../../../../../test/support/wait.ts";
 import type { GrpcCall } from "./call.ts";
 import { createGrpcServer, frameMessage, type GrpcServer, grpcStatus } from "./index.ts";
 

@@ -1,6 +1,7 @@
 import { type KindName, kinds } from "@gatewright/crd-types";
 import type { ServedKind } from "../../../kubernetes/index.ts";
-import { connectPlainly, createRecorder, startHttpServer, until } from "../../../kubernetes/testing/index.ts";
+import { connectPlainly, createRecorder, startHttpServer } from "../../../kubernetes/testing/index.ts";
+import { until } from "../../../../../../test/support/wait.ts";
 import type { Change } from "../../../../core/store/index.ts";
 import { createKubernetesSource, type KubernetesSource, type KubernetesSourceOptions } from "../kubernetes-source.ts";
 

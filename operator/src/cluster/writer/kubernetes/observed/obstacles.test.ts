@@ -1,16 +1,11 @@
 import assert from "node:assert/strict";
 import type { ContainerStatus, Pod, PodStatus } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../../../../../../test/support/manifest.ts";
 import { envoyPodStateOf, obstaclesOfDaemonSet, obstaclesOfDeployment } from "./obstacles.ts";
 
 const created = "2026-01-01T00:00:00Z";
 const stateOf = (status: PodStatus, more: Partial<Pod> = {}) =>
-  envoyPodStateOf("shop/a", {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: "a", creationTimestamp: created },
-    status,
-    ...more,
-  });
+  envoyPodStateOf("shop/a", manifest("Pod", { name: "a", creationTimestamp: created }, { status, ...more }));
 const container = (status: Partial<ContainerStatus>) =>
   stateOf({
     containerStatuses: [{ name: "envoy", ready: false, restartCount: 0, image: "x:1", imageID: "", ...status }],

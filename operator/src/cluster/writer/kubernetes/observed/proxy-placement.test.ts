@@ -1,14 +1,10 @@
 import assert from "node:assert/strict";
 import type { Service } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../../../../../../test/support/manifest.ts";
 import { observedPlacement, type ProxyNetworkState } from "./proxy-placement.ts";
 
-const service = (spec: Service["spec"], status: Service["status"] = {}): Service => ({
-  apiVersion: "v1",
-  kind: "Service",
-  metadata: {},
-  ...(spec && { spec }),
-  status,
-});
+const service = (spec: Service["spec"], status: Service["status"] = {}): Service =>
+  manifest("Service", {}, { ...(spec && { spec }), status });
 const place = (services: readonly Service[], around: Partial<ProxyNetworkState> = {}) =>
   observedPlacement({ services, nodeAddresses: new Map(), readyPods: [], reservedPorts: new Map(), ...around });
 const cluster = (value: string) => ({ type: "IPAddress", value, routability: "Cluster" }) as const;

@@ -1,16 +1,13 @@
 import assert from "node:assert/strict";
 import type { DeploymentStatus } from "@gatewright/crd-types/apps/v1";
 import type { ContainerStatus, PodStatus } from "@gatewright/crd-types/core/v1";
+import { manifest } from "../../../../../../test/support/manifest.ts";
 import { podFailure, proxyStateOf } from "./proxy-state.ts";
 import { deploymentState } from "./workload.ts";
 
 const stateOf = (replicas: number, status: DeploymentStatus, troubles: readonly string[] = [], problem?: string) => {
   const spec = { replicas, selector: {}, template: { metadata: {} } };
-  const state = proxyStateOf(
-    [deploymentState({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status })],
-    troubles,
-    problem,
-  );
+  const state = proxyStateOf([deploymentState(manifest("Deployment", {}, { spec, status }))], troubles, problem);
   return state.kind === "pending" ? state.message : state.kind;
 };
 
@@ -31,7 +28,7 @@ describe("proxyStateOf()", () => {
   it("knows that Envoys run although an object cannot be applied", () => {
     const spec = { selector: {}, template: { metadata: {} } };
     const status = { readyReplicas: 1 };
-    const running = deploymentState({ apiVersion: "apps/v1", kind: "Deployment", metadata: {}, spec, status });
+    const running = deploymentState(manifest("Deployment", {}, { spec, status }));
     assert.deepEqual(proxyStateOf([running], [], "no"), { kind: "pending", message: "no", hasReadyEnvoy: true });
   });
 
@@ -42,8 +39,7 @@ describe("proxyStateOf()", () => {
 });
 
 describe("podFailure()", () => {
-  const troubleOf = (status: PodStatus, more = {}) =>
-    podFailure({ apiVersion: "v1", kind: "Pod", metadata: { ...more }, status });
+  const troubleOf = (status: PodStatus, more = {}) => podFailure(manifest("Pod", { ...more }, { status }));
   const container = (status: Partial<ContainerStatus>): PodStatus => ({
     containerStatuses: [{ name: "envoy", ready: false, restartCount: 0, image: "", imageID: "", ...status }],
   });
