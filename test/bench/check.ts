@@ -1,4 +1,4 @@
-// Measures the time and memory of `gatewright check`, `explain` or `diff` for many routes, in a separate process.
+// Measures the time and memory of `gatewright check` or `diff` for many routes, in a separate process.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cp, mkdtemp, rm } from "node:fs/promises";
@@ -48,9 +48,9 @@ export async function benchCheck(count: number, command: readonly string[] = ["c
 }
 
 /** `npm run bench -- check [1,1000,10000]` */
-export async function benchChecks(counts: string = "1,1000,10000", command?: readonly string[]): Promise<number> {
+export async function benchChecks(counts: string = "1,1000,10000"): Promise<number> {
   const results: CheckResult[] = [];
-  for (const count of counts.split(",").map(Number)) results.push(await benchCheck(count, command));
+  for (const count of counts.split(",").map(Number)) results.push(await benchCheck(count));
   console.table(results);
   const [first, last] = [results.at(0), results.at(-1)];
   if (first === undefined || last === undefined || first === last) return 0;

@@ -1,8 +1,8 @@
 // An HTTPFilter of each typed form as people write it, and hosts that use one.
 import { hash, type JsonWebKey } from "node:crypto";
-import { allowingClass, filterRef, rules, typedFilter } from "../e2e/support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../e2e/support/filters.ts";
+import { filterRef, manifestText } from "../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
-import { manifestText } from "../support/manifest.ts";
 
 const backendRef = { name: "app", port: 80 };
 const secret = { name: "values", key: "key" };

@@ -32,7 +32,7 @@ import { benchUnattended } from "./unattended/main.ts";
 const usage = `Usage: npm run bench -- [options]
 
 Measures standalone mode with a real Envoy: start-up, and edits of one route among many. \`npm run bench -- cluster --help\`: implementations
-beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes. Likewise \`explain\`.
+beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes.
 \`npm run bench -- diff [10000]\`: \`gatewright diff\` of one edit among so many routes, beside \`check\`.
 \`npm run bench -- reconnect [Envoys [Services]]\`: the operator's memory, and the wait for an endpoint, while many Envoys reconnect.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
@@ -75,7 +75,6 @@ if (process.argv.includes("--help")) {
 }
 if (verb === "check") process.exit(await benchChecks(verbArgs[0]));
 if (verb === "diff") process.exit(await benchDiff(verbArgs[0]));
-if (verb === "explain") process.exit(await benchChecks(verbArgs[0], ["explain", "http://r0.example.com/"]));
 if (verb === "reconnect") process.exit(await benchReconnect(...verbArgs.map(Number)));
 if (verb === "import") process.exit(await benchImport());
 if (verb === "chain") process.exit(await benchChain(verbArgs));

@@ -7,7 +7,8 @@ import type { RequestExplanation } from "../../operator/src/inspect/explain/inde
 import { charts } from "../conformance/charts-command.ts";
 import { installCrds } from "../conformance/install-crds.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
-import { allowingClass, badTemplate, filterRef, httpFilter } from "../e2e/support/filters.ts";
+import { allowingClass, badTemplate, httpFilter } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { poll } from "../support/wait.ts";
 import { backend, gateway, httpListener, meshConfig, route } from "./support/manifests.ts";

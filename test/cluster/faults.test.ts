@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { formerSettings } from "@gatewright/crd-types/internal";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { bareManifest, filterRef } from "../support/manifest.ts";
 import { poll } from "../support/wait.ts";
-import { bareManifest } from "../support/manifest.ts";
 import { describeAccidents } from "./support/accidents.ts";
 import { describeEnvoyFaults } from "./support/envoy-faults.ts";
 import { type FaultLab, openFaultLab } from "./support/fault-lab.ts";
@@ -402,9 +402,7 @@ function describeFaults(): void {
         await faults.lab.kubectl(["delete", "crd", crd]);
         await restartOperator();
         await faults.takesChanges("without-a-kind");
-        const filters = [
-          { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "tenant" } },
-        ];
+        const filters = [filterRef("tenant")];
         await faults.apply(route("filtered", { gateway: "steady", filters }));
         await faults.answers("filtered.example", "500");
         await faults.says("httproute/filtered", { ResolvedRefs: "False" });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
-import { bareManifest } from "../support/manifest.ts";
+import { bareManifest, filterRef } from "../support/manifest.ts";
 import { startAskedProgram } from "./support/asked-program.ts";
 import { makePlace, patienceMs } from "./support/case-places.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
@@ -79,10 +79,6 @@ const stamp = httpFilter("stamp", "header_mutation", {
   "@type": `${type}.header_mutation.v3.HeaderMutationPerRoute`,
   mutations: { requestMutations: [{ remove: "x-stamp" }] },
 });
-const ref = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 
 function describeConnections(): void {
   let faults: FaultLab;
@@ -101,9 +97,12 @@ function describeConnections(): void {
       };
       try {
         await refused();
-        await faults.apply(guard("x-none"), route("guarded", { gateway: "steady", filters: [ref("guard")] }));
+        await faults.apply(guard("x-none"), route("guarded", { gateway: "steady", filters: [filterRef("guard")] }));
         while ((await refused()) === 0);
-        await faults.apply(stamp, route("guarded", { gateway: "steady", filters: [ref("guard"), ref("stamp")] }));
+        await faults.apply(
+          stamp,
+          route("guarded", { gateway: "steady", filters: [filterRef("guard"), filterRef("stamp")] }),
+        );
         for (let edit = 0; edit < 8 || (await refused()) < 10_000; edit++) {
           await faults.apply(guard(`x-none-${edit}`));
           await refused();

@@ -2,12 +2,11 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { describeLine, type Line, linesAbout } from "../e2e/laws/lines.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef, manifest } from "../support/manifest.ts";
 import { addresses } from "../lab/index.ts";
 import { describeInLab } from "../lab/testing/lab-mode.ts";
 import { poll } from "../support/wait.ts";
 import { gatewrightMain } from "../support/commands.ts";
-import { manifest } from "../support/manifest.ts";
 import { makePlace, type Place } from "./support/case-places.ts";
 import type { FaultLab } from "./support/fault-lab.ts";
 import { gateway, httpListener } from "./support/manifests.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { loadText } from "../../operator/src/cluster/source/index.ts";
 import type { QuestionOptions, TranslationTables } from "../../operator/src/inspect/explain/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { service } from "../e2e/support/manifests.ts";
 import { ask, classWith, manifest, tablesOf } from "./support/tables.ts";
 

@@ -5,7 +5,7 @@ import { kinds } from "@gatewright/crd-types";
 import { type HttpServer, startHttpServer, statusOf } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { loadText } from "../../operator/src/cluster/source/index.ts";
 import { storedKinds } from "../../operator/src/core/store/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { gatewayClass, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { run, runJson } from "./support/command.ts";

@@ -8,6 +8,7 @@ import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { freePort } from "../support/free-port.ts";
+import { filterRef } from "../support/manifest.ts";
 import { needProgram } from "../support/needs.ts";
 import { ask, askAbout, manifest, tablesOf } from "./support/tables.ts";
 
@@ -48,7 +49,7 @@ const rules = [
   },
   {
     matches: [{ path: { value: "/denied" } }],
-    filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "deny" } }],
+    filters: [filterRef("deny")],
   },
 ];
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { filterRef } from "../support/manifest.ts";
 import { run, runJson } from "./support/command.ts";
 import { manifest } from "./support/tables.ts";
 
@@ -7,7 +8,7 @@ const line = (ending: string, path = "/", rule = 0) =>
 
 const filtered = (name: string) => ({
   matches: [{ path: { value: `/${name}` } }],
-  filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }],
+  filters: [filterRef(name)],
 });
 
 const manifests =

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { filterRef } from "../support/manifest.ts";
 import { run } from "./support/command.ts";
 
 const api = "gateway.networking.k8s.io/v1";
@@ -22,9 +23,7 @@ const login = (team: string, year?: number, more: object = {}) => {
   const oidc = { issuer: "https://id.example.com", clientID: "app", clientSecretFrom: { name: "client" }, ...more };
   return object("config.aether.io/v1", "HTTPFilter", `${team}/sso`, { spec: { oidc } }, year);
 };
-const filters = [
-  { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "sso" } },
-];
+const filters = [filterRef("sso")];
 function route(team: string, rule: object, year?: number, host = "shop.localhost"): string {
   const rules = [{ ...rule, backendRefs: [{ name: "app", port: 80 }] }];
   const spec = { parentRefs: [{ name: "edge", namespace: "a" }], hostnames: [host], rules };

@@ -1,7 +1,7 @@
 // `explain` gives the reason for the rows of docs/reference/protections.md.
 import assert from "node:assert/strict";
 import { explain, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef, prefixRewrite } from "../support/manifest.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { manifest, tablesOf } from "./support/tables.ts";
 
@@ -9,10 +9,6 @@ const rule = (value: string, filters: readonly (string | object)[] = [], method?
   matches: [{ path: { value }, method }],
   filters: filters.map((each) => (typeof each === "string" ? filterRef(each) : each)),
   backendRefs: [{ name: "app", port: 80 }],
-});
-const rewrite = (replacePrefixMatch: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
 });
 const except = [{ path: { value: "/admin/help" } }, { path: { value: "/admin/hook" }, methods: ["POST"] }];
 
@@ -33,10 +29,10 @@ const site = joinDocuments(
     parentRefs: [{ name: "gw" }],
     rules: [
       rule("/admin", ["login"]),
-      rule("/admin/help/out", ["login", rewrite("/admin")]),
+      rule("/admin/help/out", ["login", prefixRewrite("/admin")]),
       rule("/items", ["login"], "DELETE"),
       rule("/files", ["policy"]),
-      rule("/de", [rewrite("/")]),
+      rule("/de", [prefixRewrite("/")]),
       rule("/"),
       rule("/env", ["hidden"]),
     ],

@@ -7,7 +7,7 @@ import { extensionFilterNames, knownReplays } from "../../operator/src/filters/i
 import type { Criterion, QuestionOptions, TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables } from "../../operator/src/xds/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { openCaseWith } from "../support/translation-case.ts";

@@ -4,13 +4,13 @@ import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { validateChange } from "../../operator/src/serve/admission/validators.ts";
 import { checkExtension, createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
-import { filterRef, headerCredential, route, secret, servicePolicy } from "../e2e/support/backend-gateway.ts";
+import { headerCredential, route, secret, servicePolicy } from "../e2e/support/backend-gateway.ts";
+import { filterRef, manifest } from "../support/manifest.ts";
 import { allowingClass } from "../e2e/support/filters.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
 import { asYaml, guard, httpFilter, routeTo, toService } from "../support/backend-objects.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
-import { manifest } from "../support/manifest.ts";
 import { controllerName, createWorld, parseManifests, rootNamespace, toChange } from "../support/translation.ts";
 
 const base = joinDocuments(

@@ -1,7 +1,7 @@
 // What statuses and commands say where filters do not do what their authors may expect: docs/reference/filter-laws.md
 import assert from "node:assert/strict";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { askAbout, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
 import { captureIo } from "../support/capture-io.ts";

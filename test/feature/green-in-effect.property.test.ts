@@ -5,6 +5,7 @@ import { configurationOf, nodesConfiguration, parseUseKey } from "../../operator
 import { createTranslation, type MeshNodes } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
+import { filterRef } from "../support/manifest.ts";
 import type { StatusCondition } from "../support/translation-dump.ts";
 import { admit, controllerName, createWorld, rootNamespace as namespace } from "../support/translation.ts";
 
@@ -97,9 +98,7 @@ function guardOf({ guard, at, targetPort, mesh }: World) {
 }
 
 function objectsOf(world: World) {
-  const filters = [
-    { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "guard" } },
-  ];
+  const filters = [filterRef("guard")];
   const refersAt = (place: string) => world.at === place && world.guard !== "script";
   const ports = [
     { name: "http", port: 80 },

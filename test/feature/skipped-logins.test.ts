@@ -1,6 +1,6 @@
 // A request that skips the Gateway's login gives a route's author no say over other namespaces: docs/reference/filter-laws.md
 import assert from "node:assert/strict";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { ask, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
 

@@ -5,12 +5,12 @@ import { type ResourceChange, silentLogger } from "../../operator/src/core/lib/i
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
-import { allowingClass, filterRef, httpFilter, rules, typedFilter } from "../e2e/support/filters.ts";
+import { allowingClass, httpFilter, rules, typedFilter } from "../e2e/support/filters.ts";
+import { filterRef, manifestText } from "../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { run } from "../explain/support/command.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { extension, onRequest } from "../support/extension-manifests.ts";
-import { manifestText } from "../support/manifest.ts";
 import { controllerName, placed, rootNamespace } from "../support/translation.ts";
 
 const splitFrom = (minHosts: number) =>

@@ -12,11 +12,11 @@ import { tryProvider } from "../../operator/src/inspect/doctor/logins/try-provid
 import { launchBrowser } from "../dashboard/support/browser.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
+import { filterRef, manifestText } from "../support/manifest.ts";
 import { poll } from "../support/wait.ts";
 import { type Echo, type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
 import { eventually } from "../support/http-client.ts";
-import { manifestText } from "../support/manifest.ts";
 import { clientSecret, type Kind, type RealProvider, usualLifetime } from "./real-provider.ts";
 
 /** By the name of their host and HTTPFilter. */
@@ -34,10 +34,7 @@ const hosts = Object.keys(logins) as Host[];
 const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const rule = (path: string, ...filters: readonly string[]) => ({
   matches: [{ path: { value: path } }],
-  filters: filters.map((name) => ({
-    type: "ExtensionRef",
-    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-  })),
+  filters: filters.map(filterRef),
   backendRefs: [{ name: "app", port: 80 }],
 });
 const site = (host: Host, settings: object) => [

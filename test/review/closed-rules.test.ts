@@ -4,9 +4,8 @@ import assert from "node:assert/strict";
 import { failsWith } from "../../constructs/src/strictness.ts";
 import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { listExposureEntries } from "../../operator/src/inspect/review/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef, manifestText } from "../support/manifest.ts";
 import { ask, askAbout, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
-import { manifestText } from "../support/manifest.ts";
 import { warningsOfBoth } from "./support/same-warnings.ts";
 import { exposureOf, findingsOf } from "./support/versions.ts";
 

@@ -10,7 +10,7 @@ import {
   sourceFromInputs,
   translateVersions,
 } from "../../operator/src/inspect/review/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef, prefixRewrite } from "../support/manifest.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
 import { release } from "./support/gitops.ts";
 import {
@@ -54,10 +54,6 @@ const credential = {
   targetRefs: [{ name: "app" }],
   backendCredential: { header: { valueFrom: { name: "users", key: ".htpasswd" } } },
 };
-const prefixTo = (replacePrefixMatch: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
-});
 const weighted = (...weights: readonly number[]) => ({
   backendRefs: weights.map((weight, index) => ({ name: `v${index}`, port: 80, weight })),
 });
@@ -132,8 +128,8 @@ describe("diff", () => {
     ],
     "a rule that another one hides": [site(rule("/a")), site(rule("/a"), rule("/a", "b"))],
     "a rule that repeats a wider one": [
-      site(rule("/a", "app", [prefixTo("/x")])),
-      site(rule("/a", "app", [prefixTo("/x")]), rule("/a/b", "app", [prefixTo("/x/b")])),
+      site(rule("/a", "app", [prefixRewrite("/x")])),
+      site(rule("/a", "app", [prefixRewrite("/x")]), rule("/a/b", "app", [prefixRewrite("/x/b")])),
     ],
     "weights in the same ratio": [
       site(rule("/", "", [], weighted(9, 1))),
@@ -221,7 +217,7 @@ describe("diff", () => {
       ["http://shop.io/a: timeouts"],
       "HTTPRoute shop/shop spec.rules[1].timeouts",
     ],
-    "a rewrite": [site(rule("/a")), site(rule("/a", "app", [prefixTo("/")])), ["http://shop.io/a: rewrites"]],
+    "a rewrite": [site(rule("/a")), site(rule("/a", "app", [prefixRewrite("/")])), ["http://shop.io/a: rewrites"]],
     "a removed rule": [
       site(rule("/a"), rule("/b")),
       site(rule("/b")),
@@ -666,7 +662,9 @@ describe("diff", () => {
   it("cannot say whether a new rewrite leads to a path that the Gateway refuses", () => {
     const kindsWith = (policy: object) => {
       const guard = manifest("HTTPFilter", "edge/no", { ...policy, targetRefs: [{ kind: "Gateway", name: "web" }] });
-      return linesOf(diffOf(guard + site(rule("/")), guard + site(rule("/"), rule("/x", "app", [prefixTo("/admin")]))));
+      return linesOf(
+        diffOf(guard + site(rule("/")), guard + site(rule("/"), rule("/x", "app", [prefixRewrite("/admin")]))),
+      );
     };
     assert.deepEqual(kindsWith(denying("/admin")), ["http://shop.io/x: cannot-say rewrites"]);
     assert.deepEqual(kindsWith(allowing("10.0.0.0/8")), ["http://shop.io/x: rewrites"]);
@@ -722,7 +720,12 @@ describe("diff, for other spellings of a request", () => {
       diffOf(site(only), site(only) + added).changes.some(({ differences }) =>
         JSON.stringify(differences).includes("backendCredential"),
       );
-    const rules = [rule({ method: "TRACE" }), rule("/Admin"), rule("/v1", "app", [prefixTo("/admin")]), rule("/v1")];
+    const rules = [
+      rule({ method: "TRACE" }),
+      rule("/Admin"),
+      rule("/v1", "app", [prefixRewrite("/admin")]),
+      rule("/v1"),
+    ];
     assert.deepEqual(rules.map(getsIt), [false, false, false, true]);
   });
 });

@@ -11,7 +11,7 @@ import {
   translateVersions,
 } from "../../operator/src/inspect/review/index.ts";
 import { xdsResourceTypes } from "../../operator/src/xds/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { allFeatures, diceOf, featuresOf } from "../e2e/support/features.ts";
 import { randomFrom } from "../e2e/support/tenant-objects.ts";
 import { makeCertificate } from "../support/certificates.ts";

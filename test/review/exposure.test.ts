@@ -11,7 +11,7 @@ import {
   listExposureEntries,
   parseAllowList,
 } from "../../operator/src/inspect/review/index.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef } from "../support/manifest.ts";
 import { classWith, manifest } from "../explain/support/tables.ts";
 import {
   allowing,

@@ -3,8 +3,7 @@ import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { diffAsText } from "../../operator/src/inspect/review/index.ts";
 import { ask, askAbout, tablesOf } from "../explain/support/tables.ts";
 import { basicsOf, onPath, sharedGateway, teamFilter, teamListeners, teamRoute } from "../support/team-objects.ts";
-import type { Manifest } from "../support/manifest.ts";
-import { filterRef } from "../e2e/support/filters.ts";
+import { filterRef, type Manifest } from "../support/manifest.ts";
 import { diffOf, exposureOf, findingsOf } from "./support/versions.ts";
 
 const hostnames = ["shop.test"];

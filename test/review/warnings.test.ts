@@ -3,7 +3,7 @@ import { runCli } from "../../operator/src/commands/cli/index.ts";
 import type { WarningRule } from "../../operator/src/core/ir/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 import { manifest } from "../explain/support/tables.ts";
-import { manifestText } from "../support/manifest.ts";
+import { manifestText, opaque } from "../support/manifest.ts";
 import { acknowledging } from "./support/acknowledged.ts";
 import { document } from "./support/gitops.ts";
 import {
@@ -66,10 +66,6 @@ const at = (...names: readonly string[]) => ({
 });
 const anyHost = { hostnames: undefined };
 const asPublic = (text: string) => text.replace(/"?metadata"?: ?\{/, '$&"labels": {"gatewright.dev/public": "true"}, ');
-const opaque = (name: string, type: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
-});
 
 const admin = rule("/shop/admin", "app", ["login"]);
 const header = (type: string, value: string) => ({ headers: [{ name: "x-user", type, value }] });

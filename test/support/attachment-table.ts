@@ -8,8 +8,8 @@ import { checkExtension } from "../../operator/src/xds/index.ts";
 import { allFeatures, diceOf, type Feature, isValid } from "../e2e/support/features.ts";
 import { randomFrom } from "../e2e/support/tenant-objects.ts";
 import { schemaAt, withValue } from "./fields.ts";
+import { filterRef, type Manifest } from "./manifest.ts";
 import { admit, controllerName, createWorld, rootNamespace } from "./translation.ts";
-import { type Manifest } from "./manifest.ts";
 
 const [config, gatewayApi] = ["config.aether.io/v1", "gateway.networking.k8s.io/v1"];
 
@@ -51,7 +51,7 @@ const neighbours = [
   object("v1", "ConfigMap", "keys", { data: { keys: JSON.stringify({ keys: [key] }) } }),
 ];
 
-const filters = [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "it" } }];
+const filters = [filterRef("it")];
 
 type Place = {
   readonly rule?: object;

@@ -55,3 +55,21 @@ export const manifestText = (kind: string, named: string | object, rest?: object
 /** An object without a namespace, which kubectl's `--namespace` supplies. */
 export const bareManifest = <Kind extends string, Spec extends object>(kind: Kind, name: string, spec: Spec) =>
   manifest(kind, { name }, { spec });
+
+/** The filter of a rule that refers to an HTTPFilter. */
+export const filterRef = (name: string) => ({
+  type: "ExtensionRef" as const,
+  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
+});
+
+/** The filter of a rule that replaces the matched prefix. */
+export const prefixRewrite = (replacePrefixMatch: string) => ({
+  type: "URLRewrite",
+  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
+});
+
+/** The spec of an HTTPFilter that configures Envoy's filter `name` with its message `type`. */
+export const opaque = (name: string, type: string, config: object) => ({
+  filter: `envoy.filters.http.${name}`,
+  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
+});

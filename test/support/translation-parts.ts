@@ -1,12 +1,8 @@
 // Parts for random histories: conflicting listeners, dangling references and invalid filters.
+import { filterRef } from "./manifest.ts";
 
 const tls = (namespace: string) => ({ certificateRefs: [{ name: "cert", namespace }] });
 export const selector = { matchLabels: { team: "blue" } };
-
-const extension = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 const auth = (backendRef: object, protocol: "HTTP" | "GRPC") => ({
   type: "ExternalAuth",
   externalAuth: { protocol, [protocol.toLowerCase()]: {}, backendRef },
@@ -38,7 +34,7 @@ export const listeners = [
     protocol: "HTTP",
     hostname: "a.example.com",
     allowedRoutes: { namespaces: { from: "All" } },
-    filters: { requests: [extension("f"), auth({ name: "app", port: 80 }, "HTTP"), extension("f")] },
+    filters: { requests: [filterRef("f"), auth({ name: "app", port: 80 }, "HTTP"), filterRef("f")] },
   },
   {
     name: "asked",
@@ -53,7 +49,7 @@ export const listeners = [
     protocol: "HTTPS",
     hostname: "f.example.com",
     tls: tls("infra"),
-    filters: { requests: [auth({ name: "app", port: 80 }, "HTTP"), extension("f")] },
+    filters: { requests: [auth({ name: "app", port: 80 }, "HTTP"), filterRef("f")] },
   },
   { name: "secure", port: 443, protocol: "HTTPS", tls: tls("infra") },
   { name: "granted", port: 443, protocol: "HTTPS", hostname: "*.example.com", tls: tls("certs") },
@@ -99,7 +95,7 @@ export const rules: readonly object[] = [
   { matches: [{ path: { type: "Exact", value: "/y" } }], backendRefs: [{ name: "app", namespace: "infra", port: 80 }] },
   { filters: [{ type: "RequestRedirect", requestRedirect: { scheme: "https" } }] },
   {
-    filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "f" } }],
+    filters: [filterRef("f")],
     backendRefs: [{ name: "app", port: 80 }],
   },
   {

@@ -1,5 +1,6 @@
 // A cell is one measurement of one implementation at one route count, in its own cluster.
-import { access, mkdir, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
 import { loadavg } from "node:os";
 import path from "node:path";
 import { ask, isOk, NotSeen } from "./asking.ts";
@@ -106,7 +107,7 @@ async function measureInto(options: CellOptions, outcomes: Outcome[], left: Reco
 async function measurePlainRoutes(options: CellOptions, record: Recorder, left: Record<string, string>): Promise<void> {
   const { side, routes, plan, workFolder, snapshots, report } = options;
   const snapshot = snapshots === undefined ? undefined : path.join(snapshots, `${side.name}-${routes}`);
-  const isThere = snapshot !== undefined && (await exists(snapshot));
+  const isThere = snapshot !== undefined && existsSync(snapshot);
   const loadsAnew = plan.workloads.includes("W1") && isCreated(side.name, routes);
   if (snapshot === undefined || !isThere || loadsAnew) {
     const session = await openSession(side, { folder: path.join(workFolder, "load"), report });
@@ -180,9 +181,3 @@ async function measureLoaded(
     report(`${side.name}, ${routes} routes, ${workload.name}: ${Math.round((performance.now() - beganMs) / 1000)} s`);
   }
 }
-
-const exists = (file: string): Promise<boolean> =>
-  access(file).then(
-    () => true,
-    () => false,
-  );

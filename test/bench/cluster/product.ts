@@ -1,6 +1,7 @@
 // Builds the published packages from one commit in a separate folder, so that edits in the checkout cannot affect a long run.
 import { execFile } from "node:child_process";
-import { access, mkdir, readdir, rename, rm, stat, symlink } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, readdir, rename, rm, stat, symlink } from "node:fs/promises";
 import path from "node:path";
 import { promisify } from "node:util";
 import { mustRun } from "../../lab/run-command.ts";
@@ -22,7 +23,7 @@ export async function buildProduct(report: (line: string) => void, commit = "HEA
   const version = await git("rev-parse", "--short=10", commit);
   // Inside the checkout, so that dependencies resolve, but hidden from the compiler and the tests.
   const folder = path.join(root, ".cache/bench", version);
-  if (await exists(folder)) return { folder, version };
+  if (existsSync(folder)) return { folder, version };
   await removeOld(path.dirname(folder));
   report(`building what would be published of commit ${version}`);
   const unfinished = `${folder}.${process.pid}`;
@@ -38,7 +39,7 @@ export async function buildProduct(report: (line: string) => void, commit = "HEA
       await mustRun(["npm", "run", "--silent", "build", "--prefix", path.join(unfinished, name)]);
     // A concurrent run may have finished the same build first.
     await rename(unfinished, folder).catch(async (error: unknown) => {
-      if (!(await exists(folder))) throw error;
+      if (!existsSync(folder)) throw error;
     });
   } finally {
     await rm(archive, { force: true });
@@ -54,9 +55,3 @@ async function removeOld(folder: string): Promise<void> {
     if (Date.now() - (await stat(one)).mtimeMs > 86_400_000) await rm(one, { recursive: true, force: true });
   }
 }
-
-const exists = (file: string): Promise<boolean> =>
-  access(file).then(
-    () => true,
-    () => false,
-  );

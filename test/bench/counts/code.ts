@@ -2,7 +2,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { allowingClass, filterRef, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { extension, onRequest } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";

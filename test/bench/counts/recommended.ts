@@ -6,7 +6,7 @@ import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/intern
 import { joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import { gatewayClass, gatewayName, hostOf, type KubernetesObject } from "../cluster/objects.ts";
 import { allOfExample, commonObjects, exampleRoute, ofExample, wildcard, withSpec } from "../production/example.ts";
 import { password } from "../production/requests.ts";
@@ -22,10 +22,7 @@ const guard = {
   metadata: { name: "guard" },
   spec: { rbac: { action: "DENY", policies: [{ name: "range", principals: [{ cidr: `${deniedAddress}/32` }] }] } },
 };
-const guardRef = {
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "guard" },
-};
+const guardRef = filterRef("guard");
 
 const newClass = {
   ...gatewayClass("gatewright", "gatewright.dev/gateway-controller"),

@@ -2,12 +2,12 @@
 import { once } from "node:events";
 import { createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
-import { allowingClass, filterRef, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { eventually } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { makeSigningKey } from "../../support/key-provider.ts";
-import { manifestText } from "../../support/manifest.ts";
 import { providerDocument } from "../filtered-hosts.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";
 import { startLogin, warmUpSession } from "./login.ts";

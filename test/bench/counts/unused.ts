@@ -1,5 +1,6 @@
 // The instructions of a request whose rule has no filters, before and after other rules get some.
-import { allowingClass, atPath, filterRef, httpFilter, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { allowingClass, atPath, httpFilter, rules, typedFilter } from "../../e2e/support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { eventually } from "../../support/http-client.ts";
 import { patience, startCountedGateway } from "./counted-gateway.ts";

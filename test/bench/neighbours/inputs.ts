@@ -1,4 +1,5 @@
 // Valid objects of one team that cost an operator or an Envoy much.
+import { filterRef } from "../../support/manifest.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 
 export type Input = {
@@ -34,10 +35,7 @@ export function costlyInputs({ namespace, gateway, port }: Place): readonly Inpu
   const rule = (path: number | string, ...names: readonly string[]) => ({
     matches: [{ path: { value: `/p${path}` } }],
     backendRefs: [{ name: "app", port }],
-    filters: names.map((name) => ({
-      type: "ExtensionRef",
-      extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-    })),
+    filters: names.map(filterRef),
   });
   const routes = (count: number, make: (index: number) => object, hosts = 16) =>
     range(count, (at) =>

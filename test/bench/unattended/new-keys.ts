@@ -1,15 +1,11 @@
 // Fifty teams have five limits each on one listener, and every request brings a new key.
 import { connect } from "node:net";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 
 const [teams, limitsOfTeam] = [50, 5];
 
 function objectsOf(namespace: string): readonly object[] {
   const filter = (name: string, spec: object) => manifest("HTTPFilter", { name, namespace }, { spec });
-  const use = (name: string) => ({
-    type: "ExtensionRef",
-    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-  });
   const names = Array.from({ length: limitsOfTeam }, (_, index) => `limit-${index}`);
   return [
     filter("app", { directResponse: { status: 200 } }),
@@ -25,7 +21,7 @@ function objectsOf(namespace: string): readonly object[] {
           hostnames: [`${namespace}.test`],
           rules: names.map((name) => ({
             matches: [{ path: { value: `/${name}` } }],
-            filters: [use(name), use("app")],
+            filters: [filterRef(name), filterRef("app")],
           })),
         },
       },

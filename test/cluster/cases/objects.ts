@@ -1,16 +1,11 @@
 // Invalid objects beside valid ones: their effect on traffic and statuses, before and after a restart.
 import assert from "node:assert/strict";
+import { bareManifest, filterRef, manifest } from "../../support/manifest.ts";
 import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
-import { bareManifest, manifest } from "../../support/manifest.ts";
 import { type Found, listenerSays, makePlace, ours, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { backend, gateway, httpListener, httpsListener, route, secret, systemNamespace } from "../support/manifests.ts";
-
-const extension = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 const marker = (value: string) => ({
   type: "ResponseHeaderModifier",
   responseHeaderModifier: { set: [{ name: "x-marker", value }] },
@@ -203,7 +198,7 @@ export function describeObjects(lab: () => FaultLab): void {
     it("make their rule return 500 whenever they are missing", () =>
       lab().steadily(async () => {
         const base = route("filtered", { gateway: "objects" });
-        await place.apply({ ...base, spec: { ...base.spec, rules: [at_("/a", [extension("late")]), at_("/b", [])] } });
+        await place.apply({ ...base, spec: { ...base.spec, rules: [at_("/a", [filterRef("late")]), at_("/b", [])] } });
         const answers = (a: string) =>
           poll(`${a} of /a`, async () => {
             const [ofA, ofB] = [await shows("filtered.example", "/a"), await shows("filtered.example", "/b")];

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { blocksOf } from "../../docs/examples.ts";
 import { slow } from "../../lab/testing/lab-mode.ts";
+import { bareManifest, filterRef, manifest } from "../../support/manifest.ts";
 import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
-import { bareManifest, manifest } from "../../support/manifest.ts";
 import { listenerSays, makePlace, patienceMs, type Place, says } from "../support/case-places.ts";
 import type { FaultLab } from "../support/fault-lab.ts";
 import { gateway, httpListener, httpsListener, route, secret, systemNamespace } from "../support/manifests.ts";
@@ -189,7 +189,7 @@ export function describeSecurity(lab: () => FaultLab): void {
           }),
           route("leak", {
             gateway: "secure",
-            filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }],
+            filters: [filterRef(name)],
           }),
         );
         await place.when(`httpfilter/${name}`, says("Accepted", "False"));

@@ -13,13 +13,13 @@ import { startLoad } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import {
   type BackendGateway,
-  filterRef,
   headerCredential,
   route,
   secret,
   servicePolicy,
   startBackendGateway,
 } from "../support/backend-gateway.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { service } from "../support/manifests.ts";
 
 describe("backendCredential", function () {

@@ -6,7 +6,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../../support/kept-connections.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { startTlsBackend, type TlsBackend } from "../../support/tls-backend.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -24,10 +24,6 @@ const httpFilter = (name: string, typedConfig: object, filter = name) =>
     { name, namespace: "team-a" },
     { spec: { filter: `envoy.filters.http.${filter}`, typedConfig } },
   );
-const ref = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 
 const rule = (
   path: string,
@@ -81,14 +77,14 @@ const gatewayOf = (port: number) =>
             port,
             protocol: "HTTP",
             hostname: "*.filtered.io",
-            filters: { requests: [ref("mark")] },
+            filters: { requests: [filterRef("mark")] },
           },
           {
             name: "asked",
             port,
             protocol: "HTTP",
             hostname: "*.asked.io",
-            filters: { requests: [auth("who"), ref("buffer")] },
+            filters: { requests: [auth("who"), filterRef("buffer")] },
           },
         ],
       },
@@ -206,9 +202,9 @@ describe("ExternalAuth of rules, with real traffic", function () {
             { type: "CORS", cors: { allowOrigins: ["https://a.io"], allowMethods: ["PUT"] } },
           ]),
           rule("/all", [
-            ref("buffer"),
-            ref("fault"),
-            ref("rbac"),
+            filterRef("buffer"),
+            filterRef("fault"),
+            filterRef("rbac"),
             auth("who", { http: { allowedResponseHeaders: ["x-user"] } }),
           ]),
         ]),

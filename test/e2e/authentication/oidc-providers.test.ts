@@ -5,7 +5,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { onRequest } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { type Habits, type StrictProvider, startStrictProvider } from "../../support/strict-provider.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../support/manifests.ts";
@@ -15,10 +15,7 @@ const group = "gateway.networking.k8s.io";
 const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
-  filters: filters.map((name) => ({
-    type: "ExtensionRef",
-    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-  })),
+  filters: filters.map(filterRef),
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (host: string, ...rules: readonly object[]) =>

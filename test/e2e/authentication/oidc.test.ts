@@ -5,6 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { launchBrowser } from "../../dashboard/support/browser.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -12,7 +13,6 @@ import { type Echo, type EchoBackend, startEchoBackend } from "../../support/ech
 import { onRequest } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
 import { type OidcProvider, startOidcProvider } from "../../support/oidc-provider.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -23,10 +23,7 @@ const secret = (value: string) =>
   manifestText("Secret", "client", { stringData: { "client-id": "app\n", "client-secret": `${value}\n` } });
 const rule = (path: string, filters: readonly string[], backend = "app") => ({
   matches: [{ path: { value: path } }],
-  filters: filters.map((name) => ({
-    type: "ExtensionRef",
-    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-  })),
+  filters: filters.map(filterRef),
   backendRefs: [{ name: backend, port: 80 }],
 });
 const route = (name: string, gateways: readonly string[], ...rules: readonly object[]) =>

@@ -1,5 +1,6 @@
 // JWT keys from a URL, with the standalone command and a real Envoy.
 import assert from "node:assert/strict";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -7,20 +8,15 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { type KeyProvider, makeSigningKey, type SigningKey, startKeyProvider } from "../../support/key-provider.ts";
-import { manifestText } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
 const filter = (name: string, spec: object) => manifestText("HTTPFilter", name, { spec });
-const reference = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 const route = (name: string, ...filters: string[]) =>
   httpRoute(
     name,
     `${name}.test`,
-    `  rules: ${JSON.stringify([{ filters: filters.map(reference), backendRefs: [{ name: "app", port: 80 }] }])}`,
+    `  rules: ${JSON.stringify([{ filters: filters.map(filterRef), backendRefs: [{ name: "app", port: 80 }] }])}`,
   );
 /** The host `NAME.test`, behind the HTTPFilter `NAME`. */
 const guarded = (name: string, ...providers: object[]) =>

@@ -4,9 +4,9 @@ import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { askByTls } from "../../support/tls-client.ts";
-import { filterRef, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { httpFilter, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -23,10 +23,9 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions, startLoad } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import {
   type BackendGateway,
-  filterRef,
   headerCredential,
   route,
   secret,

@@ -23,7 +23,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { type EndpointPicker, startEndpointPicker } from "../../support/endpoint-picker.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpGateway, joinDocuments } from "../support/manifests.ts";
@@ -34,7 +34,7 @@ const h2c = "kubernetes.io/h2c";
 const patience = { withinMs: 60_000, timeoutMs: 60_000 };
 const member = (name: string) => pod(name, { app: name }, "127.0.0.1");
 const using = (name: string) => ({
-  filters: [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } }],
+  filters: [filterRef(name)],
 });
 const trusting = (name: string, hostname: string, target = toService(name)) =>
   manifest("BackendTLSPolicy", name, {

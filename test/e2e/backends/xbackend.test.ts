@@ -30,7 +30,7 @@ import { type DnsServer, resolverAt, startDnsServer } from "../../support/dns-se
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifest, manifestText } from "../../support/manifest.ts";
+import { filterRef, manifest, manifestText } from "../../support/manifest.ts";
 import { startRateLimitService } from "../../support/rate-limit-service.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { startTlsBackend } from "../../support/tls-backend.ts";
@@ -326,10 +326,6 @@ describe("backends of other kinds than Service", function () {
   });
 
   describe("an XBackend as a server", () => {
-    const extension = (name: string) => ({
-      type: "ExtensionRef",
-      extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-    });
     const filtered = (name: string, filter: object) => routeTo(name, toXBackend("app"), { filters: [filter] });
 
     it("gets mirrored requests and checks over HTTP with the client's host", async () => {
@@ -340,7 +336,7 @@ describe("backends of other kinds than Service", function () {
       await apply(
         hostBackend("auth", "auth.example.net", server.port),
         httpFilter("forward", { forwardAuth: { backendRef: { ...backendRef, port: server.port }, path: "/forward" } }),
-        filtered("forward", extension("forward")),
+        filtered("forward", filterRef("forward")),
         filtered("external", {
           type: "ExternalAuth",
           externalAuth: { protocol: "HTTP", backendRef, http: { path: "/external" } },
@@ -374,7 +370,7 @@ describe("backends of other kinds than Service", function () {
         hostBackend("calls", "calls.example.net", own, { protocol: "H2C" }),
         filtered("grpc", { type: "ExternalAuth", externalAuth: { protocol: "GRPC", backendRef, grpc: {} } }),
         httpFilter("pages", { errorPages: { backendRef, statuses: [404] } }),
-        filtered("pages", extension("pages")),
+        filtered("pages", filterRef("pages")),
       );
       await eventually(at("grpc"), "/", () => hosts.has("grpc"));
       await eventually(at("pages"), "/?status=404", () => hosts.has("page"));
@@ -392,7 +388,7 @@ describe("backends of other kinds than Service", function () {
       await apply(
         ...[podBackend("counter", counter.port), local("counter")].map(inRoot),
         httpFilter("few", { globalRateLimit: { requests: 1 } }),
-        filtered("few", extension("few")),
+        filtered("few", filterRef("few")),
       );
       await says("few", 429);
     });

@@ -1,4 +1,5 @@
 // How an application is described, and short forms of its rules and filters.
+import { filterRef } from "../../support/manifest.ts";
 
 export type Rule = { readonly matches: readonly object[]; readonly filters: readonly object[] } & Record<
   string,
@@ -42,11 +43,7 @@ export type Filter = string | object;
 
 const matching = (match: object, filters: readonly Filter[]): Rule => ({
   matches: [match],
-  filters: filters.map((each) =>
-    typeof each === "string"
-      ? { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: each } }
-      : each,
-  ),
+  filters: filters.map((each) => (typeof each === "string" ? filterRef(each) : each)),
   backendRefs: filters.some((each) =>
     typeof each === "string" ? /^(?:forbidden|hidden|gone)$/.test(each) : "requestRedirect" in each,
   )

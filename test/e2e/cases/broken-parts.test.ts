@@ -4,7 +4,8 @@ import { createServer } from "node:http";
 import { makeCertificate } from "../../support/certificates.ts";
 import { send } from "../../support/http-client.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, httpFilter } from "../support/filters.ts";
+import { atPath, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const rbac = { policies: [{ name: "office", principals: [{ cidr: "192.0.2.0/24" }] }] };
 const guarded = { filters: [filterRef("office")], ...to("app") };

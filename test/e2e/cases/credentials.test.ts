@@ -5,7 +5,8 @@ import { readFileSync } from "node:fs";
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import { text } from "node:stream/consumers";
 import { describeWithHttp3, to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef, httpFilter } from "../support/filters.ts";
+import { httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const app = to("app");
 const base64url = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");

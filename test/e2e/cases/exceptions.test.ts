@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef } from "../support/filters.ts";
+import { atPath } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const basicAuth = { usersFrom: { name: "users" } };
 const upgrade = { connection: "upgrade", upgrade: "websocket" };

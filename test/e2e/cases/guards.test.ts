@@ -4,7 +4,8 @@ import { generateKeyPairSync, hash, sign } from "node:crypto";
 import { makeCertificate } from "../../support/certificates.ts";
 import { askByTls } from "../../support/tls-client.ts";
 import { describeWithHttp3, to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, guard, httpFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const app = to("app");
 const base64url = (text: string) => Buffer.from(text).toString("base64url");

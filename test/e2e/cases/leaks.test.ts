@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { Agent, createServer } from "node:http";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, httpFilter } from "../support/filters.ts";
+import { atPath, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const using = (name: string, backend = "app") => ({ filters: [filterRef(name)], ...to(backend) });
 

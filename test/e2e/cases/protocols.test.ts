@@ -8,7 +8,8 @@ import { text } from "node:stream/consumers";
 import { makeCertificate } from "../../support/certificates.ts";
 import { callGrpc } from "../../support/grpc-call.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, guard, httpFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const upgrade = { connection: "upgrade", upgrade: "websocket" };
 const spdy = { ...upgrade, upgrade: "SPDY/3.1" };

@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import type { SendOptions } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
 import { service } from "../support/manifests.ts";
 
 const rule = (match: string | object, backend = "app", ...filters: readonly (string | object)[]) => ({

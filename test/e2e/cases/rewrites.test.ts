@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { SendOptions } from "../../support/http-client.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const rule = (value: string, ...filters: readonly string[]) => ({
   matches: [{ path: { value } }],

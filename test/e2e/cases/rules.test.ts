@@ -4,19 +4,16 @@ import { createHash } from "node:crypto";
 import { createServer } from "node:https";
 import { makeCertificate } from "../../support/certificates.ts";
 import { send } from "../../support/http-client.ts";
+import { filterRef, prefixRewrite } from "../../support/manifest.ts";
 import { askByTls } from "../../support/tls-client.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef } from "../support/filters.ts";
+import { atPath } from "../support/filters.ts";
 import { service } from "../support/manifests.ts";
 import { hasCondition } from "../support/standalone.ts";
 
 const app = to("app");
 const filtered = (...filters: readonly object[]) => ({ filters, ...app });
 const redirect = (requestRedirect: object) => ({ filters: [{ type: "RequestRedirect", requestRedirect }] });
-const newPrefix = (replacePrefixMatch: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
-});
 const certificateOf = (name: string, more = {}) => makeCertificate({ dnsNames: [`${name}.example`], ...more });
 
 describe("public reports about rules and certificates", function () {
@@ -67,8 +64,8 @@ describe("public reports about rules and certificates", function () {
 
   // https://github.com/nginx/nginx-gateway-fabric/pull/5122
   route("dollar", [
-    { ...atPath("/$a"), ...filtered(newPrefix("/")) },
-    { ...atPath("/$b"), ...filtered(newPrefix("/$1")) },
+    { ...atPath("/$a"), ...filtered(prefixRewrite("/")) },
+    { ...atPath("/$b"), ...filtered(prefixRewrite("/$1")) },
   ]);
   it("rewrites paths with a dollar sign", async () => {
     assert.equal((await ask("dollar", "/$a/x?$top=1")).echo?.path, "/x?$top=1");

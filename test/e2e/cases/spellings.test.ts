@@ -1,7 +1,7 @@
 // Neither capitals nor a rewrite lead past a guard, on a real Envoy.
 import assert from "node:assert/strict";
+import { filterRef, prefixRewrite } from "../../support/manifest.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
 
 const rule = (path: string | object, backend = "app", ...filters: readonly (string | object)[]) => ({
   matches: [{ path: typeof path === "string" ? { value: path } : path }],
@@ -9,10 +9,6 @@ const rule = (path: string | object, backend = "app", ...filters: readonly (stri
   ...(backend && to(backend)),
 });
 const regex = (value: string) => ({ type: "RegularExpression", value });
-const prefix = (replacePrefixMatch: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
-});
 const admin = rule("/admin", "app", "login");
 
 function useSites(paths: object) {
@@ -56,13 +52,13 @@ describe("a guarded path", function () {
   const closing = {
     "a guarded prefix": admin,
     "a guarded expression": rule(regex("^/admin/[a-z]+$"), "app", "login"),
-    "a guarded rewrite": rule("/staff", "app", "login", prefix("/admin")),
+    "a guarded rewrite": rule("/staff", "app", "login", prefixRewrite("/admin")),
     "a rule that lacks its filter": rule("/admin", "app", "missing"),
     "a fixed refusal": rule("/admin", "", "gone"),
   };
   for (const [title, closed] of Object.entries(closing)) {
     const status = title.includes("guarded") ? 401 : 403;
-    for (const [how, rewrite] of Object.entries({ prefix: prefix("/"), pattern: "strip" }))
+    for (const [how, rewrite] of Object.entries({ prefix: prefixRewrite("/"), pattern: "strip" }))
       site(`of ${title} is not reached by a rewritten ${how}`, [closed, rule("/open", "app", rewrite), rule("/")], {
         "/open/admin/a?b": status,
         "/open/Admin;x/a": status,
@@ -71,10 +67,14 @@ describe("a guarded path", function () {
         "/open/a/admin/a": "app /a/admin/a",
       });
   }
-  site("closes no rewrite to another backend", [admin, rule("/api", "missing"), rule("/open", "other", prefix("/"))], {
-    "/open/admin": "other /admin",
-    "/open/api": "other /api",
-  });
+  site(
+    "closes no rewrite to another backend",
+    [admin, rule("/api", "missing"), rule("/open", "other", prefixRewrite("/"))],
+    {
+      "/open/admin": "other /admin",
+      "/open/api": "other /api",
+    },
+  );
 });
 
 describe("paths.case: Insensitive", function () {
@@ -103,7 +103,7 @@ describe("paths.case: Insensitive", function () {
       "/SHOP/Pay;x": 401,
     },
   );
-  const below = [rule("/public"), rule("/docs", "other"), rule("/help", "app", prefix("/help"))];
+  const below = [rule("/public"), rule("/docs", "other"), rule("/help", "app", prefixRewrite("/help"))];
   site("opens no other page of a guarded backend", [...below, rule("/", "app", "login")], {
     "/public/A": "app /public/A",
     "/Public": 401,
@@ -112,7 +112,7 @@ describe("paths.case: Insensitive", function () {
   });
   site("opens none if that guard is missing", [...below, rule("/", "app", "missing")], { "/Public": 500 });
   site("applies beside a catch-all for 404", [...below, rule("/", "", "gone")], { "/Public": "app /Public" });
-  site("rewrites", [admin, rule("/v1", "app", prefix("/api")), rule("/open", "app", "strip")], {
+  site("rewrites", [admin, rule("/v1", "app", prefixRewrite("/api")), rule("/open", "app", "strip")], {
     "/V1/A": "app /api/A",
     "/OPEN/A": "app /A",
     "/OPEN/admin": 401,

@@ -8,7 +8,8 @@ import { PassThrough, type Transform } from "node:stream";
 import { createBrotliDecompress, createGunzip, createZstdDecompress } from "node:zlib";
 import { text } from "node:stream/consumers";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef, guard, httpFilter } from "../support/filters.ts";
+import { guard, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const decoders: Readonly<Record<string, () => Transform>> = {
   br: createBrotliDecompress,

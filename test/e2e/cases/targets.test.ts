@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { Agent, createServer } from "node:http";
 import type { SendOptions } from "../../support/http-client.ts";
+import { filterRef, prefixRewrite } from "../../support/manifest.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef } from "../support/filters.ts";
+import { atPath } from "../support/filters.ts";
 
 const group = "gateway.networking.k8s.io";
 const app = to("app");
@@ -21,10 +22,6 @@ const corsFor = (allowMethods: string) => ({
     allowOriginStringMatch: [{ exact: "https://a.example" }],
     allowMethods,
   },
-});
-const replacing = (prefix: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch: prefix } },
 });
 
 describe("targets and exceptions of HTTPFilters", function () {
@@ -263,9 +260,9 @@ function defineCases(hasExtension: boolean): void {
         "rewrites",
         [{ ...login, except: [...publicPaths.except, { path: { value: "/app/open" } }] }],
         (own) => [
-          { ...atPath("/public/in"), filters: [replacing("/public/moved")], ...own },
-          { ...atPath("/public/out"), filters: [replacing("/admin")], ...own },
-          { ...atPath("/app"), filters: [replacing("/")], ...own },
+          { ...atPath("/public/in"), filters: [prefixRewrite("/public/moved")], ...own },
+          { ...atPath("/public/out"), filters: [prefixRewrite("/admin")], ...own },
+          { ...atPath("/app"), filters: [prefixRewrite("/")], ...own },
           own,
         ],
       );
@@ -454,7 +451,7 @@ function defineCases(hasExtension: boolean): void {
 
     server("own");
     filter("hooks", { ...onListener("hooks"), ...login, ...publicPaths });
-    route("hooks", [{ ...atPath("/public"), filters: [replacing("/")], ...to("own") }, app]);
+    route("hooks", [{ ...atPath("/public"), filters: [prefixRewrite("/")], ...to("own") }, app]);
     it("keeps an exception whose rewrite leads to a backend that has no guarded paths", async () =>
       assert.equal((await ask("hooks", "/public/a")).body, "/a"));
 

@@ -9,7 +9,8 @@ import { setTimeout } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
 import { makeCertificate } from "../../support/certificates.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, guard, httpFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 /** Reads from the socket until its text matches. */
 async function readUntil(socket: Socket, end: RegExp): Promise<string> {

@@ -9,9 +9,9 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
 import { startHttp3Client } from "../../support/http3-client.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import { askByTls } from "../../support/tls-client.ts";
-import { type BackendGateway, filterRef, route, secret, startBackendGateway } from "../support/backend-gateway.ts";
+import { type BackendGateway, route, secret, startBackendGateway } from "../support/backend-gateway.ts";
 import { service } from "../support/manifests.ts";
 
 const host = "app.example.com";

@@ -6,9 +6,9 @@ import { launchBrowser, findChromium } from "../../dashboard/support/browser.ts"
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { type StrictProvider, startStrictProvider } from "../../support/strict-provider.ts";
-import { allowingClass, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -16,7 +16,8 @@ import {
   route,
   startFastGateway,
 } from "../support/fast-gateway.ts";
-import { atPath, filterRef, typedFilter } from "../support/filters.ts";
+import { atPath, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 type Case = Omit<SendOptions, "agent"> & { readonly path?: string };
 

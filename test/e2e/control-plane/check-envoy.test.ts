@@ -7,7 +7,8 @@ import { validateConfig } from "../../../operator/src/serve/envoy/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { extension, extensionClass, greeting } from "../../support/extension-manifests.ts";
-import { allowingClass, badTemplate, filterRef, httpFilter, rules, stamp } from "../support/filters.ts";
+import { allowingClass, badTemplate, httpFilter, rules, stamp } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const used = (name: string, filter: Parameters<typeof httpFilter>[1]) =>

@@ -7,7 +7,7 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import {
   type ControlPlane,
   type DataPlane,
@@ -15,7 +15,7 @@ import {
   startDataPlane,
   writeKeyModule,
 } from "../support/control-plane.ts";
-import { allowingClass, atPath, filterRef, guard, httpFilter, rules } from "../support/filters.ts";
+import { allowingClass, atPath, guard, httpFilter, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const host = "app.example.com";

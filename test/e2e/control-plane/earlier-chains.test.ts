@@ -26,7 +26,8 @@ import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
 import { startControlPlane, startDataPlane } from "../support/control-plane.ts";
-import { atPath, filterRef, guard, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const proxy = "team-a/gw";

@@ -7,7 +7,7 @@ import { extension, greeting, root } from "../../support/extension-manifests.ts"
 import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import {
   type ControlPlane,
@@ -17,7 +17,7 @@ import {
   startDataPlane,
   writeKeyModule,
 } from "../support/control-plane.ts";
-import { allowingClass, badTemplate, filterRef, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, badTemplate, httpFilter, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const host = "shop.example.com";

@@ -5,7 +5,8 @@ import { calloutGrant, extension, greeting, onRequest } from "../../support/exte
 import { eventually, send } from "../../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../../support/kept-connections.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, guard, httpFilter, rules } from "../support/filters.ts";
+import { atPath, guard, httpFilter, rules } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpRoute } from "../support/manifests.ts";
 
 describe("a TrafficExtension with Lua", function () {

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { envoyFilter, extension, grant, greeting, root } from "../../support/extension-manifests.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { pushImage } from "../../support/push-image.ts";
 import { startRegistry } from "../../support/registry.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules } from "../support/filters.ts";
+import { atPath, rules } from "../support/filters.ts";
 import { httpRoute } from "../support/manifests.ts";
 
 const team = { namespace: "team-a" };

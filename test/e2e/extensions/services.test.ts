@@ -6,7 +6,8 @@ import { extension, extensionClass, greeting, onRequest, root } from "../../supp
 import { type Answer, send } from "../../support/http-client.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const helper = { name: "helper", port: 80 };

@@ -15,10 +15,10 @@ import {
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules } from "../support/filters.ts";
+import { atPath, rules } from "../support/filters.ts";
 import { httpGateway, httpRoute, service } from "../support/manifests.ts";
 
 const isBare = ({ status, headers }: Pick<Answer, "status" | "headers">): boolean =>

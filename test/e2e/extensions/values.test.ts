@@ -6,10 +6,10 @@ import { runCli } from "../../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { extension, root } from "../../support/extension-manifests.ts";
 import { send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute } from "../support/manifests.ts";
 
 const data = (kind: "Secret" | "ConfigMap", value: string, namespace = root) =>

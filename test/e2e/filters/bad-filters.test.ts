@@ -5,17 +5,8 @@ import { goodCases, refusedCases } from "../../../operator/src/xds/extension/tes
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
-import {
-  allowingClass,
-  atPath,
-  badTemplate,
-  brokenGuard,
-  filterRef,
-  httpFilter,
-  rules,
-  stamp,
-} from "../support/filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
+import { allowingClass, atPath, badTemplate, brokenGuard, httpFilter, rules, stamp } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 

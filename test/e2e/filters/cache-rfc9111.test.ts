@@ -9,7 +9,8 @@ import {
   startCachedGateway,
   statusOf,
 } from "../support/cached-gateway.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments } from "../support/manifests.ts";
 
 const backendRefs = [{ name: "app", port: 80 }];

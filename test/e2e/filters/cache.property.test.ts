@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { type CachedGateway, startCachedGateway, statusOf } from "../support/cached-gateway.ts";
-import { filterRef, rules, typedFilter } from "../support/filters.ts";
+import { rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments } from "../support/manifests.ts";
 
 const tokens = [

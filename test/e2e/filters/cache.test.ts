@@ -11,7 +11,8 @@ import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
 import { type Processor, startProcessor } from "../../support/processor.ts";
 import { type CachedGateway, fresh, shared, startCachedGateway, statusOf } from "../support/cached-gateway.ts";
-import { allowingClass, atPath, filterRef, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, atPath, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const to = (name: string) => ({ name, port: 80 });

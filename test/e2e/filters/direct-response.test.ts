@@ -7,8 +7,8 @@ import { ask as explain, tablesOf } from "../../explain/support/tables.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -9,9 +9,9 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { configObject } from "../support/config-objects.ts";
-import { filterRef, rules } from "../support/filters.ts";
+import { rules } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -10,10 +10,10 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import { type ProcessingRequest, type ProcessorCall, startProcessor } from "../../support/processor.ts";
 import { configObject } from "../support/config-objects.ts";
-import { atPath, filterRef, rules } from "../support/filters.ts";
+import { atPath, rules } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

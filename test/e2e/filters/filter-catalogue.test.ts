@@ -13,7 +13,8 @@ import { exampleOf } from "../../docs/filter-pages.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { filterEffects, withOwnKey } from "../support/filter-effects.ts";
-import { allowingClass, filterRef, rules } from "../support/filters.ts";
+import { allowingClass, rules } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -12,7 +12,8 @@ import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { send } from "../../support/http-client.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { filterRef, httpFilter } from "../support/filters.ts";
+import { httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, startStandalone } from "../support/standalone.ts";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import {
   clientsOf,

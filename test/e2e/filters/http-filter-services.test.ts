@@ -4,8 +4,8 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { callGrpc, startGrpcBackend } from "../../support/grpc-call.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
-import { atPath, filterRef, guard, httpFilter, rules, stamp } from "../support/filters.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
+import { atPath, guard, httpFilter, rules, stamp } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -8,8 +8,8 @@ import { freePort } from "../../support/free-port.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { manifest } from "../../support/manifest.ts";
-import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
+import { allowingClass, atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

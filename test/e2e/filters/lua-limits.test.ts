@@ -5,7 +5,8 @@ import { readFileSync } from "node:fs";
 import { extension, onRequest } from "../../support/extension-manifests.ts";
 import { send } from "../../support/http-client.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpRoute } from "../support/manifests.ts";
 
 const loop = "while true do end";

@@ -11,11 +11,11 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { manifest } from "../../support/manifest.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
 import { needProgram } from "../../support/needs.ts";
 import { type ProcessingRequest, startProcessor } from "../../support/processor.ts";
 import { type RateLimitService, startRateLimitService } from "../../support/rate-limit-service.ts";
-import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http2";
 import { greeterDescriptors } from "../../../operator/src/xds/extension/testing/grpc-cases.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { service } from "../support/manifests.ts";
 
 const url = (type: string) => `type.googleapis.com/${type}`;

@@ -11,7 +11,8 @@ import { eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { patienceMs } from "../../support/wait.ts";
 import { type ProcessingRequest, type ProcessorCall, startProcessor } from "../../support/processor.ts";
-import { filterRef, rules, typedFilter } from "../support/filters.ts";
+import { rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

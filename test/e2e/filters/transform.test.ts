@@ -5,7 +5,8 @@ import { ask as explain, tablesOf } from "../../explain/support/tables.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { allowingClass, atPath, filterRef, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, atPath, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -5,7 +5,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { openHttp1, openHttp2 } from "../../support/kept-connections.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { until } from "../../support/wait.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -32,10 +32,7 @@ const route = (namespace: string, parent: object, ...filters: readonly string[])
         parentRefs: [parent],
         rules: [
           {
-            filters: filters.map((name) => ({
-              type: "ExtensionRef",
-              extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-            })),
+            filters: filters.map(filterRef),
             backendRefs: [{ name: "app", port: 80 }],
           },
         ],

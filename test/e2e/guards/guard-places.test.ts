@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { makeSigningKey } from "../../support/key-provider.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef, httpFilter } from "../support/filters.ts";
+import { httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { service } from "../support/manifests.ts";
 
 describe("filters at their places", function () {

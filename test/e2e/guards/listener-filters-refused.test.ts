@@ -5,7 +5,7 @@ import { knownFilters } from "../../../operator/src/xds/extension/index.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
@@ -43,10 +43,7 @@ describe("listener filters and Envoy's rejections", function () {
             hostname: `${name}.example.com`,
             ...(names.length > 0 && {
               filters: {
-                requests: names.map((filter) => ({
-                  type: "ExtensionRef",
-                  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: filter },
-                })),
+                requests: names.map(filterRef),
               },
             }),
           })),

@@ -6,16 +6,13 @@ import { type Certificate, makeCertificate } from "../../support/certificates.ts
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { gatewayClass, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 
 type Filter = object;
 
-const filter = (name: string): Filter => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
+const filter = (name: string): Filter => filterRef(name);
 
 const auth = (name: string, more: object = {}, namespace?: string): Filter => ({
   type: "ExternalAuth",

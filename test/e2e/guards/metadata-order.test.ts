@@ -1,13 +1,7 @@
 // A guard that denies by metadata or filter state gets it from the filter that writes it, on a real Envoy.
 import assert from "node:assert/strict";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText, opaque } from "../../support/manifest.ts";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
-
-const opaque = (name: string, type: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
-});
 const denying = (principal: object) =>
   opaque("rbac", "RBACPerRoute", {
     rbac: { rules: { action: "DENY", policies: { p: { permissions: [{ any: true }], principals: [principal] } } } },

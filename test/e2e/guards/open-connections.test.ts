@@ -4,7 +4,7 @@ import { type Connection, openHttp1, openHttp2, startLoop } from "../../support/
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { until } from "../../support/wait.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
@@ -34,11 +34,6 @@ const withHeader = (name: string) => ({ header: { name, stringMatch: { exact: "1
 const strip = httpFilter("strip", "header_mutation", {
   "@type": `${type}.header_mutation.v3.HeaderMutationPerRoute`,
   mutations: { requestMutations: [{ remove: "x-pass" }] },
-});
-
-const ref = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
 });
 const rule = (path: string, ...filters: readonly object[]) =>
   `  - ${JSON.stringify({ matches: [{ path: { value: path } }], filters, backendRefs: [{ name: "one", port: 80 }] })}`;
@@ -121,9 +116,13 @@ describe("filters on open connections", function () {
     ]);
     const refused = () => loops.reduce((sum, { answers }) => sum + answers(403), 0);
     await gateway.write("filters.yaml", guard("guard", withHeader("x-none")));
-    await gateway.write("route.yaml", route(rule("/open"), rule("/secret", ref("guard"))));
+    await gateway.write("route.yaml", route(rule("/open"), rule("/secret", filterRef("guard"))));
     await allSay(403, "/secret");
-    const both = route(rule("/open"), rule("/secret", ref("guard")), rule("/both", ref("guard"), ref("strip")));
+    const both = route(
+      rule("/open"),
+      rule("/secret", filterRef("guard")),
+      rule("/both", filterRef("guard"), filterRef("strip")),
+    );
     await gateway.write("filters.yaml", joinDocuments(guard("guard", withHeader("x-pass")), strip));
     await gateway.write("route.yaml", both);
     await allSay(403, "/both", { "x-pass": "1" });
@@ -151,9 +150,9 @@ describe("filters on open connections", function () {
 
   it("guard a listener from the first to the last", async () => {
     await allSay(200, "/open");
-    await gateway.write("gateway.yaml", gatewayOf(port, ref("strip"), ref("guard")));
+    await gateway.write("gateway.yaml", gatewayOf(port, filterRef("strip"), filterRef("guard")));
     await allSay(403, "/open", { "x-pass": "1" });
-    await gateway.write("gateway.yaml", gatewayOf(port, ref("guard")));
+    await gateway.write("gateway.yaml", gatewayOf(port, filterRef("guard")));
     await allSay(200, "/open", { "x-pass": "1" });
     await gateway.write("gateway.yaml", gatewayOf(port));
     await allSay(200, "/open");
@@ -166,7 +165,7 @@ describe("filters on open connections", function () {
     await gateway.write("route.yaml", route(rule("/open"), rule("/later")));
     await allSay(403, "/later");
     await gateway.write("strip.yaml", strip);
-    await gateway.write("gateway.yaml", gatewayOf(port, ref("strip")));
+    await gateway.write("gateway.yaml", gatewayOf(port, filterRef("strip")));
     await allSay(403, "/open", { "x-pass": "1" });
     await allSay(200, "/open", { "x-owner": "1" });
     const outcomes = await Promise.all(loops.map(({ stop }) => stop()));

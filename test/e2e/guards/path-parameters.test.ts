@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { to, useCaseGateway } from "../support/case-gateway.ts";
-import { atPath, filterRef, guard, httpFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const app = to("app");
 const through = (...names: readonly string[]) => ({ filters: names.map(filterRef), ...app });

@@ -2,14 +2,9 @@
 import assert from "node:assert/strict";
 import { classWith, ask as explain, manifest, tablesOf } from "../../explain/support/tables.ts";
 import { allowing, gatewayWith, listener, route as routeOfShop, rule } from "../../review/support/site.ts";
+import { filterRef, opaque } from "../../support/manifest.ts";
 import { useCaseGateway } from "../support/case-gateway.ts";
-import { filterRef } from "../support/filters.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
-
-const opaque = (name: string, message: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${message}`, ...config },
-});
 const always = { defaultValue: { numerator: 100 } };
 const forgery = { header: { key: "x-user", value: "admin" }, appendAction: "OVERWRITE_IF_EXISTS_OR_ADD" };
 const local = allowing("127.0.0.0/8");

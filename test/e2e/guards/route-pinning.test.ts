@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { filterRef, guard, httpFilter, rules } from "../support/filters.ts";
+import { guard, httpFilter, rules } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

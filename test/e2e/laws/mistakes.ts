@@ -1,9 +1,9 @@
 // Random sites of two teams, with mistakes. Each mistake has the words by which a report can name it.
-import { manifest, type Manifest } from "../../support/manifest.ts";
+import { filterRef, manifest, type Manifest } from "../../support/manifest.ts";
 import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
 import type { Dice } from "../support/features.ts";
-import { allowingClass, filterRef } from "../support/filters.ts";
+import { allowingClass } from "../support/filters.ts";
 import { times } from "./hosts.ts";
 import { filterOf } from "./objects.ts";
 

@@ -1,8 +1,7 @@
 // Random routes and filters, valid or not, of a namespace that owns nothing but its own Service.
 import { schemas } from "@gatewright/crd-types/schemas";
-import type { Manifest } from "../../support/manifest.ts";
+import { filterRef, type Manifest } from "../../support/manifest.ts";
 import { type Dice, type Feature, isValid } from "../support/features.ts";
-import { filterRef } from "../support/filters.ts";
 import { drawMatch, drawRewrite, type Host, logins, type Match, type Request, root, type Rule } from "./hosts.ts";
 import { rankOf, ruleFor, takes } from "./model.ts";
 import { entryOf, filterOf, guardOf, routeOf } from "./objects.ts";

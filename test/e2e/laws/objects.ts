@@ -1,9 +1,9 @@
 // The objects of a host. It has a ListenerSet in the Gateway's namespace, and a route for each rule.
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
-import { manifest, type Manifest } from "../../support/manifest.ts";
+import { filterRef, manifest, type Manifest } from "../../support/manifest.ts";
 import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
-import { allowingClass, filterRef } from "../support/filters.ts";
+import { allowingClass } from "../support/filters.ts";
 import type { Exception, Guard, Host, Rule } from "./hosts.ts";
 
 const namespaces = ["team-a", "shop", "blog", "other"];

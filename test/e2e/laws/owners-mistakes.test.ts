@@ -10,8 +10,7 @@ import {
   type TeamRoute,
   teamRoute,
 } from "../../support/team-objects.ts";
-import type { Manifest } from "../../support/manifest.ts";
-import { filterRef } from "../support/filters.ts";
+import { filterRef, type Manifest } from "../../support/manifest.ts";
 import { type Ports, startSharedGateway } from "./shared-gateway.ts";
 
 type Site = { readonly host: string; readonly wildcard: string; readonly ports: Ports; readonly key: string };

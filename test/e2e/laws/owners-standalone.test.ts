@@ -4,8 +4,7 @@ import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { sharedGateway, teamFilter, teamRoute } from "../../support/team-objects.ts";
-import type { Manifest } from "../../support/manifest.ts";
-import { filterRef } from "../support/filters.ts";
+import { filterRef, type Manifest } from "../../support/manifest.ts";
 import { joinDocuments } from "../support/manifests.ts";
 import { hasCondition, startStandalone } from "../support/standalone.ts";
 

@@ -1,18 +1,13 @@
 // Random sites of one application, with every kind of check, and a rule for `/de` that rewrites to their paths.
-import type { Manifest } from "../../support/manifest.ts";
+import { filterRef, type Manifest, opaque } from "../../support/manifest.ts";
 import { logins } from "../support/combination-gateway.ts";
 import { type Dice, issuer } from "../support/features.ts";
-import { filterRef } from "../support/filters.ts";
 import { type Exception, type Match, type Request, type Rule, times } from "./hosts.ts";
 import { entryOf, filterOf, objectsOf, routeOf } from "./objects.ts";
 
 const script = (hook: string, body: string) => ({ lua: { inlineCode: `function envoy_on_${hook}(h)\n${body}\nend` } });
 const refusingIf = (test: string) => script("request", `if ${test} then h:respond({[":status"] = "403"}, "") end`);
 const denying = (...permissions: object[]) => ({ rbac: { action: "DENY", policies: [{ name: "some", permissions }] } });
-const opaque = (name: string, type: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
-});
 const policy = (action: string, permission: object) =>
   opaque("rbac", "RBAC", {
     rules: { action, policies: { some: { permissions: [permission], principals: [{ any: true }] } } },

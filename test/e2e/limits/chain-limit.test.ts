@@ -11,7 +11,8 @@ import {
   route,
   startFastGateway,
 } from "../support/fast-gateway.ts";
-import { filterRef, typedFilter } from "../support/filters.ts";
+import { typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const burst = 3;
 const limitOf = (requests: number) => ({ requests, per: "1h", perClient: { ipv6PrefixLength: 64 } });

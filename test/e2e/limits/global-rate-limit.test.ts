@@ -6,7 +6,8 @@ import { freePort } from "../../support/free-port.ts";
 import { callGrpc } from "../../support/grpc-call.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { type RateLimitService, startRateLimitService } from "../../support/rate-limit-service.ts";
-import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, atPath, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
 

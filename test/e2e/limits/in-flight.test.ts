@@ -6,7 +6,8 @@ import { send } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
 import { manifest } from "../../explain/support/tables.ts";
 import { type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, httpFilter, rules } from "../support/filters.ts";
+import { atPath, httpFilter, rules } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const to = (name: string, ...filters: readonly object[]) => ({

@@ -4,8 +4,7 @@ import { isIP } from "node:net";
 import { runCli } from "../../../operator/src/commands/cli/program.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { send } from "../../support/http-client.ts";
-import type { Manifest } from "../../support/manifest.ts";
-import { filterRef } from "../support/filters.ts";
+import { filterRef, type Manifest, opaque } from "../../support/manifest.ts";
 import {
   filterOf,
   gatewayHeader,
@@ -13,7 +12,6 @@ import {
   grantTo,
   jwtSetting,
   object,
-  opaque,
   routeOf,
   secretMark,
   startTwoTeams,

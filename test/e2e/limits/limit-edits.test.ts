@@ -5,7 +5,8 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { callGrpc } from "../../support/grpc-call.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { atPath, filterRef, guard, httpFilter, rules, stamp, typedFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter, rules, stamp, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

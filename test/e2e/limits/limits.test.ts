@@ -4,7 +4,8 @@ import { Agent } from "node:http";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { atPath, filterRef, guard, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { atPath, guard, httpFilter, rules, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

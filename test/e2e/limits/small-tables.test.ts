@@ -4,8 +4,8 @@ import { backstopBuckets } from "../../../operator/src/filters/index.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type MeasuredGateway, startMeasuredGateway } from "../support/measured-gateway.ts";
 

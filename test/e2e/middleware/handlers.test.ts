@@ -10,8 +10,8 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import type { Handler, Middleware } from "@gatewright/middleware";
 import { poll } from "../../support/wait.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { manifest, manifestText } from "../../support/manifest.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifest, manifestText } from "../../support/manifest.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, service } from "../support/manifests.ts";
 import {
   type MiddlewareGateway,

@@ -5,7 +5,8 @@ import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { buildModule, buildUnlinkable } from "../../support/native-module.ts";
 import { refusingPlugin } from "../../support/refusing-plugin.ts";
 import { backendRefs, type ExtendedGateway, startExtendedGateway } from "../support/extensions.ts";
-import { atPath, filterRef, rules } from "../support/filters.ts";
+import { atPath, rules } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpRoute } from "../support/manifests.ts";
 
 describe("a bad module in standalone mode", function () {

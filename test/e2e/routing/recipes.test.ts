@@ -12,9 +12,9 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { needProgram } from "../../support/needs.ts";
-import { allowingClass, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

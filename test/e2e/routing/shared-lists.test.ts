@@ -16,10 +16,10 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { createWorld } from "../../support/translation.ts";
 import { type ControlPlane, startControlPlane, startDataPlane, writeKeyModule } from "../support/control-plane.ts";
-import { allowingClass, atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, atPath, rules, typedFilter } from "../support/filters.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { blindCheck, halfRuleFilter } from "../support/poison.ts";
 

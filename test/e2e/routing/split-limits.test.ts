@@ -14,7 +14,7 @@ import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import {
   type ControlPlane,
   type DataPlane,
@@ -22,7 +22,7 @@ import {
   startDataPlane,
   writeKeyModule,
 } from "../support/control-plane.ts";
-import { filterRef, rules, typedFilter } from "../support/filters.ts";
+import { rules, typedFilter } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const names = Array.from({ length: 20_000 }, (_, index) => `r${index}.example.com`);

@@ -17,16 +17,8 @@ import {
   startDataPlane,
   writeKeyModule,
 } from "../support/control-plane.ts";
-import {
-  allowingClass,
-  badTemplate,
-  filterRef,
-  guard,
-  httpFilter,
-  rules,
-  stamp,
-  typedFilter,
-} from "../support/filters.ts";
+import { allowingClass, badTemplate, guard, httpFilter, rules, stamp, typedFilter } from "../support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import type { StatusFile } from "../support/standalone.ts";
 

@@ -1,10 +1,10 @@
 // The objects of an input. Each of its ways is a site: a host with a ListenerSet, two routes and a Service of its own.
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { makeCertificate } from "../../support/certificates.ts";
-import { manifest, type Manifest } from "../../support/manifest.ts";
+import { filterRef, manifest, type Manifest } from "../../support/manifest.ts";
 import { admit, parseManifests } from "../../support/translation.ts";
 import { values } from "../support/combination-gateway.ts";
-import { allowingClass, filterRef } from "../support/filters.ts";
+import { allowingClass } from "../support/filters.ts";
 import { joinDocuments, service } from "../support/manifests.ts";
 import { type Input, isExcepting, type Way } from "./inputs.ts";
 import type { Shape } from "./shapes.ts";

@@ -26,11 +26,6 @@ export const headerCredential = (target: { name: string }, header: object, value
 
 export const route = (name: string, rule?: object) => routeTo(name, { name, port: 80 }, rule);
 
-export const filterRef = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
-
 /** `objects` are applied first. `spec` is added to that of the Gateway, and `more` to its listeners. */
 export async function startBackendGateway(
   objects: readonly object[] = [],

@@ -1,10 +1,9 @@
 // One input of the test of combinations: a rule with two or three features, and the objects around it.
 import { schemas } from "@gatewright/crd-types/schemas";
 import { toService } from "../../support/backend-objects.ts";
-import { manifest, type Manifest } from "../../support/manifest.ts";
+import { filterRef, manifest, type Manifest } from "../../support/manifest.ts";
 import { admit } from "../../support/translation.ts";
 import { type Dice, type Feature, isValid } from "./features.ts";
-import { filterRef } from "./filters.ts";
 
 const api = "gateway.networking.k8s.io";
 

@@ -2,9 +2,9 @@
 import { asnDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { packLayer } from "../../support/push-image.ts";
-import { allowingClass, atPath, filterRef } from "./filters.ts";
+import { allowingClass, atPath } from "./filters.ts";
 import { joinDocuments } from "./manifests.ts";
 
 export const [german, french, unknown, germanV6] = ["192.0.2.1", "198.51.100.1", "203.0.113.1", "2001:db8::1"];

@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { filterRef, manifest, opaque, prefixRewrite } from "../../support/manifest.ts";
 import { poll } from "../../support/wait.ts";
 import { asYaml, httpFilter, routeTo, toService } from "../../support/backend-objects.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { extension } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
-import { manifest } from "../../support/manifest.ts";
 import { startOidcProvider } from "../../support/oidc-provider.ts";
 import { refusingPlugin } from "../../support/refusing-plugin.ts";
-import { filterRef, secret, servicePolicy } from "./backend-gateway.ts";
+import { secret, servicePolicy } from "./backend-gateway.ts";
 import { allowingClass } from "./filters.ts";
 import { joinDocuments, service } from "./manifests.ts";
 import { startStandalone } from "./standalone.ts";
@@ -41,14 +41,6 @@ export async function startMoodyBackend() {
 const ref = (name: string) => ({ name, port: 80 });
 const script = (body: string, step = "request") => ({
   lua: { inlineCode: `function envoy_on_${step}(handle) ${body} end` },
-});
-const opaque = (name: string, type: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
-});
-const rewriteTo = (replacePrefixMatch: string) => ({
-  type: "URLRewrite",
-  urlRewrite: { path: { type: "ReplacePrefixMatch", replacePrefixMatch } },
 });
 const asking = (name: string) => ({
   filters: [{ type: "ExternalAuth", externalAuth: { protocol: "HTTP", backendRef: ref(name), http: {} } }],
@@ -147,7 +139,7 @@ const objects = [
       parentRefs: [{ name: "gw" }],
       hostnames: ["parts.example.com"],
       rules: [
-        { matches: [{ path: { value: "/api" } }], filters: [rewriteTo("/shop")], backendRefs: [ref("app")] },
+        { matches: [{ path: { value: "/api" } }], filters: [prefixRewrite("/shop")], backendRefs: [ref("app")] },
         { matches: [{ path: { value: "/shop/admin" } }], filters: [filterRef("script")], backendRefs: [ref("app")] },
       ],
     },

@@ -8,7 +8,8 @@ import { type Answer, eventually, type SendOptions } from "../../support/http-cl
 import { sha256Of } from "../../support/native-module.ts";
 import { extensionClass, root } from "../../support/extension-manifests.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { atPath, filterRef, guard, httpFilter, rules } from "./filters.ts";
+import { atPath, guard, httpFilter, rules } from "./filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "./manifests.ts";
 import { hasCondition, startStandalone } from "./standalone.ts";
 

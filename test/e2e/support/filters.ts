@@ -74,11 +74,6 @@ export const brokenGuard = [
   { rbac: { rules: { action: "ALLOW", policies: { none: { permissions: [], principals: [{ any: true }] } } } } },
 ] as const;
 
-export const filterRef = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
-
 /** The rules of a route, as `httpRoute` takes them. */
 export const rules = (...stated: readonly object[]): string => `  rules: ${JSON.stringify(stated)}`;
 

@@ -1,7 +1,7 @@
 // A Gateway with guards in all forms, as data: the manifests for it, and the requests that it refuses.
 import { extension, extensionClass, grant, onRequest, root } from "../../support/extension-manifests.ts";
-import { manifestText } from "../../support/manifest.ts";
-import { atPath, filterRef, httpFilter, rules } from "./filters.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
+import { atPath, httpFilter, rules } from "./filters.ts";
 import { httpRoute } from "./manifests.ts";
 
 /** A guard refuses the requests that have one of these headers. */

@@ -1,6 +1,5 @@
 // Many small configurations side by side. Each is a site: a host with a ListenerSet, a route and a Service of its own.
-import { manifest, type Manifest } from "../../support/manifest.ts";
-import { filterRef } from "./filters.ts";
+import { filterRef, manifest, type Manifest } from "../../support/manifest.ts";
 
 /** The ways to attach a filter, in the order in which a request gets to them. */
 export const places = [

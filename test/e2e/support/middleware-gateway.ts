@@ -6,7 +6,8 @@ import { type Middleware, serve } from "@gatewright/middleware";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
-import { filterRef, rules, typedFilter } from "./filters.ts";
+import { rules, typedFilter } from "./filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./manifests.ts";
 import { startStandalone } from "./standalone.ts";
 

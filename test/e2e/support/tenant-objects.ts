@@ -3,8 +3,8 @@ import { kinds } from "@gatewright/crd-types";
 import { applyDefaults, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { isStoredKind, storedKinds } from "../../../operator/src/core/store/index.ts";
-import type { Manifest } from "../../support/manifest.ts";
-import { certificateHeader, gatewayHeader, jwtSetting, object, opaque, routeOf, servicesOfA } from "./two-teams.ts";
+import { type Manifest, opaque } from "../../support/manifest.ts";
+import { certificateHeader, gatewayHeader, jwtSetting, object, routeOf, servicesOfA } from "./two-teams.ts";
 
 type Schema = Parameters<typeof validate>[0];
 type Fields = Record<string, unknown>;

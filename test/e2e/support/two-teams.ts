@@ -10,13 +10,13 @@ import { type Change, storedKindOf, storeKeyOf } from "../../../operator/src/cor
 import { extensionFilterNames } from "../../../operator/src/filters/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { asnDatabase, countryDatabase } from "../../../operator/src/modules/databases/testing/index.ts";
+import { filterRef, type Manifest, opaque } from "../../support/manifest.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/wait.ts";
 import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
 import { admit } from "../../support/translation.ts";
-import { type Manifest } from "../../support/manifest.ts";
 import { startControlPlane, startDataPlane } from "./control-plane.ts";
 
 const api = "gateway.networking.k8s.io";
@@ -61,11 +61,6 @@ export const grantTo = (kind: string, group = api) =>
   object(`${api}/v1beta1`, "ReferenceGrant", `team-a/${kind.toLowerCase()}s`, {
     spec: { from: [{ group, kind, namespace: "team-b" }], to: [{ group: "", kind: "Service" }] },
   });
-
-export const opaque = (filter: string, message: string, config: object) => ({
-  filter: `envoy.filters.http.${filter}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${filter}.v3.${message}`, ...config },
-});
 
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");
 const keys = JSON.stringify({ keys: [{ ...publicKey.export({ format: "jwk" }), kid: "k" }] });
@@ -163,7 +158,7 @@ function objectsOfA(port: number, tcpPort: number, geoIP: object | undefined, cl
   const spec = { controllerName: "gatewright.dev/gateway-controller", parametersRef: settings };
   const gatewayClass = { apiVersion: `${api}/v1`, kind: "GatewayClass", metadata: { name: "gatewright" }, spec };
   const rule = (name: string) => ({ matches: [{ path: { value: `/${name}` } }], backendRefs: [{ name, port: 80 }] });
-  const limit = { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "once" } };
+  const limit = filterRef("once");
   return [
     gatewayClass,
     object("config.aether.io/v1", "MeshConfig", "gatewright-system/class", {

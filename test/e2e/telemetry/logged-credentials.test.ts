@@ -7,8 +7,8 @@ import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { makeSigningKey, startKeyProvider } from "../../support/key-provider.ts";
-import { manifest } from "../../support/manifest.ts";
-import { atPath, filterRef, rules, typedFilter } from "../support/filters.ts";
+import { filterRef, manifest } from "../../support/manifest.ts";
+import { atPath, rules, typedFilter } from "../support/filters.ts";
 import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { startStandalone } from "../support/standalone.ts";
 

@@ -6,10 +6,10 @@ import { type Certificate, extensions, makeCertificate, makeRevocationList } fro
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
 import { type HttpServer, startHttpServer } from "../../support/http-server.ts";
-import { manifestText } from "../../support/manifest.ts";
+import { filterRef, manifestText } from "../../support/manifest.ts";
 import { askByTls, type TlsTarget } from "../../support/tls-client.ts";
 import { until } from "../../support/wait.ts";
-import { allowingClass, filterRef, rules } from "../support/filters.ts";
+import { allowingClass, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 

@@ -1,6 +1,6 @@
 // Listeners, routes and requests from a small vocabulary, so that they collide and nearly match.
 import fc from "fast-check";
-import { filterRef } from "../../e2e/support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 
 const oneOf = fc.constantFrom;
 const words = (text: string) => oneOf(...text.split(" "));

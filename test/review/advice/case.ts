@@ -1,5 +1,6 @@
 // The form of a case of advice, and short forms of its manifests.
 import { classWith, manifest } from "../../explain/support/tables.ts";
+import { opaque } from "../../support/manifest.ts";
 import { filter, gateway, gatewayWith, listener, parentRefs, route, rule } from "../support/site.ts";
 
 export type Case = {
@@ -36,11 +37,6 @@ export const shopAt = (names: readonly string[], rules: readonly object[] = [rul
   );
 
 export const both = gatewayWith([listener("HTTP", 80), listener("HTTPS", 443)]);
-
-export const opaque = (name: string, type: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${type}`, ...config },
-});
 
 export const policy = (action: string, ...policies: readonly object[]) => ({
   rbac: { action, policies: policies.map((each, index) => ({ name: `p${index}`, ...each })) },

@@ -12,7 +12,8 @@ import {
   route,
   rule,
 } from "../support/site.ts";
-import { both, type Case, onGateway, opaque, policy, publicLabel, settings, shop, shopAt } from "./case.ts";
+import { both, type Case, onGateway, policy, publicLabel, settings, shop, shopAt } from "./case.ts";
+import { opaque } from "../../support/manifest.ts";
 
 const admin = rule("/admin", "app", ["login"]);
 const guarded = (...rules: readonly object[]) => gateway + login + shop(...rules);

@@ -1,7 +1,7 @@
 // Random pairs of configurations, and random requests. Each pair has a domain of its own, so that many share one Envoy.
 import { hash } from "node:crypto";
 import fc from "fast-check";
-import { filterRef } from "../../e2e/support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { manifest } from "../../explain/support/tables.ts";
 
 const maybe = <T>(...values: readonly T[]) => fc.option(fc.constantFrom(...values), { nil: undefined, freq: 2 });

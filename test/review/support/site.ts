@@ -1,5 +1,5 @@
 // Short forms of the manifests for the tests of `diff` and `exposure`. Objects that they lack are assumed.
-import { filterRef } from "../../e2e/support/filters.ts";
+import { filterRef } from "../../support/manifest.ts";
 import { manifest } from "../../explain/support/tables.ts";
 
 const allowedRoutes = { namespaces: { from: "All" } };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { filterRef, typedFilter } from "../../../../test/e2e/support/filters.ts";
+import { typedFilter } from "../../../../test/e2e/support/filters.ts";
+import { filterRef, manifestText } from "../../../../test/support/manifest.ts";
 import { gatewayClass, joinDocuments, service } from "../../../../test/e2e/support/manifests.ts";
-import { manifestText } from "../../../../test/support/manifest.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";

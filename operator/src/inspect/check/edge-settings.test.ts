@@ -1,6 +1,7 @@
 // Wrong values in the settings of docs/reference/filters: each is an error at its field.
 import assert from "node:assert/strict";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const object = (apiVersion: string, kind: string, name: string, rest: object) => ({
@@ -12,7 +13,7 @@ const object = (apiVersion: string, kind: string, name: string, rest: object) =>
 const api = "gateway.networking.k8s.io/v1";
 const ours = (kind: string, spec: object, name = "a") => object("config.aether.io/v1", kind, name, { spec });
 const backendRef = { name: "app", port: 80 };
-const ref = { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "a" } };
+const ref = filterRef("a");
 const { certificate, privateKey } = makeCertificate({ dnsNames: ["shop.example"], authority: true });
 
 const gateway = (listener: object = {}, spec = {}) =>

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { filterRef, opaque } from "../../../../test/support/manifest.ts";
 import { loadText } from "../../cluster/source/index.ts";
 import { filtersOfRule } from "../../core/ir/index.ts";
 import { check } from "./check.ts";
@@ -8,10 +9,6 @@ const header = { name: "X-Role", value: "guest" };
 const backendRef = { name: "app", port: 80 };
 const byHeader = (name: string) => ({
   rbac: { policies: [{ name: "a", permissions: [{ header: { name, value: "a" } }] }] },
-});
-const opaque = (name: string, message: string, config: object) => ({
-  filter: `envoy.filters.http.${name}`,
-  typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.http.${name}.v3.${message}`, ...config },
 });
 
 const copying = (side: string, entry: string) => ({
@@ -81,13 +78,7 @@ const settings = { controllerName, rootNamespace: root, nowMs: 0 };
 
 function textOf(written: readonly Name[], { ordering, isListener, hasExtension, targeting }: Setup): Buffer {
   const entries = new Map<string, object>(Object.entries(builtIn));
-  const filters = written.map(
-    (name) =>
-      entries.get(name) ?? {
-        type: "ExtensionRef",
-        extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-      },
-  );
+  const filters = written.map((name) => entries.get(name) ?? filterRef(name));
   const listener = { name: "a", port: 80, protocol: "HTTP", ...(isListener && { filters: { requests: filters } }) };
   const rule = { ...(!isListener && { filters }), ...(!written.includes("redirect") && { backendRefs: [backendRef] }) };
   const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "a", namespace: root };

@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const [api, config] = ["gateway.networking.k8s.io/v1", "config.aether.io/v1"];
 const object = (apiVersion: string, kind: string, name: string, spec: object) =>
   ({ apiVersion, kind, metadata: { name, namespace: "a" }, spec }) as const;
-const refs = (...names: readonly string[]) =>
-  names.map((name) => ({
-    type: "ExtensionRef",
-    extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-  }));
+const refs = (...names: readonly string[]) => names.map(filterRef);
 const listeners = [{ name: "a", port: 80, protocol: "HTTP" }];
 const gateway = (more = {}) => object(api, "Gateway", "gw", { gatewayClassName: "gatewright", listeners, ...more });
 

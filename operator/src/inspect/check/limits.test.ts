@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const api = "gateway.networking.k8s.io/v1";
-const ref = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 const backendRefs = [{ name: "app", port: 80 }];
 const byClaim = { globalRateLimit: { requests: 1, keys: { claims: ["sub"] } } };
 const onGateway = { targetRefs: [{ kind: "Gateway", name: "gw" }] };
@@ -39,18 +36,18 @@ function findings(limit: object, rule: object, login: object = { jwt: { provider
 
 describe("check: rate limits", () => {
   it("accepts a limit by identity that is written before the login of its rule", () =>
-    assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit"), ref("login")] }), []));
+    assert.deepEqual(findings(byClaim, { backendRefs, filters: [filterRef("limit"), filterRef("login")] }), []));
 
   it("warns of a limit by identity without a login before it", () => {
     const expected = [
       "warning spec: no authentication filter runs before this filter for HTTPRoute a/app, so all those requests share one counter",
     ];
-    assert.deepEqual(findings(byClaim, { backendRefs, filters: [ref("limit")] }), expected);
-    assert.deepEqual(findings({ ...byClaim, ...onGateway }, { backendRefs, filters: [ref("login")] }), expected);
+    assert.deepEqual(findings(byClaim, { backendRefs, filters: [filterRef("limit")] }), expected);
+    assert.deepEqual(findings({ ...byClaim, ...onGateway }, { backendRefs, filters: [filterRef("login")] }), expected);
   });
 
   it("warns of a limit behind a login that does not say what it counts by", () => {
-    const rule = { backendRefs, filters: [ref("login"), ref("limit")] };
+    const rule = { backendRefs, filters: [filterRef("login"), filterRef("limit")] };
     const warning = (login: string) => [
       `warning spec: no ${login} runs before this filter for HTTPRoute a/app, so all those requests share one counter`,
     ];
@@ -62,7 +59,7 @@ describe("check: rate limits", () => {
   });
 
   it("warns of a limit on a redirect", () => {
-    const filters = [ref("limit"), { type: "RequestRedirect", requestRedirect: { hostname: "b.test" } }];
+    const filters = [filterRef("limit"), { type: "RequestRedirect", requestRedirect: { hostname: "b.test" } }];
     assert.match(findings({ globalRateLimit: { requests: 1 } }, { filters }).join(), /does not count the redirects/);
   });
 

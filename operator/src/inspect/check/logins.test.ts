@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { check } from "./check.ts";
 
 const api = "gateway.networking.k8s.io/v1";
@@ -22,9 +23,7 @@ function findings({
   clients,
   jwt,
 }: Case): readonly string[] {
-  const filters = [
-    { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "sso" } },
-  ];
+  const filters = [filterRef("sso")];
   const rule = { backendRefs: [{ name: "app", port: 80 }], ...(!("targetRefs" in spec) && { filters }) };
   const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "settings", namespace: "a" };
   const objects = [

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { allowingClass, filterRef, rules, typedFilter } from "../../../../test/e2e/support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../../../../test/e2e/support/filters.ts";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../../../../test/e2e/support/manifests.ts";
 import { extensionFilterNames } from "../../filters/index.ts";
 import { validateFilter } from "../../gatewayapi/index.ts";

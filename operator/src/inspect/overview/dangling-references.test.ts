@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { filterRef } from "../../../../test/support/manifest.ts";
 import { loadText } from "../../cluster/source/index.ts";
 import { withDefaultClass } from "./default-class.ts";
 import { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
@@ -132,10 +133,7 @@ spec: {controllerName: ${ours}, parametersRef: {${ref}, namespace: ${namespace}}
                 protocol: "HTTP",
                 filters: {
                   requests: [
-                    {
-                      type: "ExtensionRef",
-                      extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "tag" },
-                    },
+                    filterRef("tag"),
                     {
                       type: "ExternalAuth",
                       externalAuth: { protocol: "HTTP", http: {}, backendRef: { name: "auth", port: 80 } },

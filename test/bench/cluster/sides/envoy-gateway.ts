@@ -1,6 +1,7 @@
 // Envoy Gateway, built from its own module, and run as its documentation has it but outside of a pod.
 import { execFile } from "node:child_process";
-import { access, cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
@@ -150,7 +151,7 @@ export async function moduleFolder(release = version): Promise<string> {
 async function build(source: string, report: (line: string) => void): Promise<string> {
   const folder = path.join(defaultCacheFolder(), "envoy-gateway", version);
   const file = path.join(folder, "envoy-gateway");
-  if (await exists(file)) return file;
+  if (existsSync(file)) return file;
   report(`building Envoy Gateway ${version} into ${folder}, once: about 10 minutes`);
   await mkdir(folder, { recursive: true });
   const work = await mkdtemp(path.join(folder, ".build-"));
@@ -186,12 +187,6 @@ async function replaceLibraries(source: string): Promise<void> {
     await writeFile(imports, lines.filter((line) => !line.includes(`_ "${library}/contrib/`)).join("\n"));
   }
 }
-
-const exists = (file: string): Promise<boolean> =>
-  access(file).then(
-    () => true,
-    () => false,
-  );
 
 async function prepare({ kubectl, kubeconfig }: ApiBed, source: string, program: string): Promise<void> {
   const definitions = path.join(source, "charts/gateway-helm/charts/crds/crds/generated");

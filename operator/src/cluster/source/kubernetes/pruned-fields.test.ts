@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { kinds } from "@gatewright/crd-types";
+import { filterRef } from "../../../../../test/support/manifest.ts";
 import { createFakeApiServer } from "../../kubernetes/testing/index.ts";
 import { fieldOf } from "../../../core/lib/index.ts";
 import { type Change, prunedFieldsOf, type StoredKind } from "../../../core/store/index.ts";
@@ -22,7 +23,7 @@ function open(...listed: readonly Change[]) {
 const inForce = ({ object }: Change) => [fieldOf(object, "spec"), prunedFieldsOf(object)];
 const listeners = (more: object) => ({ listeners: [{ name: "web", port: 80, protocol: "HTTP", ...more }] });
 const gateway = { gatewayClassName: "ours", ...listeners({}) };
-const requests = [{ type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name: "a" } }];
+const requests = [filterRef("a")];
 
 describe("createPrunedFields()", () => {
   for (const [kind, rest, lost, field] of [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import { manifest } from "../../../../../test/support/manifest.ts";
+import { filterRef, manifest } from "../../../../../test/support/manifest.ts";
 import {
   createRouteFixture,
   endpointSlice,
@@ -13,9 +13,7 @@ import {
 } from "../../../../../test/support/route-side.ts";
 import { useKey, virtualHostKey } from "../../../core/ir/index.ts";
 
-const extension = (name: string): HTTPRouteRule["filters"] => [
-  { type: "ExtensionRef", extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name } },
-];
+const extension = (name: string): HTTPRouteRule["filters"] => [filterRef(name)];
 
 const to = (service: string, filters: HTTPRouteRule["filters"] = []): HTTPRouteRule => ({
   backendRefs: [{ name: service, port: 80 }],

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { filterRef } from "../../../../../test/support/manifest.ts";
 import type { Cluster, ForwardAction, Route } from "../../../core/ir/index.ts";
 import type { References } from "../references.ts";
 import { translateRule } from "./rule.ts";
@@ -65,10 +66,6 @@ const missingBackend = {
   field: "spec.rules[2].backendRefs[1]",
   message: "Service missing does not exist",
 };
-const extensionRef = (name: string) => ({
-  type: "ExtensionRef",
-  extensionRef: { group: "config.aether.io", kind: "HTTPFilter", name },
-});
 const rewrite = (urlRewrite: object) => ({ type: "URLRewrite", urlRewrite });
 const setHeader = (name: string, value: string) => ({
   type: "RequestHeaderModifier",
@@ -162,8 +159,8 @@ describe("translateRule()", () => {
         mirror("m4", { percent: 0 }),
         rewrite({ hostname: "inner.example.com", path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" } }),
         { type: "CORS", cors },
-        extensionRef("f-1"),
-        extensionRef("g-1"),
+        filterRef("f-1"),
+        filterRef("g-1"),
       ],
       backendRefs: [app],
       timeouts: { request: "2s", backendRequest: "1s" },
@@ -240,7 +237,7 @@ describe("translateRule()", () => {
       ["an invalid one of weight zero", [app, { name: "missing", weight: 0 }], split],
       [
         "one with an ExtensionRef that is missing",
-        [app, { ...app, name: "b", filters: [extensionRef("missing")] }],
+        [app, { ...app, name: "b", filters: [filterRef("missing")] }],
         { ...split, failing: { weight: 1, total: 2, causes: [missingFilter("backendRefs[1].filters[0]")] } },
       ],
     ];
@@ -264,7 +261,7 @@ describe("translateRule()", () => {
     });
 
     it("gives each the extensions of its own reference", () =>
-      assert.deepEqual(forward({ backendRefs: [{ ...app, filters: [extensionRef("f")] }, app] }).backends, [
+      assert.deepEqual(forward({ backendRefs: [{ ...app, filters: [filterRef("f")] }, app] }).backends, [
         {
           cluster: "n/app|80",
           weight: 1,
@@ -276,7 +273,7 @@ describe("translateRule()", () => {
     it("rejects two caches on one backend", () =>
       assert.deepEqual(
         translate({
-          backendRefs: [{ ...app, filters: [extensionRef("cache-1"), extensionRef("cache-2")] }],
+          backendRefs: [{ ...app, filters: [filterRef("cache-1"), filterRef("cache-2")] }],
         }).invalid.map(({ field }) => field),
         ["spec.rules[2].backendRefs[0].filters[1].extensionRef"],
       ));
@@ -384,13 +381,13 @@ describe("translateRule()", () => {
       ],
       [
         "two caches",
-        { filters: [extensionRef("cache-1"), extensionRef("cache-2")], backendRefs: [app] },
+        { filters: [filterRef("cache-1"), filterRef("cache-2")], backendRefs: [app] },
         "IncompatibleFilters",
         /HTTPFilters cache-1 and cache-2 both configure cache, .* only once: a request uses one cache/,
       ],
       [
         "two CORS policies",
-        { filters: [1, 2].map((each) => extensionRef(`envoy.filters.http.cors-${each}`)), backendRefs: [app] },
+        { filters: [1, 2].map((each) => filterRef(`envoy.filters.http.cors-${each}`)), backendRefs: [app] },
         "IncompatibleFilters",
         /one CORS policy/,
       ],
@@ -509,7 +506,7 @@ describe("translateRule()", () => {
 
     it("returns 500 if one filter is missing, without running the other", () => {
       const { routes, invalid, unresolved } = translate({
-        filters: [extensionRef("f"), extensionRef("missing"), setHeader("a", "1")],
+        filters: [filterRef("f"), filterRef("missing"), setHeader("a", "1")],
         backendRefs: [app],
       });
       assert.deepEqual(invalid, []);
@@ -526,7 +523,7 @@ describe("translateRule()", () => {
     });
 
     it("returns 500 for a redirect behind a missing filter", () =>
-      assert.deepEqual(translate({ filters: [extensionRef("missing"), redirect] }).routes[0]?.action, {
+      assert.deepEqual(translate({ filters: [filterRef("missing"), redirect] }).routes[0]?.action, {
         kind: "respond",
         status: 500,
         causes: [missingFilter("filters[0]")],
@@ -542,7 +539,7 @@ describe("translateRule()", () => {
     });
 
     it("keeps the filters of a rule whose backends are all invalid", () => {
-      const { routes, unresolved } = translate({ filters: [extensionRef("f")], backendRefs: [{ name: "missing" }] });
+      const { routes, unresolved } = translate({ filters: [filterRef("f")], backendRefs: [{ name: "missing" }] });
       assert.deepEqual(routes[0]?.action, { ...closed, standsFor: [], causes: unresolved });
       assert.deepEqual(routes[0].extensions, [extension("f")]);
     });
