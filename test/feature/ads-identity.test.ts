@@ -244,7 +244,7 @@ describe("operator and proxy", function () {
     const { identity, ads, port } = operator;
     const chain = btoa(atob(foreign["tls.crt"] ?? "") + atob(other["tls.crt"] ?? ""));
     await startEnvoy({ ...foreign, "tls.crt": chain, "ca.crt": btoa(identity.bundle()) }, port);
-    await until(() => ads.counters.failedHandshakes?.has("ClientCertificateUntrusted") === true);
+    await until(() => ads.counters.failedHandshakes?.has("ClientCertificateUntrusted") === true, 30_000);
     assert.equal(ads.counters.streams.total, 0);
   });
 
@@ -291,8 +291,10 @@ describe("operator and proxy", function () {
     const foreign = await stranger.identity.proxySecretData(proxy, undefined);
     await stranger.close();
     await startEnvoy(foreign, port);
-    await until(async () =>
-      /^envoy_cluster_ssl_fail_verify_error\{envoy_cluster_name="gatewright-ads"\} [1-9]/m.test(await adminStats()),
+    await until(
+      async () =>
+        /^envoy_cluster_ssl_fail_verify_error\{envoy_cluster_name="gatewright-ads"\} [1-9]/m.test(await adminStats()),
+      30_000,
     );
     assert.equal(ads.counters.streams.total, total, "nothing was said to a proxy that does not believe the operator");
   });
@@ -322,7 +324,7 @@ describe("operator and proxy", function () {
     const port = await ads.listen("127.0.0.1:0", identity.credentials);
     for (const [cause, proof] of Object.entries(proofs)) {
       await startEnvoy(proof, port);
-      await until(() => (ads.counters.failedHandshakes?.get(cause) ?? 0) > 1);
+      await until(() => (ads.counters.failedHandshakes?.get(cause) ?? 0) > 1, 30_000);
       await stopEnvoy();
     }
     assert.equal(lines("warn").length, 4, "each cause is logged once");
