@@ -1,3 +1,5 @@
+// Applies the Helm chart's values, such as `extraEnv`, to the manifests that cdk8s has synthesized. Each adjustment
+// (adjustments.ts) is a patch: it names a value, the field that it goes into, and how it is merged.
 import { imageIn } from "@gatewright/crd-types/internal";
 import { type Adjustment, adjustments } from "./adjustments.ts";
 import { isMapping, merged } from "./mappings.ts";
@@ -14,13 +16,13 @@ export const isSet = (value: unknown): boolean => !unsetValues.includes(JSON.str
 const forNulls = (value: unknown, nulls: unknown): object =>
   Object.fromEntries(
     Object.entries(mappingOf(nulls)).flatMap(([key, inner]) => {
-      const stated = mappingOf(value)[key];
-      const part = stated === null ? inner : forNulls(stated, inner);
+      const given = mappingOf(value)[key];
+      const part = given === null ? inner : forNulls(given, inner);
       return JSON.stringify(part) === "{}" ? [] : [[key, part]];
     }),
   );
 
-const ways: Readonly<Record<Adjustment["how"], (before: unknown, value: unknown, nulls: unknown) => unknown>> = {
+const mergers: Readonly<Record<Adjustment["how"], (before: unknown, value: unknown, nulls: unknown) => unknown>> = {
   merge: (before, value, nulls) =>
     isMapping(value) ? merged(merged(mappingOf(before), value, "remove"), forNulls(value, nulls), "remove") : value,
   fill: (before, value) => merged({}, { ...mappingOf(value), ...mappingOf(before) }, "remove"),
@@ -46,7 +48,6 @@ export type Manifest = {
   readonly spec?: unknown;
 };
 
-/** Applies the `adjustments` to an object of the installation. */
 export function adjust(object: Manifest, values: object): Manifest {
   let adjusted: unknown = object;
   for (const {
@@ -61,14 +62,14 @@ export function adjust(object: Manifest, values: object): Manifest {
   } of adjustments) {
     const applies = isSet(valueAt(values, value)) && !isSet(valueAt(values, unless));
     if (applies && new RegExp(`^${objects}$`).test(`${object.kind}/${object.metadata.name}`))
-      adjusted = changedAt(adjusted, field.split(".").concat(key), (before) => ways[how](before, put, nulls));
+      adjusted = changedAt(adjusted, field.split(".").concat(key), (before) => mergers[how](before, put, nulls));
   }
   return { ...object, ...mappingOf(adjusted) };
 }
 
 /**
- * Records on the operator's Deployment which adjusting values are set. `npm run deploy` needs that to stop an upgrade
- * that would reset them, since it cannot tell their fields from those that an administrator has patched in.
+ * Lists the values that are set in an annotation of the operator's Deployment. `npm run deploy` reads it to stop an
+ * upgrade that would reset them, since it cannot tell their fields from an administrator's patches.
  */
 export function namingValues(object: Manifest, values: object): Manifest {
   const names = new Set(adjustments.flatMap(({ value }) => (isSet(valueAt(values, value)) ? value.split(".", 1) : [])));

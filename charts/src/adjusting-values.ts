@@ -1,3 +1,4 @@
+// The types of the chart's values that are patched into the finished manifests. adjustments.ts says where.
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
 import type { DefaultsName } from "@gatewright/crd-types/internal";

@@ -1,6 +1,5 @@
-// Most values just put something in Kubernetes' own format into an object of the installation. This table says where.
-// `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so a new value of that sort needs only one
-// row.
+// Most values of the Helm chart are simply patched into a manifest. This table of patches (adjustments) says where.
+// `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so such a value needs only one row.
 import { defaultsAnnotation, formerSettings, switchedOff } from "@gatewright/crd-types/internal";
 import { name } from "./operator-options.ts";
 
@@ -49,7 +48,7 @@ const rowsFor = (objects: string, rows: readonly Row[], prefix = ""): readonly A
 const sameNames = (parent: string, ...names: readonly string[]) =>
   names.map((each): Row => [each, `${parent}.${each}`]);
 
-const ofEachWorkload: readonly Row[] = [
+const workloadRows: readonly Row[] = [
   ["deploymentAnnotations", "metadata.annotations"],
   ["podSecurityContext", `${pod}.securityContext`],
   ["securityContext", `${initContainers}.securityContext`],
@@ -63,7 +62,7 @@ const ofEachWorkload: readonly Row[] = [
 ];
 
 /** The operator has these values too, but the chart `Operator` reads them itself. */
-const ofComponents: readonly Row[] = [
+const componentRows: readonly Row[] = [
   ["podAnnotations", "spec.template.metadata.annotations"],
   ...sameNames(containers, "resources"),
   ...sameNames(initContainers, "resources"),
@@ -101,9 +100,9 @@ export const adjustments: readonly Adjustment[] = [
       put: ["--no-assigned-users"],
     }),
   ),
-  ...rowsFor(operator, ofEachWorkload),
+  ...rowsFor(operator, workloadRows),
   ...Object.entries(components).flatMap(([key, objects]) =>
-    rowsFor(objects, [podLabels, ...ofEachWorkload, ...ofComponents], `components.${key}.`),
+    rowsFor(objects, [podLabels, ...workloadRows, ...componentRows], `components.${key}.`),
   ),
   ...rowsFor(workloads, [
     podLabels,

@@ -1,10 +1,10 @@
+// Parses the command line of `npm run charts`, which prints or writes the manifests that install Gatewright.
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import { type Channel, channels, type Overlay, overlays } from "./crds.ts";
 import { type InstallationProps, installDefaults as defaults, isNamespaceName, readValues } from "./install-options.ts";
 
-/** The parsed command line, which says what to print or write. */
 export type Arguments =
   | { readonly kind: "help" }
   | { readonly kind: "wrong"; readonly message: string }
@@ -101,7 +101,7 @@ export function parseArguments(args: readonly string[]): Arguments {
   return command === "release" ? release(values) : withDefinitions(command, values);
 }
 
-function withDefinitions(command: "crds" | "install" | "schemas", values: Given): Arguments {
+function withDefinitions(command: "crds" | "install" | "schemas", values: OptionValues): Arguments {
   const channel = channels.find((name) => name === values.channel);
   if (channel === undefined) return wrong(`--channel ${values.channel}: it must be one of ${channels.join(", ")}`);
   const overlay = overlays.find((name) => name === values.overlay);
@@ -115,9 +115,9 @@ function withDefinitions(command: "crds" | "install" | "schemas", values: Given)
   return command === "crds" ? { kind: "crds", ...definitions } : install(values, definitions);
 }
 
-type Given = ReturnType<typeof parseArgs<{ options: typeof options }>>["values"];
+type OptionValues = ReturnType<typeof parseArgs<{ options: typeof options }>>["values"];
 
-function release({ image, version, output = "release" }: Given): Arguments {
+function release({ image, version, output = "release" }: OptionValues): Arguments {
   if (image === undefined) return wrong("release needs --image");
   const tag = version ?? image.split("@")[0]?.split(":").at(-1) ?? "";
   // Helm requires a chart's version to follow https://semver.org.
@@ -131,7 +131,7 @@ function release({ image, version, output = "release" }: Given): Arguments {
 }
 
 function install(
-  given: Given,
+  given: OptionValues,
   definitions: Pick<InstallationProps, "channel" | "overlay" | "extensionCrds">,
 ): Arguments {
   const { namespace, replicas } = given;

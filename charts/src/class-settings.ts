@@ -1,3 +1,4 @@
+// Installs the GatewayClass with a MeshConfig as its `parametersRef`, if the Helm value `meshConfig` is set.
 import { GatewayClass, MeshConfig } from "@gatewright/constructs/api";
 import { kinds } from "@gatewright/crd-types";
 import { keepAnnotations } from "@gatewright/crd-types/internal";
@@ -5,10 +6,7 @@ import { Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
 
-/**
- * The name is not `default`, because the operator may have created that MeshConfig, and Helm would adopt it without
- * changing it.
- */
+/** Not `default`: the operator may have created that MeshConfig, and Helm would adopt it without changing it. */
 export const settingsName = "chart-values";
 
 /** The MeshConfig into which the value `meshConfig` is merged, and the class with a reference to it. */

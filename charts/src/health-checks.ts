@@ -1,4 +1,4 @@
-// The health of the kinds whose status Gatewright writes, for Argo CD and for Flux. Both get the same rules.
+// Generates custom health checks for Argo CD (Lua) and Flux (CEL), which read the status conditions of our kinds.
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { argoSyncWave } from "@gatewright/crd-types/internal";
 import { stringify } from "yaml";
@@ -16,10 +16,17 @@ const problems = {
 };
 
 /** The reasons of problems that resolve by themselves. */
-const waiting = ["Pending", "AddressNotAssigned", "ParentNotProgrammed", "OnFirstEnvoy", "Enrolling", "Leaving"];
+const transientReasons = [
+  "Pending",
+  "AddressNotAssigned",
+  "ParentNotProgrammed",
+  "OnFirstEnvoy",
+  "Enrolling",
+  "Leaving",
+];
 
-/** The lists of a status whose entries have conditions. */
-const holders = ["parents", "ancestors", "listeners"];
+/** The fields of a status whose entries have conditions. */
+const conditionLists = ["parents", "ancestors", "listeners"];
 
 /** These kinds have no status while nothing uses them, or while they belong to Istio. */
 const mayLackStatus: ReadonlySet<KindName> = new Set([
@@ -77,7 +84,7 @@ end`;
 
 const luaFor = (kind: KindName): string => `\
 local problems = ${luaTable(Object.entries(problems).map(([type, status]) => `${type} = "${status}"`))}
-local waiting = ${luaSet(waiting)}
+local waiting = ${luaSet(transientReasons)}
 local lackingTarget = ${luaSet(lackingTarget)}
 local hasWave = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
 ${luaUtcText}
@@ -88,7 +95,7 @@ for _, entry in ipairs(obj.metadata.managedFields or {}) do
 end
 local status = obj.status or {}
 local holders = {status}
-for _, list in ipairs(${luaTable(holders.map((name) => `"${name}"`))}) do
+for _, list in ipairs(${luaTable(conditionLists.map((name) => `"${name}"`))}) do
   for _, holder in ipairs(status[list] or {}) do table.insert(holders, holder) end
 end
 local needsStatus, isCurrent, pending = ${!mayLackStatus.has(kind)}, false, nil
@@ -119,13 +126,13 @@ return {status = "Healthy"}
 
 function celFor(kind: KindName) {
   const some = (test: string) =>
-    `([status] + ${holders.map((name) => `status.?${name}.orValue([])`).join(" + ")})` +
+    `([status] + ${conditionLists.map((name) => `status.?${name}.orValue([])`).join(" + ")})` +
     `.exists(h, h.?conditions.orValue([]).exists(c, ${test}))`;
   const isCurrent = "c.?observedGeneration.orValue(metadata.generation) == metadata.generation";
   const table = JSON.stringify(problems);
   const counts = `${isCurrent} && c.type in ${table}`;
   const isProblem = `c.status == ${table}[c.type]`;
-  const mayEnd = `c.reason in ${JSON.stringify([...waiting, ...lackingTarget, lackingReference])}`;
+  const mayEnd = `c.reason in ${JSON.stringify([...transientReasons, ...lackingTarget, lackingReference])}`;
   // CEL cannot ask whether the variable `status` exists, and fails if it does not.
   const isUnwritten = `has(metadata.managedFields) && !metadata.managedFields.exists(f, f.?subresource.orValue("") == "status")`;
   const isSettled = `${some(isCurrent)} && !${some(`${counts} && (c.status == "Unknown" || ${isProblem})`)}`;

@@ -1,3 +1,4 @@
+// Reads and validates the Helm chart's values for an installation without Helm, and fills in their defaults.
 import { applyDefaults, type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { parseAllDocuments, type Tags } from "yaml";
 import type { AdjustingValues } from "./adjusting-values.ts";
@@ -70,11 +71,8 @@ const schema: Schema = {
 };
 const defaults = Object.fromEntries(definitions.map(([name, value]) => [name, value.default]));
 
-/**
- * Options that parse YAML as Helm does: `yes` and `off` are booleans, dates are text, and the last of two equal keys
- * counts.
- */
-const asHelm = {
+/** Helm reads `yes` and `off` as booleans and dates as text, and takes the last of two equal keys. */
+const helmYaml = {
   version: "1.1",
   uniqueKeys: false,
   customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":timestamp")),
@@ -87,7 +85,7 @@ const asHelm = {
 export function readValues(text: string, given: object = {}): InstallationProps | string {
   let documents: readonly unknown[];
   try {
-    documents = parseAllDocuments(text, asHelm).map((document) => {
+    documents = parseAllDocuments(text, helmYaml).map((document) => {
       if (document.errors[0] !== undefined) throw document.errors[0];
       return document.toJS() ?? {};
     });
@@ -115,7 +113,7 @@ function withDefaults(given: object): Values | string {
   return isComplete(stated) ? stated : "image is missing";
 }
 
-/** Whether the values include the image, which has no default. The schema has already validated those that are set. */
+/** The image has no default. The schema has already validated the values that are set. */
 const isComplete = (values: object): values is Values => "image" in values;
 
 /** Validates the props, and adds the defaults. Throws a TypeError that names a wrong prop. */

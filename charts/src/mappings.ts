@@ -1,3 +1,5 @@
+// Deep-merges YAML mappings as Helm merges values.
+
 /** As in Helm's values, a mapping is merged with its default, and null removes a key. */
 export type Merged<T> = T extends readonly unknown[] | string | number | undefined
   ? T
@@ -6,7 +8,7 @@ export type Merged<T> = T extends readonly unknown[] | string | number | undefin
 export const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Merges mappings as Helm does. Between files, a null is kept; over the defaults, it removes its key. */
+/** Between files, a null is kept; over the defaults, it removes its key. */
 export function merged(under: object, over: object, nulls: "keep" | "remove"): Readonly<Record<string, unknown>> {
   const values = new Map<string, unknown>(Object.entries(under));
   for (const [name, value] of Object.entries(over)) {

@@ -1,3 +1,4 @@
+// Installs the mesh's self-test: a DaemonSet whose pods call a Service that only their node's Envoy answers.
 import { Service } from "@gatewright/constructs/api";
 import type { PodSpec } from "@gatewright/crd-types/core/v1";
 import { ApiObject } from "cdk8s";
@@ -12,10 +13,7 @@ const labels = { ...selector, "app.kubernetes.io/part-of": product };
 
 export const testServiceHost = (options: OperatorOptions): string => `${name}.${meshNamespace(options)}.svc`;
 
-/**
- * Adds the capture test: an ordinary pod on each node, which is ready while the mesh captures its requests
- * (operator/src/commands/capture-test/run-capture-test.ts). `port` is the nodes' health port.
- */
+/** A test pod is ready while the mesh intercepts its requests. `port` is the nodes' health port. */
 export function addCaptureTest(
   scope: Construct,
   options: OperatorOptions,

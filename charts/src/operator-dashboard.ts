@@ -1,3 +1,4 @@
+// The RBAC of the operator's read-only web dashboard: to authenticate its users, and for them to port-forward to it.
 import { Chart } from "cdk8s";
 import { ApiResource, type ISubject, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";

@@ -1,3 +1,4 @@
+// A ValidatingAdmissionPolicy (the Helm value `guard`) that lets the operator write only its own objects.
 import { kinds } from "@gatewright/crd-types";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
@@ -7,16 +8,13 @@ import { versionCondition } from "./version-condition.ts";
 
 const label = "app.kubernetes.io/managed-by";
 
-/**
- * A CEL expression for whether an object has our label. The operator may write only such objects, which RBAC cannot
- * express.
- */
-const isMarked = (object: string) => `${object}.metadata.?labels['${label}'].orValue('') == 'gatewright'`;
+/** A CEL expression for whether an object has our label, which RBAC cannot test. */
+const hasOurLabel = (object: string) => `${object}.metadata.?labels['${label}'].orValue('') == 'gatewright'`;
 /**
  * A CEL expression for whether an object belongs to this controller. One without the annotation does, since release 0.1
  * did not write it.
  */
-const isOf = (object: string, controllerName: string) =>
+const hasController = (object: string, controllerName: string) =>
   `${object}.metadata.?annotations['gatewright.dev/controller'].orValue('${controllerName}') == '${controllerName}'`;
 const isApplied = (object: string) =>
   `${object}.metadata.?managedFields.orValue([]).exists(entry, entry.?manager.orValue('') == 'gatewright')`;
@@ -52,19 +50,19 @@ export class OperatorGuard extends Chart {
         ],
         validations: [
           {
-            expression: `request.operation == 'DELETE' || ${isMarked("object")}`,
+            expression: `request.operation == 'DELETE' || ${hasOurLabel("object")}`,
             message: `Gatewright may only write objects with the label ${label}: gatewright`,
           },
           {
             // An object that the operator has applied passes even without our label, so that the operator can restore a
             // label that someone removed.
-            expression: `request.operation == 'CREATE' || ${isMarked("oldObject")} || ${isApplied("oldObject")}`,
+            expression: `request.operation == 'CREATE' || ${hasOurLabel("oldObject")} || ${isApplied("oldObject")}`,
             message: "Gatewright may only change objects that it has created",
           },
           {
             // The operator may update an object of another controller to make it its own, as it does when a Gateway
             // moves to one of our classes. It may never delete such an object.
-            expression: `request.operation == 'DELETE' ? ${isOf("oldObject", controllerName)} : ${isOf("object", controllerName)}`,
+            expression: `request.operation == 'DELETE' ? ${hasController("oldObject", controllerName)} : ${hasController("object", controllerName)}`,
             message: `this operator may only write objects for the controller ${controllerName}, and only delete those`,
           },
         ],

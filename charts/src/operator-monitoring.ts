@@ -1,3 +1,4 @@
+// The Prometheus alerts for the operator and its Envoys, and the ServiceMonitor that scrapes the operator.
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import { errorShare, ofBackends } from "./monitoring/queries.ts";

@@ -1,5 +1,5 @@
-// In an upgrade from a store without a password, old pods of the service cannot use the new store. So the old store
-// runs until the new one has been ready for 20 s, and its counters are then lost.
+// Installs envoyproxy/ratelimit and its Valkey, for `globalRateLimit`. In an upgrade from a Valkey without a password,
+// the old one serves the old pods until the new one has been ready for 20 s. Its counters are then lost.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";

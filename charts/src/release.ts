@@ -1,3 +1,4 @@
+// Writes the files of a release: YAML for kubectl, the Helm charts, and health checks for Argo CD and Flux.
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
@@ -9,7 +10,7 @@ import { Installation } from "./installation.ts";
 export type ReleaseOptions = { readonly version: string; readonly image: string };
 
 /** Kinds that remain after an uninstall: deleting them would delete users' objects. */
-const lasting: ReadonlySet<string> = new Set(["Namespace", "CustomResourceDefinition"]);
+const keptKinds: ReadonlySet<string> = new Set(["Namespace", "CustomResourceDefinition"]);
 
 const objectsOf = (charts: readonly Chart[]): readonly { readonly kind: string }[] =>
   charts.flatMap((chart) => chart.toJson());
@@ -23,8 +24,8 @@ export function release({ version, image }: ReleaseOptions): ReadonlyMap<string,
     ["gateway-api-crds.yaml", toYaml([new GatewayApiCrds(new App(), "crds", "standard")])],
     ["gateway-api-experimental-crds.yaml", toYaml([new GatewayApiCrds(new App(), "crds", "experimental")])],
     ["extension-crds.yaml", toYaml([new ExtensionCrds(new App(), "crds")])],
-    ["base.yaml", Yaml.stringify(...objects.filter(({ kind }) => lasting.has(kind)))],
-    ["install.yaml", Yaml.stringify(...objects.filter(({ kind }) => !lasting.has(kind)))],
+    ["base.yaml", Yaml.stringify(...objects.filter(({ kind }) => keptKinds.has(kind)))],
+    ["install.yaml", Yaml.stringify(...objects.filter(({ kind }) => !keptKinds.has(kind)))],
     ...healthChecks(),
     ...helmCharts({ version, image }),
   ]);

@@ -1,3 +1,4 @@
+// Helpers that build RBAC Roles, ClusterRoles and bindings with cdk8s-plus.
 import { type KindName, kinds } from "@gatewright/crd-types";
 import type { ApiObjectMetadata } from "cdk8s";
 import {

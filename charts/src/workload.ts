@@ -1,3 +1,4 @@
+// What the installation's Deployments and DaemonSets share: probes, security settings, and the building of the spec.
 import type { DeploymentSpec } from "@gatewright/crd-types/apps/v1";
 import type { Container, PodSpec, ResourceRequirements } from "@gatewright/crd-types/core/v1";
 import { ApiObject, App, Chart, Duration } from "cdk8s";
@@ -15,10 +16,7 @@ export const startupTiming = (periodSeconds: number) => ({
   failureThreshold: 3_600 / periodSeconds,
 });
 
-/**
- * The probes of a container. The liveness probe is tolerant, since a restart is expensive: an operator reads everything
- * again, and a node ends its connections.
- */
+/** The liveness probe is tolerant: a restarted operator reads everything again, and a node ends its connections. */
 export const probesAt = (port: number, startedPath: "/healthz" | "/readyz" = "/healthz") => ({
   startup: Probe.fromHttpGet(startedPath, { port, ...startupTiming(1) }),
   readiness: Probe.fromHttpGet("/readyz", {
@@ -41,7 +39,7 @@ export const livenessAt = (port: number, delay?: Duration): Probe =>
 
 export const noCapabilities = { drop: [Capability.ALL] };
 
-type Completion = {
+type WorkloadExtras = {
   /**
    * The selector of the pods. It is immutable in a cluster, so it cannot be the label that cdk8s-plus derives from a
    * construct's path.
@@ -61,7 +59,7 @@ type Completion = {
 export function specOf(
   draft: (scope: Construct) => Workload,
   { imagePullPolicy, imagePullSecrets = [], priorityClassName }: OperatorOptions,
-  { selector, labels, annotations, pod, resources }: Completion,
+  { selector, labels, annotations, pod, resources }: WorkloadExtras,
 ): DeploymentSpec {
   const { spec } = ApiObject.of(draft(new Chart(new App(), "draft"))).toJson();
   const drafted: PodSpec = spec.template.spec;
@@ -89,8 +87,5 @@ export function specOf(
   };
 }
 
-/**
- * Removes two defaults of cdk8s-plus: it requests a whole CPU, and it always pulls, which fails for an image that is
- * only on the node.
- */
+/** cdk8s-plus would request a whole CPU and always pull, which fails for an image that is only on the node. */
 const withoutDefaults = ({ imagePullPolicy: _policy, resources: _resources, ...rest }: Container): Container => rest;

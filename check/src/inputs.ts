@@ -1,5 +1,5 @@
 import type { NamedObject } from "./api.ts";
 
-/** Makes each object an input of its own, so that findings have its name in place of a file's. */
+/** Wraps each object as an input file of `gatewright check`, so that findings have its name in place of a file's. */
 export const inputsOf = (objects: readonly NamedObject[]) =>
   objects.map(({ name, object }) => ({ name, values: [object] }));

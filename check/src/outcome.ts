@@ -1,4 +1,4 @@
-// The answers of `gatewright explain` as data for programs.
+// Simulates a request as `gatewright explain` does, and converts the result to the `Outcome` of the public API.
 import {
   appliedFilters,
   backendShares,

@@ -1,5 +1,5 @@
-// A team's objects often lack the Gateway of their routes, because another team owns it. To follow requests to such
-// routes, a usual Gateway takes its place.
+// Makes up a Gateway with HTTP and HTTPS listeners for each parentRef that names none of the checked objects, as when
+// another team owns it. Requests to such routes can then be simulated.
 import { fieldOf, fieldsOf, type Fields, listOf, textOf } from "../../operator/src/core/lib/index.ts";
 import type { NamedObject } from "./api.ts";
 
@@ -32,13 +32,13 @@ export function withOutsideGateways(objects: readonly NamedObject[], gatewayClas
       const [namespace, name] = [textOf(parent["namespace"]) || namespaceOf(route), textOf(parent["name"])];
       if ((parent["kind"] ?? "Gateway") !== "Gateway" || known.has(`${namespace}/${name}`)) return [parent];
       outside.add(`${namespace}/${name}`);
-      const stated = listenerOf(parent);
-      return (stated ? [stated] : ["http", "https"]).map((sectionName) => ({ namespace, name, sectionName }));
+      const guessed = listenerOf(parent);
+      return (guessed ? [guessed] : ["http", "https"]).map((sectionName) => ({ namespace, name, sectionName }));
     });
     return [...new Map(rewritten.map((parent) => [JSON.stringify(parent), parent])).values()];
   }
 
-  const own = objects.map(({ name, object }) => {
+  const routed = objects.map(({ name, object }) => {
     if (!["HTTPRoute", "GRPCRoute"].includes(textOf(fieldOf(object, "kind")))) return { name, object };
     return {
       name,
@@ -46,7 +46,7 @@ export function withOutsideGateways(objects: readonly NamedObject[], gatewayClas
     };
   });
   const gateways = [...outside].map((key) => ({ name: "", object: gatewayOf(key, gatewayClassName) }));
-  return { objects: [...own, ...gateways], outside };
+  return { objects: [...routed, ...gateways], outside };
 }
 
 function gatewayOf(key: string, gatewayClassName: string): Fields {

@@ -1,9 +1,11 @@
+// Runs `gatewright exposure` (what is served, and behind which authentication) and `gatewright diff` (which requests
+// change) on objects in memory. A gap is an object whose effect cannot be determined.
 import * as review from "../../operator/src/inspect/review/index.ts";
 import type * as api from "./api.ts";
 import { inputsOf } from "./inputs.ts";
 import { madeUpSecret, withOutsideGateways } from "./outside-gateways.ts";
 
-const withoutMadeUp = (version: review.ReviewVersion): review.ReviewVersion => ({
+const withoutStubSecret = (version: review.ReviewVersion): review.ReviewVersion => ({
   ...version,
   assumed: new Set([...version.assumed].filter((name) => !name.endsWith(`/${madeUpSecret}`))),
 });
@@ -27,14 +29,14 @@ export function exposureOf(
   const list = review.parseAllowList(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
   const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
-  const version = withoutMadeUp(review.translateVersion(review.readSource(inputsOf(objects), options), options));
+  const version = withoutStubSecret(review.translateVersion(review.readSource(inputsOf(objects), options), options));
   const found = review.computeExposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
   const text = review.exposureAsText({ ...found, notes: [...adviceOn(found), ...notesOn(outside), ...notes] });
   return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapsOf(found), text };
 }
 
-/** The most classes that a diff describes. */
+/** The most groups of equally handled requests that a diff describes. */
 const maxClasses = 1_000;
 
 export function diffOf(
@@ -54,7 +56,7 @@ export function diffOf(
     options,
   );
   const [old, now] = review.translateVersions(sources, options);
-  const found = review.diff([withoutMadeUp(old), withoutMadeUp(now)], maxClasses);
+  const found = review.diff([withoutStubSecret(old), withoutStubSecret(now)], maxClasses);
   return {
     kinds: review.changeKinds.filter((kind) => kind in found.counts),
     changes: found.changes.filter(({ isMinor }) => !isMinor),

@@ -1,4 +1,5 @@
-// Finds mistakes that are visible only in the app, and not in its manifests.
+// Lints a cdk8s app for mistakes that its manifests do not show, such as an unused class or a generated name in an OIDC
+// callback path.
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
@@ -37,12 +38,12 @@ export function mistakesOf({ root, objects, settings }: Cluster): readonly Const
       ),
     ),
     ...objects.flatMap((object) => [
-      ...movingLogin(object),
+      ...generatedCallback(object),
       ...unusedPrefix(object),
       ...unusedMeshConfig(object, objects, settings.rootNamespace ?? "gatewright-system"),
       ...unusedClass(object, objects),
       ...uncoveredHostnames(object),
-      ...[unservedRedirects(object), unusedGrant(object), slipsIn(object), targetsElsewhere(object, settings)]
+      ...[unservedRedirects(object), unusedGrant(object), slipsIn(object), foreignTargets(object, settings)]
         .flat()
         .map((problem) => ({ ...problem, construct: object })),
     ]),
@@ -79,7 +80,7 @@ function misplacedSettings(root: IConstruct): readonly ConstructProblem[] {
  * Finds references that must stay within their namespace but point elsewhere, in an object whose chart has no
  * namespace.
  */
-function targetsElsewhere(object: ApiObject, { defaultNamespace }: ClusterSettings): readonly Problem[] {
+function foreignTargets(object: ApiObject, { defaultNamespace }: ClusterSettings): readonly Problem[] {
   return resolutionOf(object).uses.flatMap(({ field, kind, name, namespace, origin }): readonly Problem[] => {
     const needed = origin?.namespace ?? defaultNamespace;
     if (namespace !== undefined || needed === defaultNamespace || field.startsWith("spec.proxy.")) return [];
@@ -114,7 +115,7 @@ function unusedPrefix(object: ApiObject): readonly ConstructProblem[] {
  * Finds an OIDC filter with a generated name in its callback path. That path is registered at the provider, so it must
  * not change when code is moved.
  */
-function movingLogin(filter: ApiObject): readonly ConstructProblem[] {
+function generatedCallback(filter: ApiObject): readonly ConstructProblem[] {
   if (filter.kind !== "HTTPFilter" || !hasGeneratedName(filter)) return [];
   const { oidc } = filter.toJson().spec ?? {};
   if (oidc === undefined || oidc.callbackPath !== undefined) return [];

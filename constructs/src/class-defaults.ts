@@ -1,5 +1,5 @@
-// The setting `defaults` describes a cluster, and writes nothing. The operator gives defaults only to the class of an
-// installation, so any other class of the app must state them.
+// Finds the GatewayClasses of a cdk8s app that lack the annotation which selects a named set of defaults, such as
+// `0.8`. The setting `defaults` only informs the checks, and the operator annotates only an installation's class.
 import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import type { ApiObject } from "cdk8s";
 import { textAt, valueAt } from "./json.ts";
@@ -11,7 +11,7 @@ const entriesOf = (object: Manifest, field: "annotations" | "labels"): Readonly<
   Object(valueAt(object, `metadata.${field}`));
 
 const isClass = ({ kind }: { readonly kind: string }): boolean => kind === "GatewayClass";
-const statesDefaults = (object: Manifest): boolean => defaultsAnnotation in entriesOf(object, "annotations");
+const hasAnnotation = (object: Manifest): boolean => defaultsAnnotation in entriesOf(object, "annotations");
 
 /** The app's classes that will lack the defaults that its settings name. */
 export function classesWithoutDefaults({ objects, settings }: Pick<Cluster, "objects" | "settings">): ApiObject[] {
@@ -22,7 +22,7 @@ export function classesWithoutDefaults({ objects, settings }: Pick<Cluster, "obj
     const object: Manifest = each.toJson();
     const isInstalled =
       each.name === gatewayClass || entriesOf(object, "labels")["app.kubernetes.io/part-of"] === "gatewright";
-    return textAt(object, "spec.controllerName") === controllerName && !isInstalled && !statesDefaults(object);
+    return textAt(object, "spec.controllerName") === controllerName && !isInstalled && !hasAnnotation(object);
   });
 }
 
@@ -36,7 +36,7 @@ export function withStatedDefaults<Objects extends Input>(
   for (const { object } of stored) if (isClass(object)) names.delete(object.metadata.name);
   const rendered = input.rendered.map((each) => {
     const { object } = each;
-    if (!isClass(object) || !names.has(object.metadata.name) || statesDefaults(object)) return each;
+    if (!isClass(object) || !names.has(object.metadata.name) || hasAnnotation(object)) return each;
     const annotations = { ...entriesOf(object, "annotations"), [defaultsAnnotation]: "none" };
     return { ...each, object: { ...object, metadata: { ...object.metadata, annotations } } };
   });

@@ -1,6 +1,5 @@
-// A construct copies its options when it is called. Otherwise an app that reuses a list could remove a guard from an
-// earlier rule by accident. There is one exception, since released apps rely on it: an app may pass a list, and add to
-// it afterwards.
+// Deep-copies the options of constructs, and tracks later edits of the originals. Otherwise an app that reuses a list
+// could remove an auth filter from an earlier rule. Only later additions take effect: released apps rely on them.
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isLate } from "./options.ts";
 import { isNamedObject, withOriginOf } from "./origins.ts";
@@ -24,7 +23,7 @@ export function copyOf<Value>(value: Value): Value {
 }
 
 /** Whether `now` contains everything that `before` did; for a list, in the same order. */
-function keeps(now: Contents, before: Contents, isList: boolean): boolean {
+function containsAll(now: Contents, before: Contents, isList: boolean): boolean {
   if (!isList) {
     const fields = new Map(now);
     return before.every(([key, value]) => value === undefined || Object.is(fields.get(key), value));
@@ -46,15 +45,16 @@ const isSame = (one: Contents, other: Contents): boolean =>
 export type Edit = "filled" | "extended" | "changed";
 
 /** Returns how a copy's original was edited, and the copy with that edit's top-level additions. */
-function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefined; readonly value: Copy } {
+function applyEdits<Copy extends object>(copy: Copy): { readonly edit: Edit | undefined; readonly value: Copy } {
   const source = sources.get(copy);
   if (source === undefined) return { edit: undefined, value: copy };
   const { original, contents } = source;
   // The result of a factory is itself a copy.
-  const { edit, value: current } = follow(original);
+  const { edit, value: current } = applyEdits(original);
   const [now, last = []] = [Object.entries(current), lastContents.get(original)];
   if (isSame(now, contents)) return { edit, value: copy };
-  if (!keeps(now, contents, Array.isArray(copy))) return { edit: isSame(now, last) ? edit : "changed", value: copy };
+  if (!containsAll(now, contents, Array.isArray(copy)))
+    return { edit: isSame(now, last) ? edit : "changed", value: copy };
   if (!isSame(last, contents)) return { edit: "extended", value: copy };
   const copies = new Map(contents.map(([key, part]) => [part, Reflect.get(copy, key)]));
   const value = mapParts(current, (part) => copies.get(part) ?? part);
@@ -68,13 +68,13 @@ function follow<Copy extends object>(copy: Copy): { readonly edit: Edit | undefi
  */
 export function filledIn(spec: unknown): unknown {
   if (!isOption(spec)) return spec;
-  const { value } = follow(spec);
+  const { value } = applyEdits(spec);
   const filled = mapParts(value, filledIn);
   return isSame(Object.entries(filled), Object.entries(spec)) ? spec : withOriginOf(spec, filled);
 }
 
 export const editsIn = (spec: unknown): readonly { readonly field: string; readonly edit: Edit }[] =>
   partsOf(spec, "spec").flatMap(({ field, value }) => {
-    const edit = isOption(value) ? follow(value).edit : undefined;
+    const edit = isOption(value) ? applyEdits(value).edit : undefined;
     return edit === undefined ? [] : { field, edit };
   });

@@ -1,3 +1,4 @@
+// The construct for Istio's kind EnvoyFilter, which keeps the factories of `FilterConfig` for backward compatibility.
 import { FilterConfig } from "./filter-config.ts";
 import * as api from "./generated/envoy-filter.ts";
 
@@ -6,10 +7,7 @@ type Constructor = new (...args: ConstructorParameters<typeof api.EnvoyFilter>) 
 /** The earlier name of the type `FilterConfig`. */
 export type EnvoyFilter = FilterConfig;
 
-/**
- * The construct of the kind EnvoyFilter. Earlier releases had the factories of `FilterConfig` under this name, so it has
- * them too.
- */
+/** Earlier releases had the factories of `FilterConfig` under this name, so this construct has them too. */
 export const EnvoyFilter: Constructor & Omit<typeof api.EnvoyFilter, "of"> & typeof FilterConfig = Object.assign(
   class extends api.EnvoyFilter {},
   FilterConfig,

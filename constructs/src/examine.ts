@@ -1,4 +1,5 @@
-// Collects all objects that one cluster of an app will have, and checks them.
+// Runs the checks of `gatewright check` on one cluster of a cdk8s app, together with its surroundings: the objects that
+// other apps put there. Placeholders such as `${DOMAIN}` (late values) are checked with sample values.
 import type { Finding, ObjectId } from "@gatewright/check";
 import { latestDefaults } from "@gatewright/crd-types/internal";
 import { resolutionOf } from "./kubernetes-object.ts";
@@ -88,17 +89,17 @@ export function examine(
     defaultNamespace,
     otherClasses: _c,
     otherGateways: _g,
-    ...stated
+    ...checkOptions
   } = settings;
-  const around = [...readSurroundings(cluster), ...standInsForOthers(settings)];
+  const otherObjects = [...readSurroundings(cluster), ...standInsForOthers(settings)];
   const ownNames = new Set(own.map(({ name }) => name));
 
   function assemble(objects: readonly Rendered[], namespace = defaultNamespace) {
-    const all = [...objects.map((each) => inNamespace(each, namespace)), ...around];
+    const all = [...objects.map((each) => inNamespace(each, namespace)), ...otherObjects];
     const manifests = all.map(({ object }) => object);
     const placed = { ...cluster, settings: { ...settings, ...(namespace && { defaultNamespace: namespace }) } };
     const existing = existingOf(placed, manifests);
-    const { rendered, options } = withValues({ rendered: all, options: { ...stated, existing } }, values);
+    const { rendered, options } = withValues({ rendered: all, options: { ...checkOptions, existing } }, values);
     // The surroundings may have an earlier version of the app's own objects.
     const first = new Map(rendered.toReversed().map((each) => [idOf(each), each]));
     const distinct = rendered.filter((each) => ownNames.has(each.name) || first.get(idOf(each)) === each);
@@ -137,10 +138,8 @@ export function examine(
   const assumedRouteOf = (finding: Finding) =>
     settings.isComplete === true ? undefined : routeOfOtherTeam(finding, rendered);
 
-  /**
-   * What keeps the checks from examining the cluster. These findings name no object, since they concern the whole app.
-   */
-  function obstacles(): readonly Finding[] {
+  /** What keeps the checks from running. These findings concern the whole app, so they name no object. */
+  function checkFailures(): readonly Finding[] {
     const warning = { severity: "warning", name: "", field: "" } as const;
     const contradictions = sampled.copies
       .filter((copy) => !accept.includes(idOf(copy)))
@@ -170,7 +169,7 @@ export function examine(
     const canFollow =
       isServed && !checked().some(isFailure) && !caused.some((finding) => isError(finding) && isOwn(finding));
     return [
-      ...obstacles(),
+      ...checkFailures(),
       ...judged,
       ...(canFollow ? bypassedGuards(rendered, options) : []).filter(
         (each) => isOwn(each) || surroundings !== undefined,
@@ -244,11 +243,8 @@ export function examine(
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
   const assumesDefaults = !hasClass && settings.defaults === undefined;
-  /**
-   * Anything that the latest defaults reject gets a warning under older defaults, so a second run is needed only after
-   * such a warning.
-   */
-  function onDefaults(): readonly Note[] {
+  /** What the latest defaults reject gets a warning under older ones, so only such a warning needs a second run. */
+  function defaultsNotes(): readonly Note[] {
     if (!assumesDefaults || !findings().some(mayDependOnDefaults)) return [];
     const latest = examine({ ...cluster, settings: { ...settings, defaults: latestDefaults } }, own, placeholders);
     if (latest.findings().map(contentOf).join() === findings().map(contentOf).join()) return [];
@@ -269,7 +265,7 @@ export function examine(
     causesOf,
     outside,
     // An app without surroundings has declared each of these objects itself, and needs no reminder.
-    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed()), ...onDefaults()],
+    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed()), ...defaultsNotes()],
     assumptions: () => [
       ...[...unchecked(), ...assumed()].map(({ message }) => message),
       ...(outside().some((id) => id.startsWith("Gateway "))

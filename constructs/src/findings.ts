@@ -1,4 +1,5 @@
-// Finds an app's problems, with the checks of `gatewright check` and with those that only constructs make possible.
+// Collects the errors and warnings of a cdk8s app, from `gatewright check` and from our own lints, attaches each to its
+// construct, and drops those that the app has suppressed with `acknowledge`.
 import type { Finding } from "@gatewright/check";
 import { acknowledgedBy, withRenamedRules } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
@@ -26,7 +27,7 @@ export function acknowledge(construct: IConstruct, ...rules: readonly [string, .
   acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...withRenamedRules(rules)]));
 }
 
-const isOpen = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>
+const isReported = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>
   !construct.node.scopes.some((scope) => acknowledged.get(scope)?.has(rule));
 
 /** The checks of manifests read the annotation themselves. This reads it for the warnings that only apps have. */
@@ -44,31 +45,31 @@ export function problemsIn(cluster: Cluster): {
   readonly examination?: Examination;
 } {
   const { objects } = cluster;
-  const ofReferences = objects.flatMap((construct) =>
+  const refProblems = objects.flatMap((construct) =>
     resolutionOf(construct).problems.map((problem) => ({ ...problem, construct })),
   );
   // An object with a wrong reference cannot be written, and without it the checks would mislead.
-  const errors = ofReferences.filter(({ severity }) => severity === "error");
+  const errors = refProblems.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return { problems: errors };
   const own = objects.map(render);
-  const holes = objects.flatMap((object, index) => missingValues(object, own[index]?.object)).filter(isOpen);
-  if (holes.length > 0) return { problems: holes };
+  const missing = objects.flatMap((object, index) => missingValues(object, own[index]?.object)).filter(isReported);
+  if (missing.length > 0) return { problems: missing };
   const examination = examine(cluster, asWritten(cluster, own));
   const byPath = new Map(objects.map((object) => [object.node.path, object]));
-  const ofApp = [
-    ...ofReferences,
+  const appProblems = [
+    ...refProblems,
     ...mistakesOf(cluster),
     ...objects.flatMap((object, index) => unquotedNumbers(object, own[index]?.object)),
   ];
   const problems = [
-    ...ofApp.filter(isUnannotated),
+    ...appProblems.filter(isUnannotated),
     ...examination.findings().flatMap((finding) => {
       const object = byPath.get(finding.name);
       // An annotation cannot silence a problem that this app causes in another app's object.
       return problemOf(finding, object, examination).filter((each) => object === undefined || isUnannotated(each));
     }),
   ];
-  return { problems: problems.filter(isOpen), examination };
+  return { problems: problems.filter(isReported), examination };
 }
 
 function problemOf(
@@ -79,7 +80,7 @@ function problemOf(
   const { cluster } = examination;
   const { severity, name, field, rule } = finding;
   const hint = hintFor(finding, object, cluster);
-  // The list of the filters that are allowed by default is long, and says nothing about a class that is not known.
+  // The default list of allowed filters is long, and says nothing about an unknown class.
   const text = inAppTerms(severity === "warning" ? finding.message.replace(/; allowed are .*/, "") : finding.message);
   const message = hint ? `${text} (${hint})` : text;
   if (object === undefined) {
@@ -149,16 +150,16 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   const [first] = clusters;
   const fails = (problem: Problem) => clusters.some(({ settings }) => failsWith(settings, problem));
   const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
-  const ofOutput = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : [])
-    .filter(isOpen)
+  const fileProblems = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : [])
+    .filter(isReported)
     .filter(isUnannotated);
   const notes = results.flatMap(({ cluster: { name, objects }, examination }) =>
     (examination?.notes() ?? [])
-      .filter(({ rule }) => objects.some((construct) => isOpen({ construct, rule })))
+      .filter(({ rule }) => objects.some((construct) => isReported({ construct, rule })))
       .map(({ rule, message }) => `${name === undefined ? "" : `in the cluster ${name}, `}${message} [${rule}]`),
   );
   return {
-    problems: [...problems, ...ofOutput.map((problem) => ({ ...problem, isStrict: fails(problem) }))],
+    problems: [...problems, ...fileProblems.map((problem) => ({ ...problem, isStrict: fails(problem) }))],
     notes: [...notes, ...clusters.flatMap(({ objects }) => objects.flatMap(laterEdits))],
   };
 }
@@ -171,7 +172,7 @@ const effectsOfEdits: Readonly<Record<Edit, string>> = {
 
 function laterEdits(construct: ApiObject): readonly string[] {
   const rule = "later-edit";
-  return (isOpen({ construct, rule }) ? editsIn(givenSpecOf(construct)) : []).map(
+  return (isReported({ construct, rule }) ? editsIn(givenSpecOf(construct)) : []).map(
     ({ field, edit }) =>
       `[${construct.node.path}] ${field}: ${effectsOfEdits[edit]}; pass a finished copy or a Lazy [${rule}]`,
   );

@@ -1,4 +1,5 @@
-// With the setting `gitops`, objects get the annotations of the recipe in docs/guides/gitops.md.
+// With the setting `gitops`, adds the annotations that make Argo CD apply filters before routes, and keep Argo CD and
+// Flux from pruning Gateways: docs/guides/gitops.md
 import { argoSyncOptions, argoSyncWave, keepAnnotations } from "@gatewright/crd-types/internal";
 import type { ApiObject } from "cdk8s";
 import { listAt, textAt } from "./json.ts";
@@ -38,7 +39,7 @@ export function annotateForGitOps({ objects }: Cluster): void {
   ];
   const ofKind = (kind: string) => objects.filter((each) => each.kind === kind);
   /** These objects, plus everything that they need to become healthy, such as Secrets, servers and grants. */
-  function withNeeds(first: readonly ApiObject[]): ReadonlySet<ApiObject> {
+  function withDeps(first: readonly ApiObject[]): ReadonlySet<ApiObject> {
     const all = new Set(first);
     for (const object of all)
       for (const use of resolutionOf(object).uses) {
@@ -51,26 +52,24 @@ export function annotateForGitOps({ objects }: Cluster): void {
     return all;
   }
   const filters = objects.filter(isFilter);
-  const early = withNeeds([...filters, ...ofKind("MeshConfig"), ...ofKind("GatewayClass")]);
-  const lasting = withNeeds([...ofKind("Gateway"), ...ofKind("GatewayClass"), ...filters.filter(coversParent)]);
-  const homes = new Set([...lasting].map(namespaceOf));
+  const early = withDeps([...filters, ...ofKind("MeshConfig"), ...ofKind("GatewayClass")]);
+  const neverPruned = withDeps([...ofKind("Gateway"), ...ofKind("GatewayClass"), ...filters.filter(coversParent)]);
+  const keptNamespaces = new Set([...neverPruned].map(namespaceOf));
   for (const object of objects) {
     if (early.has(object)) annotate(object, { [argoSyncWave]: "-1" });
-    if (lasting.has(object) || (object.kind === "Namespace" && homes.has(object.name)))
+    if (neverPruned.has(object) || (object.kind === "Namespace" && keptNamespaces.has(object.name)))
       annotate(object, keepAnnotations);
     else if (early.has(object) || /Route$|^ListenerSet$/.test(object.kind))
       annotate(object, { [argoSyncOptions]: "PruneLast=true" });
   }
 }
 
-/**
- * Values that the app has set take precedence. Argo CD's sync options are a list, and each option is merged separately.
- */
+/** The app's own values take precedence. Argo CD's sync options are a list, and are merged one by one. */
 function annotate({ metadata }: ApiObject, annotations: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(annotations)) {
-    const stated: string | undefined = metadata.toJson()?.annotations?.[name];
-    const lacking = value.split(",").filter((option) => !stated?.includes(option.replace(/=.*/, "=")));
-    if (stated === undefined) metadata.addAnnotation(name, value);
-    else if (name === argoSyncOptions) metadata.addAnnotation(name, [stated, ...lacking].join(","));
+    const current: string | undefined = metadata.toJson()?.annotations?.[name];
+    const lacking = value.split(",").filter((option) => !current?.includes(option.replace(/=.*/, "=")));
+    if (current === undefined) metadata.addAnnotation(name, value);
+    else if (name === argoSyncOptions) metadata.addAnnotation(name, [current, ...lacking].join(","));
   }
 }

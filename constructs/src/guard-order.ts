@@ -1,12 +1,12 @@
-// kubectl applies a file from top to bottom, and a filter's target is unprotected until the filter exists. So the
-// filter is written first.
+// Makes cdk8s write a guard (a filter that may refuse requests) before its targets. kubectl applies a file from top to
+// bottom, and a target is unprotected until its filter exists.
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { listAt, textAt, valueAt } from "./json.ts";
 import type { Resolution } from "./resolve.ts";
 import { objectsIn } from "./settings.ts";
 
-/** The typed forms that refuse no request. They keep their place. */
+/** The fields of an HTTPFilter whose filters refuse no request. They keep their place. */
 const harmless = [
   "backendCredential",
   "cache",

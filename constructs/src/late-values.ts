@@ -1,4 +1,5 @@
-// Checks an app whose objects have placeholders, and keeps the findings that hold whatever the values are.
+// Checks an app whose objects have late values: placeholders such as `${DOMAIN}`, which Flux or Helm fills in later. It
+// substitutes sample values, and keeps only the findings that do not depend on the samples.
 import { checkObjects, type Finding } from "@gatewright/check";
 import {
   chooseForms,
@@ -70,7 +71,7 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
     const known = new Set(first.map(placeOf));
     const added = second.filter((finding) => !known.has(placeOf(finding)));
     const fitting = varied.filter((name) => misfitOf(byName.get(name) ?? [], added, false) === -1);
-    return fitting.length < varied.length ? checkVaried(first, fitting) : new Set(second.map(gistOf));
+    return fitting.length < varied.length ? checkVaried(first, fitting) : new Set(second.map(findingKey));
   }
 
   function findings(): readonly Finding[] {
@@ -80,15 +81,17 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
     const second = checkVaried(first, [...chosen.keys()]);
     const sampled = uses.filter(({ name }) => chosen.has(name));
     // A late port may turn out to be the one that a reference names.
-    const ported = new Set(
+    const latePorts = new Set(
       sampled.filter(({ field }) => /^spec\.ports\[\d+\]\.port$/.test(field)).map(({ object }) => object),
     );
-    const lacks = result.rendered.filter(({ name }) => ported.has(name)).map((each) => `${idOf(each)} has no port `);
+    const portErrors = result.rendered
+      .filter(({ name }) => latePorts.has(name))
+      .map((each) => `${idOf(each)} has no port `);
     return first.flatMap((finding) => {
       if (finding.rule === "internal") return finding;
-      if (lacks.some((text) => finding.message.includes(text))) return [];
+      if (portErrors.some((text) => finding.message.includes(text))) return [];
       const own = sampled.filter((use) => isRefusedBy(finding, use));
-      if (own.length === 0 && second.has(gistOf(finding))) return finding;
+      if (own.length === 0 && second.has(findingKey(finding))) return finding;
       // A schema error leaves its object out of the checks. If the cause is a placeholder that makes up a whole value,
       // the note says so.
       if (!isOfForm(finding) || (own.length > 0 && own.every(({ isWhole }) => isWhole))) return [];
@@ -112,11 +115,8 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
 const isRefusedBy = (finding: Finding, { object, field }: Use): boolean =>
   isOfForm(finding) && object === finding.name && field === finding.field;
 
-/**
- * The part of a finding that is compared. A Service's missing port is the same finding whatever the Service's name and
- * namespace are.
- */
-const gistOf = (finding: Finding): string => contentOf(finding).replace(/\S+(?= has no port )/, "");
+/** A Service's missing port is the same finding whatever the Service's name and namespace are. */
+const findingKey = (finding: Finding): string => contentOf(finding).replace(/\S+(?= has no port )/, "");
 
 /** A Secret or ConfigMap whose data are filled in later is treated as if it were outside of the app. */
 function withoutLateData({ rendered, options }: Input) {

@@ -1,3 +1,4 @@
+// Inspects a filter's configuration that is written as a protobuf-es message, for `FilterConfig.of`.
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { Duration } from "cdk8s";
 
@@ -33,21 +34,17 @@ export function unknownFields(schema: DescMessage, config: unknown, at = ""): re
     const path = at + name;
     const member = schema.members.find(({ localName }) => localName === name);
     if (member === undefined) return [path];
-    if (member.kind === "field") return unknownBelow(member, value, path);
+    if (member.kind === "field") return unknownIn(member, value, path);
     const { case: chosen, value: inner, ...others } = isFields(value) ? value : {};
     const field = member.fields.find(({ localName }) => localName === chosen);
     return [
       ...Object.keys(others).map((other) => `${path}.${other}`),
-      ...(field
-        ? unknownBelow(field, inner, `${path}.value`)
-        : typeof chosen === "string"
-          ? [`${path}.${chosen}`]
-          : []),
+      ...(field ? unknownIn(field, inner, `${path}.value`) : typeof chosen === "string" ? [`${path}.${chosen}`] : []),
     ];
   });
 }
 
-function unknownBelow({ message, fieldKind }: DescField, value: unknown, path: string): readonly string[] {
+function unknownIn({ message, fieldKind }: DescField, value: unknown, path: string): readonly string[] {
   if (message === undefined || !isFields(value)) return [];
   return fieldKind === "message"
     ? unknownFields(message, value, `${path}.`)

@@ -1,4 +1,4 @@
-// The configuration of an Envoy filter as JSON, from either form in which an app may write it.
+// Converts an Envoy filter's configuration to JSON for `FilterConfig.of`, from protobuf-es values or Envoy's JSON.
 import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { placeholdersIn } from "@gatewright/crd-types/internal";
 import { Duration } from "cdk8s";
@@ -66,15 +66,18 @@ type WellKnown = {
 /** Returns the fields of the message in their JSON form, or throws if the message has no such fields or values. */
 export function messageJson(schema: DescMessage, config: object): object {
   try {
-    const json = withGaps(isInit(schema, config) ? ofInit(schema, config) : ofJson(schema, config), config);
+    const json = withUnsetFields(
+      isInit(schema, config) ? initToJson(schema, config) : checkedJson(schema, config),
+      config,
+    );
     return isFields(json) && !Array.isArray(json) ? json : { value: json };
   } catch (error) {
     throw new TypeError(`FilterConfig.of: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
   }
 }
 
-function ofInit(schema: DescMessage, config: object): JsonValue {
-  rejectLost(config, Number.isNaN);
+function initToJson(schema: DescMessage, config: object): JsonValue {
+  rejectValues(config, Number.isNaN);
   const unknown = unknownFields(schema, config);
   if (unknown.length === 0) return toJson(schema, create(schema, { ...config }));
   throw new TypeError(
@@ -82,8 +85,8 @@ function ofInit(schema: DescMessage, config: object): JsonValue {
   );
 }
 
-function ofJson(schema: DescMessage, config: object): JsonValue {
-  rejectLost(config, isNotFinite);
+function checkedJson(schema: DescMessage, config: object): JsonValue {
+  rejectValues(config, isNotFinite);
   const text = JSON.stringify(config, inSeconds);
   // Only the checks at synthesis know all the messages that an Any can hold, and the values of placeholders.
   if (text.includes('"@type":')) return JSON.parse(text);
@@ -92,7 +95,7 @@ function ofJson(schema: DescMessage, config: object): JsonValue {
   } catch (error) {
     if (partsOf(config, "").some(({ value }) => placeholdersIn(value).length > 0)) return JSON.parse(text);
     // The protobuf library's error names the list or map, but not the entry.
-    if (String(error).endsWith("must not be null")) rejectLost(config, (value) => value === null);
+    if (String(error).endsWith("must not be null")) rejectValues(config, (value) => value === null);
     throw error;
   }
 }
@@ -104,9 +107,9 @@ const inSeconds = (_key: string, value: unknown): unknown =>
  * Throws for the first value that the message cannot represent. It would be written as null, which could turn into a
  * default such as 0.
  */
-function rejectLost(config: object, isLost: (value: unknown) => boolean): void {
+function rejectValues(config: object, isInvalid: (value: unknown) => boolean): void {
   for (const { field, value } of partsOf(config, ""))
-    if (isLost(value) || (value === undefined && field.endsWith("]")))
+    if (isInvalid(value) || (value === undefined && field.endsWith("]")))
       throw new TypeError(`${field.slice(1)} is ${String(value)}`);
 }
 
@@ -114,21 +117,21 @@ function rejectLost(config: object, isLost: (value: unknown) => boolean): void {
  * Copies the fields that are undefined or null in `given` into `json`. cdk8s drops them later, but the checks must see
  * them first.
  */
-function withGaps(json: unknown, given: unknown): unknown {
+function withUnsetFields(json: unknown, given: unknown): unknown {
   if (!isFields(json) || !isFields(given)) return json;
-  if (Array.isArray(json)) return json.map((item, index) => withGaps(item, given[index]));
+  if (Array.isArray(json)) return json.map((item, index) => withUnsetFields(item, given[index]));
   const fields = Object.entries(given).flatMap(([stated, part]) => {
     const isOneof = isFields(part) && typeof part["case"] === "string" && !Object.hasOwn(json, stated);
     const [name, value] = isOneof ? [String(part["case"]), part["value"]] : [stated, part];
     const key = Object.hasOwn(json, name) ? name : camelCase(name);
-    if (Object.hasOwn(json, key)) return [[key, withGaps(json[key], value)]];
-    return isGap(value) ? [[key, undefined]] : [];
+    if (Object.hasOwn(json, key)) return [[key, withUnsetFields(json[key], value)]];
+    return isLeftUnset(value) ? [[key, undefined]] : [];
   });
   return { ...json, ...Object.fromEntries(fields) };
 }
 
 /** Whether a value is unset, or is a map whose entries are all unset, which a message leaves out too. */
-function isGap(value: unknown): boolean {
+function isLeftUnset(value: unknown): boolean {
   const parts = isFields(value) ? Object.values(value) : [value];
   return parts.length > 0 && parts.every(isUnset);
 }

@@ -1,4 +1,5 @@
-// A chart without a namespace gets one only when it is applied. The checks assume `default`, which may be wrong.
+// Softens the errors that depend on the namespace of a cdk8s chart that has none, for which the checks assume
+// `default`.
 import type { Finding } from "@gatewright/check";
 import { entriesIn } from "./json.ts";
 import { lacksNamespace, placeOf, type Rendered } from "./rendered.ts";
@@ -23,10 +24,10 @@ export function withoutNamespaceErrors(
   checkIn: (namespace: string) => readonly Finding[],
 ): readonly Finding[] {
   // The reasons of conditions are in CamelCase. The other rules judge each object in isolation.
-  const firm = new Set(
+  const errorKeys = new Set(
     findings.filter(({ severity, rule }) => severity === "error" && /^[A-Z]/.test(rule)).map(placeOf),
   );
-  if (firm.size === 0 || !own.some(lacksNamespace)) return findings;
+  if (errorKeys.size === 0 || !own.some(lacksNamespace)) return findings;
   const mentioned = [...own, ...all].flatMap(({ object }) =>
     entriesIn(object).flatMap(({ field, value }) =>
       typeof value === "string" &&
@@ -37,16 +38,18 @@ export function withoutNamespaceErrors(
         : [],
     ),
   );
-  const soft = new Set<string>();
+  const avoidable = new Set<string>();
   for (const namespace of [...new Set([rootNamespace, ...mentioned])].slice(0, maxTried)) {
-    if (soft.size === firm.size) break;
+    if (avoidable.size === errorKeys.size) break;
     const errors = checkIn(namespace).filter(({ severity }) => severity === "error");
     // An object that is no longer valid hides its other errors.
     if (errors.some(({ rule, field }) => rule === "metadata" && field === "metadata.namespace")) continue;
     const left = new Set(errors.map(placeOf));
-    for (const place of firm) if (!left.has(place)) soft.add(place);
+    for (const place of errorKeys) if (!left.has(place)) avoidable.add(place);
   }
   return findings.map((each) =>
-    each.severity === "error" && soft.has(placeOf(each)) ? { ...each, severity: "warning", hint: namespaceHint } : each,
+    each.severity === "error" && avoidable.has(placeOf(each))
+      ? { ...each, severity: "warning", hint: namespaceHint }
+      : each,
   );
 }

@@ -1,4 +1,4 @@
-// Distinguishes intended references to objects outside of the app from mistakes.
+// Decides whether a reference to an object outside of the cdk8s app is intended or a typo, and words the hint.
 import type { Finding, ObjectId } from "@gatewright/check";
 import type { ApiObject } from "cdk8s";
 import { resolutionOf } from "./kubernetes-object.ts";
@@ -15,11 +15,11 @@ import { type Cluster, clusterNameOf } from "./settings.ts";
 export function existingOf({ root, objects, settings }: Cluster, manifests: readonly Manifest[]): readonly ObjectId[] {
   const { isComplete = false, defaultNamespace = "default" } = settings;
   const products = manifests.flatMap((manifest) => productOf(manifest) ?? []);
-  const isMeant = (use: Use) => use.origin?.object !== undefined || likelyMeant(use, objects) === undefined;
+  const isIntended = (use: Use) => use.origin?.object !== undefined || likelyMeant(use, objects) === undefined;
   const declared = objects
     .flatMap((object) => resolutionOf(object).uses)
     .filter(({ origin }) => origin !== undefined && origin.object?.node.root !== root)
-    .filter((use) => isProduct(use) || (!isComplete && isMeant(use)));
+    .filter((use) => isProduct(use) || (!isComplete && isIntended(use)));
   return [...products, ...declared].map(({ kind, name, namespace = defaultNamespace }) => ({ kind, namespace, name }));
 }
 
@@ -31,12 +31,12 @@ function likelyMeant({ kind, name, namespace, origin }: Use, objects: readonly A
     if (object.kind !== kind) return false;
     // If the author wrote a different namespace explicitly, that namespace is intended.
     if (object.metadata.namespace !== namespace) return object.name === name && origin?.namespace === undefined;
-    return object.name !== name && (ownerOf(object).node.id === name || isSlip(name, object.name));
+    return object.name !== name && (ownerOf(object).node.id === name || isTypo(name, object.name));
   });
 }
 
 /** Whether one name is the other with a letter left out, or with two neighbouring letters swapped. */
-function isSlip(one: string, other: string): boolean {
+function isTypo(one: string, other: string): boolean {
   const [short = "", long = ""] = [one, other].toSorted((left, right) => left.length - right.length);
   let at = 0;
   while (at < short.length && short[at] === long[at]) at++;

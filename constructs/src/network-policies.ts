@@ -47,7 +47,7 @@ function mayHavePort(entry: unknown, port: unknown): boolean {
   return port >= first && port <= Number(valueAt(entry, "endPort") ?? first);
 }
 
-function limits({ object }: Rendered, direction: Direction): boolean {
+function hasPolicyType({ object }: Rendered, direction: Direction): boolean {
   const types = listAt(object, "spec.policyTypes");
   if (types.length > 0) return types.includes(direction);
   return direction === "Ingress" || listAt(object, "spec.egress").length > 0;
@@ -58,7 +58,7 @@ function blockers(policies: readonly Rendered[], direction: Direction, { from, t
   const [own, other, rules, peers] =
     direction === "Ingress" ? [to, from, "spec.ingress", "from"] : [from, to, "spec.egress", "to"];
   const selectorOf = ({ object }: Rendered): LabelSelector => Object(valueAt(object, "spec.podSelector"));
-  const near = policies.filter((policy) => namespaceOf(policy) === own.namespace && limits(policy, direction));
+  const near = policies.filter((policy) => namespaceOf(policy) === own.namespace && hasPolicyType(policy, direction));
   const isEmptyOr = (list: readonly unknown[], test: (item: unknown) => boolean) =>
     list.length === 0 || list.some(test);
   const mayAllow = (rule: unknown) =>
@@ -144,7 +144,7 @@ export function blockedEnvoys(
       : envoysOf({ kind: each.object.kind, name: each.object.metadata.name }, each);
 
   /** `field` of `owner` makes these Envoys connect to the Service of `reference`. */
-  function ofService(owner: Rendered, field: string, reference: unknown, envoys: readonly Envoys[]): Finding[] {
+  function checkService(owner: Rendered, field: string, reference: unknown, envoys: readonly Envoys[]): Finding[] {
     const { id, found } = targetOf(reference, owner, "Service");
     if (found?.object.kind !== "Service") return [];
     const entry = listAt(found.object, "spec.ports").find(
@@ -168,13 +168,13 @@ export function blockedEnvoys(
   }
 
   /** The backends of a route, and the servers of the filters that a route or a listener lists. */
-  function ofReferences(owner: Rendered): readonly Finding[] {
+  function checkRefs(owner: Rendered): readonly Finding[] {
     const envoys = envoysServing(owner);
     return partsOf(valueAt(owner.object, "spec"), "spec").flatMap(({ field, value }) => {
-      if (backendField.test(field)) return ofService(owner, field, value, envoys);
+      if (backendField.test(field)) return checkService(owner, field, value, envoys);
       if (!field.endsWith(".extensionRef")) return [];
       const servers = serversOf(targetOf(value, owner, "HTTPFilter").found);
-      return servers.flatMap((server) => ofService(owner, field.replace(/\.\w+$/, ""), server.value, envoys));
+      return servers.flatMap((server) => checkService(owner, field.replace(/\.\w+$/, ""), server.value, envoys));
     });
   }
 
@@ -191,7 +191,7 @@ export function blockedEnvoys(
     return served.filter((each) => each === found || forwardsThere(each)).flatMap(envoysServing);
   }
 
-  function ofTargets(filter: Rendered): readonly Finding[] {
+  function checkTargets(filter: Rendered): readonly Finding[] {
     const servers = serversOf(filter);
     if (servers.length === 0) return [];
     const selected = listAt(filter.object, "spec.targetSelectors").flatMap((selector) =>
@@ -201,10 +201,10 @@ export function blockedEnvoys(
         .map(({ object }) => ({ kind: object.kind, name: object.metadata.name })),
     );
     const envoys = [...listAt(filter.object, "spec.targetRefs"), ...selected].flatMap((each) => envoysAt(each, filter));
-    return servers.flatMap(({ field, value }) => ofService(filter, field, value, envoys));
+    return servers.flatMap(({ field, value }) => checkService(filter, field, value, envoys));
   }
 
-  function ofGateway(gateway: Rendered): readonly Finding[] {
+  function checkGateway(gateway: Rendered): readonly Finding[] {
     const to = { namespace: operatorNamespace, labels: {} };
     return envoysOf(gateway.object.metadata, gateway).flatMap((from) =>
       finding(
@@ -218,9 +218,9 @@ export function blockedEnvoys(
   }
 
   return [
-    ...served.filter(({ object }) => object.kind === "Gateway").flatMap(ofGateway),
-    ...served.flatMap(ofReferences),
-    ...rendered.flatMap(ofTargets),
+    ...served.filter(({ object }) => object.kind === "Gateway").flatMap(checkGateway),
+    ...served.flatMap(checkRefs),
+    ...rendered.flatMap(checkTargets),
   ];
 }
 

@@ -1,14 +1,14 @@
-// cdk8s drops each null. That is right where a schema knows the field, but in free-form JSON a null is a value.
+// Restores the nulls that cdk8s drops from free-form JSON, such as a plugin's configuration, where null is a value.
 import { isFields, partsOf, valueAt } from "./json.ts";
 import { settled } from "./options.ts";
 
 /** In Envoy's messages, a null means "not set". Only the fields of these names have free-form JSON. */
-const ofEnvoy = String.raw`.*\.(value|json_?[fF]ormat|filter_?[mM]etadata)`;
+const envoyJson = String.raw`.*\.(value|json_?[fF]ormat|filter_?[mM]etadata)`;
 
 /** The fields with free-form JSON, by kind. */
 const freeForm: Readonly<Record<string, RegExp>> = {
-  EnvoyFilter: new RegExp(String.raw`^spec\.configPatches\[\d+\]\.patch\.value${ofEnvoy}$`),
-  HTTPFilter: new RegExp(String.raw`^spec\.(moduleOverride\.filterConfig|typedConfig${ofEnvoy})$`),
+  EnvoyFilter: new RegExp(String.raw`^spec\.configPatches\[\d+\]\.patch\.value${envoyJson}$`),
+  HTTPFilter: new RegExp(String.raw`^spec\.(moduleOverride\.filterConfig|typedConfig${envoyJson})$`),
   MeshConfig: /^spec\.proxy\.patches\[\d+\]\.value$/,
   TrafficExtension: /^spec\.(dynamicModule\.filterConfig|wasm\.pluginConfig)$/,
 };

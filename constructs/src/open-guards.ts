@@ -1,5 +1,5 @@
-// Finds the undefined fields of an opaque filter whose absence makes Envoy admit more requests. Boolean fields do not
-// count: an app that leaves one undefined means false, and Envoy reads it so.
+// Finds the fields of a raw Envoy filter (`typedConfig`) that an app has left undefined, and whose absence admits more
+// requests: the gaps. Boolean fields do not count, since both the app and Envoy take undefined for false.
 import { camelCase, isFields, isPlain, isUnset, partsOf, textAt, valueAt } from "./json.ts";
 
 /**
@@ -44,7 +44,7 @@ export function gapsInOpaque(typedConfig: unknown): readonly Gap[] {
 }
 
 /** The first of a message's fields whose name matches, if the message lists some and all of them are unset. */
-function lacking(message: unknown, field: string, names: RegExp | undefined): readonly Gap[] {
+function allUnset(message: unknown, field: string, names: RegExp | undefined): readonly Gap[] {
   if (!isFields(message)) return [];
   const stated = Object.keys(message).filter((key) => names?.test(camelCase(key)));
   return stated.every((key) => isUnset(message[key])) ? stated.slice(0, 1).map((key) => error(`${field}.${key}`)) : [];
@@ -54,13 +54,13 @@ function lacking(message: unknown, field: string, names: RegExp | undefined): re
 function gapsInJwtRules(config: unknown, at: string): readonly Gap[] {
   return partsOf(config, at).flatMap(({ field, value }) => {
     const path = camelCase(field.slice(at.length));
-    if (/(\.requires|\.requirements\[\d+\]|^\.requirementMap\.[^.]+)$/.test(path)) return lacking(value, field, /./);
+    if (/(\.requires|\.requirements\[\d+\]|^\.requirementMap\.[^.]+)$/.test(path)) return allUnset(value, field, /./);
     if (!/^\.rules\[\d+\]$/.test(path)) return [];
     const asksForToken = partsOf(value, "").some(
       (part) => /(provider|requirement)Name$/.test(camelCase(part.field)) && !isUnset(part.value),
     );
     return [
-      ...lacking(value, field, /^require/),
+      ...allUnset(value, field, /^require/),
       ...(asksForToken ? [] : gapsInMatch(valueAt(value, "match"), `${field}.match`)),
     ];
   });
@@ -71,7 +71,7 @@ function gapsInJwtRules(config: unknown, at: string): readonly Gap[] {
  * match without a value accepts any value, an address without a prefix length matches all addresses, and a filter
  * without rules passes all requests.
  */
-const needed: readonly (readonly [message: RegExp, fields: RegExp])[] = [
+const requiredFields: readonly (readonly [message: RegExp, fields: RegExp])[] = [
   [/^(typedConfig|value|rbac)$/, /^(rbac|(shadow)?([rR]ules|[mM]atcher))$/],
   [/^(headers?|queryParameters)$/, /^(?!invert)\w+Match(Specifier)?$/],
   [/^authenticated$/, /^principalName$/],
@@ -98,7 +98,7 @@ function gapsInMatch(message: unknown, field: string, allows = true): readonly G
   const isNarrowing = (key: string) =>
     name === "policies" ? !passes : (passes ? narrowsAllowed : widensDenied).test(camelCase(key));
   return [
-    ...(passes ? lacking(message, field, needed.find(([names]) => names.test(name))?.[1]) : []),
+    ...(passes ? allUnset(message, field, requiredFields.find(([names]) => names.test(name))?.[1]) : []),
     ...Object.entries(message).flatMap(([key, inner]) =>
       isUnset(inner) && isNarrowing(key) ? warning(`${field}.${key}`) : gapsInMatch(inner, `${field}.${key}`, passes),
     ),

@@ -1,5 +1,5 @@
-// Rejects unknown options. In JavaScript no compiler notices a misspelt one, and a route could then lack its hosts or
-// its guard.
+// Validates the options of constructs, and resolves late ones: a cdk8s `Lazy` or token, known only at synthesis. In
+// JavaScript no compiler notices a misspelt option, and a route could then lack its hosts or its authentication.
 import { Lazy } from "cdk8s";
 import { isPlain, mapParts, partsOf } from "./json.ts";
 

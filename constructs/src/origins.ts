@@ -1,5 +1,5 @@
-// The objects that references point to. The API's references have no room for everything that synthesis must know about
-// their targets, so we store that separately.
+// Tracks the target (`Origin`) of each reference that was made from a construct, since the API's references have no
+// room for what synthesis must know. A product is an object that a controller creates, such as a Certificate's Secret.
 import { findKindInGroup, groupOf } from "@gatewright/crd-types";
 import { ApiObject } from "cdk8s";
 import { Construct } from "constructs";
@@ -59,7 +59,6 @@ const products: Readonly<Record<string, string>> = {
   "serving.knative.dev/Service": "Service",
 };
 
-/** The object that a controller creates for this one, such as the Secret of a Certificate of cert-manager. */
 export function productOf({ apiVersion, kind, metadata, spec }: Manifest): Origin | undefined {
   const product = products[`${groupOf(apiVersion)}/${kind}`];
   if (product === undefined) return undefined;

@@ -1,4 +1,5 @@
-// During a migration, an app also has the Gateways and routes of another controller. Only the API server's rules hold for those.
+// Works out which controller serves each object of an app that also has another controller's Gateways, as during a
+// migration. For that controller's objects, only the findings of the API server's validation are kept.
 import type { Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { isFields, listAt, textAt, valueAt } from "./json.ts";
@@ -9,7 +10,7 @@ import type { ClusterSettings } from "./settings.ts";
 const apiVersion = "gateway.networking.k8s.io/v1";
 const otherClass = "of-another-controller";
 
-/** Objects in place of the classes and Gateways that the settings name. They have no name, and so get no findings. */
+/** Stubs for the classes and Gateways that the settings name. They have no name, and so get no findings. */
 export function standInsForOthers({ otherClasses = [], otherGateways = [] }: ClusterSettings): readonly Rendered[] {
   const classes = [...otherClasses, ...(otherGateways.length > 0 ? [otherClass] : [])].map((name) => ({
     kind: "GatewayClass",
@@ -25,16 +26,16 @@ export function standInsForOthers({ otherClasses = [], otherGateways = [] }: Clu
 }
 
 /** The controller that serves an object. If that is unknown, `missing` is the class or Gateway that would decide it. */
-type Server = "ours" | "other" | { readonly missing: string };
+type Controller = "ours" | "other" | { readonly missing: string };
 
 /** A route that Gatewright serves, with its parents that another controller serves. */
 export type SharedRoute = { readonly route: Rendered; readonly others: readonly Rendered[] };
 
-const ofApiServer =
+const apiServerRules =
   /^(schema|cel|cel-not-judged|crd|metadata|builtin|overlay|yaml|unknown-field|unknown-kind|unserved-version|duplicate-object|internal)$/;
 
 /** The Gateway API requires every controller to report these problems. */
-const ofEveryController =
+const portableReasons =
   /^(BackendNotFound|RefNotPermitted|NoMatchingParent|NoMatchingListenerHostname|NotAllowedByListeners)$/;
 
 export function createServers(rendered: readonly Rendered[], settings: ClusterSettings) {
@@ -44,22 +45,22 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
   const byName = new Map(rendered.map((each) => [each.name, each]));
 
   const classes = known.filter(({ object }) => object.kind === "GatewayClass");
-  const hasOther = (): boolean => classes.some((each) => serverOf(each) === "other");
+  const hasOther = (): boolean => classes.some((each) => controllerOf(each) === "other");
 
-  function serverAt(id: string, depth: number): Server {
+  function controllerAt(id: string, depth: number): Controller {
     const found = byId.get(id);
-    if (found !== undefined) return depth < 5 ? serverOf(found, depth + 1) : "ours";
-    const isOpen = /^(Gateway|GatewayClass|ListenerSet) /.test(id) && settings.isComplete !== true;
-    return isOpen && id !== `GatewayClass ${gatewayClass}` ? { missing: id } : "ours";
+    if (found !== undefined) return depth < 5 ? controllerOf(found, depth + 1) : "ours";
+    const mayExist = /^(Gateway|GatewayClass|ListenerSet) /.test(id) && settings.isComplete !== true;
+    return mayExist && id !== `GatewayClass ${gatewayClass}` ? { missing: id } : "ours";
   }
 
-  function serverOf(each: Rendered, depth = 0): Server {
+  function controllerOf(each: Rendered, depth = 0): Controller {
     const { object } = each;
     const isKnown = findKind(object.apiVersion, object.kind) !== undefined;
     if (isKnown && object.kind === "GatewayClass")
       return textAt(object, "spec.controllerName") === controllerName ? "ours" : "other";
     if (isKnown && object.kind === "Gateway")
-      return serverAt(`GatewayClass ${textAt(object, "spec.gatewayClassName")}`, depth);
+      return controllerAt(`GatewayClass ${textAt(object, "spec.gatewayClassName")}`, depth);
     const targets = listAt(object, "spec.targetRefs");
     if (isPortable(object.apiVersion) && targets.length > 0 && targets.every(namesOtherKind) && hasOther())
       return "other";
@@ -70,7 +71,7 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
       : [...listAt(object, "spec.targetRefs"), valueAt(object, "spec.targetRef")];
     const servers = references
       .filter((reference) => reference !== undefined)
-      .map((reference) => serverAt(idAt(reference, each), depth));
+      .map((reference) => controllerAt(idAt(reference, each), depth));
     // A kind such as Traefik's Middleware has no targets, and serves the Gateways of its own controller.
     if (servers.length === 0 && !isKnown && hasOther()) return "other";
     if (servers.length === 0 || servers.includes("ours")) return "ours";
@@ -80,24 +81,21 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
   const othersOf = (route: Rendered): readonly Rendered[] =>
     [...new Set(listAt(route.object, "spec.parentRefs").map((reference) => idAt(reference, route)))]
       .flatMap((id) => byId.get(id) ?? [])
-      .filter((parent) => serverOf(parent) === "other");
+      .filter((parent) => controllerOf(parent) === "other");
   const shared: readonly SharedRoute[] = known
     .map((route) => ({ route, others: othersOf(route) }))
-    .filter(({ route, others }) => others.length > 0 && serverOf(route) !== "other");
+    .filter(({ route, others }) => others.length > 0 && controllerOf(route) !== "other");
 
-  /**
-   * Drops a finding about another controller's object, and downgrades an error to a warning if the object may belong to
-   * another controller.
-   */
+  /** Drops a finding about another controller's object, and makes it a warning if the object may be one. */
   function judge(finding: Finding): readonly Finding[] {
     const each = byName.get(finding.name);
-    if (each === undefined || ofApiServer.test(finding.rule)) return [finding];
+    if (each === undefined || apiServerRules.test(finding.rule)) return [finding];
     // The other controller's policy takes effect on that controller's Gateway. But a route that we serve too may lack
     // this guard on our Gateway.
     const reached = shared.filter(({ route, others }) => [route, ...others].some((one) => isTargetOf(each, one)));
     if (reached.length > 0 && finding.rule === "lost-guard") return [finding];
     if (reached.length > 0 && finding.message.endsWith("is not supported and has no effect")) return [];
-    const server = serverOf(each);
+    const server = controllerOf(each);
     if (server === "other") return [];
     // A policy of the Gateway API may have targets for both controllers.
     const isTarget = isPortable(each.object.apiVersion) && finding.field.startsWith("spec.targetRefs[");
@@ -105,7 +103,7 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
       const hint = "if another controller serves that kind, add its class to the setting `otherClasses`";
       return hasOther() ? [] : [{ ...finding, hint }];
     }
-    if (server === "ours" || finding.severity !== "error" || ofEveryController.test(finding.rule)) return [finding];
+    if (server === "ours" || finding.severity !== "error" || portableReasons.test(finding.rule)) return [finding];
     const [kind, key] = server.missing.split(" ");
     // A Gateway outside of the app is most often ours, unless its route uses a kind of another project.
     if (kind !== "GatewayClass" && !namesOtherKind(valueAt(each.object, finding.field))) return [finding];
@@ -114,7 +112,7 @@ export function createServers(rendered: readonly Rendered[], settings: ClusterSe
     return [{ ...finding, severity: "warning", hint }];
   }
 
-  return { judge, shared, isOfOther: (each: Rendered): boolean => serverOf(each) === "other" };
+  return { judge, shared, isOfOther: (each: Rendered): boolean => controllerOf(each) === "other" };
 }
 
 const idAt = (reference: unknown, owner: Rendered): string =>

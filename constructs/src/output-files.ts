@@ -1,4 +1,4 @@
-// Mistakes in the files that cdk8s writes for an app.
+// Finds mistakes in cdk8s's output: files that overwrite each other, and auth filters applied after their targets.
 import { type ApiObject, App, Chart, Names, YamlOutputType } from "cdk8s";
 import type { IConstruct } from "constructs";
 import type { ConstructProblem } from "./app-mistakes.ts";

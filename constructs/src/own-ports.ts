@@ -1,6 +1,5 @@
-// A reference to an XBackend needs a port where one of Gatewright's kinds names a server, but the Gateway API forbids
-// that port. `Backend.fromXBackend` cannot know where its result will be used. So it always adds the port, and
-// synthesis removes it where it is forbidden.
+// Removes the port from references to an XBackend where the Gateway API forbids it. `Backend.fromXBackend` always adds
+// the XBackend's own port, because some of Gatewright's kinds need it and it cannot know where its result is used.
 
 /**
  * The pairs of name and port that `Backend.fromXBackend` has put into references. They are recognized by value, because
@@ -15,11 +14,11 @@ export function ownPortOf({ name, port }: { readonly name: string; readonly port
 }
 
 /** The fields of Gatewright's kinds whose references follow the Gateway API's rules, and so must have no port. */
-const borrowed = ["jwt", "oidc", "telemetry"];
+const portlessFields = ["jwt", "oidc", "telemetry"];
 
 export function dropOwnPorts({ apiVersion, spec = {} }: { apiVersion: string; spec?: Record<string, unknown> }): void {
   if (ownPorts.size === 0) return;
-  dropIn(apiVersion.startsWith("config.aether.io/") ? borrowed.map((field) => spec[field]) : spec);
+  dropIn(apiVersion.startsWith("config.aether.io/") ? portlessFields.map((field) => spec[field]) : spec);
 }
 
 function dropIn(value: unknown): void {

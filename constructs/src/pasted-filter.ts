@@ -1,4 +1,4 @@
-// Reads a filter as Envoy's documentation writes it.
+// Parses the YAML of an HTTP filter, as pasted from Envoy's documentation, for `FilterConfig.of`.
 import { parse } from "./libraries.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

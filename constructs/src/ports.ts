@@ -1,4 +1,4 @@
-// The port of a reference to a backend that names none.
+// Defaults the port of a backend reference to the backend's first one, and reports if that is missing or ambiguous.
 import type { Protocol } from "@gatewright/crd-types/core/v1";
 import { Lazy } from "cdk8s";
 import type { Origin } from "./origins.ts";

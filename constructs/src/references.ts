@@ -1,4 +1,4 @@
-// References that constructs and factories make by hand. resolve.ts makes all others.
+// Helpers for the object references that hand-written constructs and factories build. resolve.ts builds all others.
 import { type ApiObjectMetadata, Chart } from "cdk8s";
 import { Construct } from "constructs";
 import { isNamedObject, type Origin, originOf, originOfReference, withOrigin, wrongKind } from "./origins.ts";

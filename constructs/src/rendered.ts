@@ -1,4 +1,4 @@
-// Objects as `@gatewright/check` takes them.
+// The manifests of a cdk8s app (`Rendered`) as `@gatewright/check` takes them, and keys for them and their findings.
 import type { CheckOptions, Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";

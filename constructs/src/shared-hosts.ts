@@ -1,4 +1,5 @@
-// Finds the rules that take requests away from a guarded rule of another namespace, and so bypass its guard.
+// Warns of a rule that takes requests from another namespace's rule for the same host, and so bypasses that rule's
+// guard: its authentication or authorization filter.
 import { type CheckOptions, type Exposure, exposeObjects, type Finding } from "@gatewright/check";
 import { listAt, textAt } from "./json.ts";
 import { namespaceOf, type Rendered } from "./rendered.ts";

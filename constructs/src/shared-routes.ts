@@ -1,6 +1,5 @@
-// During a migration, a route may be attached to a Gateway of each controller. Neither controller applies the other's
-// filters and policies, so the route needs each guard twice. This file finds the guards that only Gatewright has;
-// `check` finds those that only the other controller has.
+// Warns if a route is also attached to another controller's Gateway, as during a migration, and lacks its guards (auth
+// filters) there. Neither controller applies the other's filters; `check` finds those that only the other has.
 import { checkObjects, exposeObjects, type Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { entriesIn, listAt, textAt, valueAt } from "./json.ts";
@@ -13,7 +12,7 @@ const rule = "shared-route";
 export function gapsOfSharedRoutes(shared: readonly SharedRoute[], input: Input): readonly Finding[] {
   if (shared.length === 0) return [];
   const guarded = exposeObjects(input.rendered, input.options).lines.filter(({ access }) => access === "guarded");
-  const theirs = guardsOfOthers(input);
+  const otherGuards = guardsOfOthers(input);
   return shared.flatMap(({ route, others }): readonly Finding[] => {
     const at = { severity: "warning", name: route.name, rule } as const;
     const named = ownFiltersIn(route);
@@ -28,11 +27,11 @@ export function gapsOfSharedRoutes(shared: readonly SharedRoute[], input: Input)
     const guards = [...new Set(lines.flatMap((line) => line.guards))]
       .filter((guard) => /^(HTTPFilter|TrafficExtension) /.test(guard))
       .filter((guard) => !named.some(({ name }) => guard.includes(`/${name} `)));
-    const open = others.filter(
-      (gateway) => !theirs.some((each) => isTargetOf(each, route) || isTargetOf(each, gateway)),
+    const unguarded = others.filter(
+      (gateway) => !otherGuards.some((each) => isTargetOf(each, route) || isTargetOf(each, gateway)),
     );
-    if (guards.length === 0 || open.length === 0) return refused;
-    const message = `another controller serves it at ${open.map(idOf).join(", ")}, without ${guards.join(", ")}`;
+    if (guards.length === 0 || unguarded.length === 0) return refused;
+    const message = `another controller serves it at ${unguarded.map(idOf).join(", ")}, without ${guards.join(", ")}`;
     const hint = "remove that parent, or add that controller's guard to the app or its surroundings";
     return [...refused, { ...at, field: "spec.parentRefs", message, hint }];
   });
@@ -47,14 +46,14 @@ const ownFiltersIn = ({ object }: Rendered) =>
  * Matches what `check` says about a policy that refuses unauthenticated clients, if no filter of ours replaces it. A
  * rate limit does not count, since it lets them pass.
  */
-const ofGuard = / will be open, unless .*(Auth|oidc|jwt|rbac|client-ca|a TrafficExtension|an HTTPFilter takes)/;
+const guardMessage = / will be open, unless .*(Auth|oidc|jwt|rbac|client-ca|a TrafficExtension|an HTTPFilter takes)/;
 
 function guardsOfOthers({ rendered, options }: Input): readonly Rendered[] {
   const unguarded = rendered.filter(({ object }) => object.kind !== "HTTPFilter" && object.kind !== "TrafficExtension");
   // All objects of one file of the surroundings have the same name, so each gets its index in place of that.
   const numbered = unguarded.map(({ object }, index) => ({ name: String(index), object }));
   return checkObjects(numbered, options)
-    .filter(({ message }) => ofGuard.test(message))
+    .filter(({ message }) => guardMessage.test(message))
     .flatMap(({ name }) => unguarded[Number(name)] ?? [])
     .filter(({ object }) => findKind(object.apiVersion, object.kind) === undefined);
 }

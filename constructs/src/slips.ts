@@ -1,4 +1,4 @@
-// Programming mistakes that produce a valid object with an unintended meaning.
+// Lints for valid objects with an unintended meaning: empty targets, missing weights, and a RegExp's slashes.
 import type { ApiObject } from "cdk8s";
 import { listAt, textAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";

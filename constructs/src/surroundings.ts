@@ -1,4 +1,4 @@
-// Reads the objects that other apps put into an app's cluster.
+// Reads the setting `surroundings`: the manifests that other apps put into the cluster, which the checks include.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -74,7 +74,7 @@ export function contradictionsIn(around: readonly Rendered[], all: readonly Rend
   if (copies.length === 0) return [];
   const specs = JSON.stringify(all.map(({ object }) => isOfGatewayApi(object) && valueAt(object, "spec")));
   const isNamed = (text: string) => specs.includes(JSON.stringify(text));
-  const essenceOf = ({ object }: Rendered) => ({
+  const comparable = ({ object }: Rendered) => ({
     ...object,
     metadata: Object.fromEntries(
       Object.entries(valueAt(object, "metadata.labels") ?? {}).filter(([key]) => isNamed(key)),
@@ -85,6 +85,8 @@ export function contradictionsIn(around: readonly Rendered[], all: readonly Rend
     findKind(object.apiVersion, object.kind) !== undefined &&
     (isOfGatewayApi(object) || object.kind === "Namespace" || isNamed(object.metadata.name));
   return copies.flatMap(([first, ...others]) =>
-    first && isRead(first) ? (others.find((each) => !isDeepStrictEqual(essenceOf(each), essenceOf(first))) ?? []) : [],
+    first && isRead(first)
+      ? (others.find((each) => !isDeepStrictEqual(comparable(each), comparable(first))) ?? [])
+      : [],
   );
 }

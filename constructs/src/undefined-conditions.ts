@@ -1,5 +1,5 @@
-// cdk8s leaves out a field that is undefined or null, as from an unset variable. Some objects are valid without the field,
-// and then let more requests or references pass.
+// Finds match conditions that are undefined or null, as from an unset variable. cdk8s leaves such a field out, and the
+// object, still valid, then lets more requests or references pass.
 import { isUnset, partsOf, valueAt } from "./json.ts";
 import { type Gap, gapsInOpaque } from "./open-guards.ts";
 import { settled } from "./options.ts";

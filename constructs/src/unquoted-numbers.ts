@@ -1,4 +1,4 @@
-// cdk8s quotes the strings that are numbers in YAML 1.1. kubectl knows more numbers, such as `0o17` and `0X1F`.
+// Finds the strings that cdk8s writes without quotes although kubectl reads them as numbers, such as `0o17`.
 import { Yaml } from "cdk8s";
 
 type Path = readonly (string | number)[];

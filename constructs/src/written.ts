@@ -1,5 +1,5 @@
-// What the charts of an app write. That can differ from their objects: a chart may override `toJson`, and a tool such as
-// the AWS CDK writes each chart by itself, while the app still grows.
+// Hooks `Chart.toJson`, so that the checks see what cdk8s really writes. A chart may override that method, and a tool
+// such as the AWS CDK writes each chart by itself, while the app still grows.
 import { App, Chart, YamlOutputType } from "cdk8s";
 import type { IConstruct } from "constructs";
 import type { ConstructProblem } from "./app-mistakes.ts";

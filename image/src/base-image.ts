@@ -11,7 +11,7 @@ import {
   parseImageReference,
 } from "../../operator/src/modules/oci/index.ts";
 import { readTar } from "./archive/tar.ts";
-import { kept, sha256 } from "./download.ts";
+import { cachedDownload, sha256 } from "./download.ts";
 import { type Entry, flatten } from "./entry.ts";
 import { ImageError, messageOf } from "./image-error.ts";
 import { meshPrograms } from "./places.ts";
@@ -81,8 +81,11 @@ async function download(name: string, { architecture, downloads, isInsecure, env
   const repository = openRepository(reference, await createUserClient(reference, { env, isInsecure, onLoginFailure }));
   const image = await findImage(repository, reference.digest ?? reference.tag ?? "", { architecture, name });
   const read = (part: Descriptor) =>
-    kept(downloads, { algorithm: "sha256", hex: part.digest.slice("sha256:".length) }, "one of its parts", () =>
-      repository.blob(part, (response) => readLimitedBody(response, part.size, part.digest)),
+    cachedDownload(
+      downloads,
+      { algorithm: "sha256", hex: part.digest.slice("sha256:".length) },
+      "one of its parts",
+      () => repository.blob(part, (response) => readLimitedBody(response, part.size, part.digest)),
     );
   const layers = [];
   for (const layer of image.layers) {

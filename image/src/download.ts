@@ -10,21 +10,21 @@ export type Digest = { readonly algorithm: "sha256" | "sha512"; readonly hex: st
 export const sha256 = (bytes: Uint8Array | string): string => createHash("sha256").update(bytes).digest("hex");
 
 /** Returns the bytes with this hash from the cache, or fetches and caches them. */
-export async function kept(
+export async function cachedDownload(
   folder: string,
   { algorithm, hex }: Digest,
   what: string,
   get: () => Promise<Uint8Array>,
 ): Promise<Buffer> {
   const file = path.join(folder, `${algorithm}-${hex}`);
-  const isIt = (bytes: Uint8Array) => createHash(algorithm).update(bytes).digest("hex") === hex;
+  const hasHash = (bytes: Uint8Array) => createHash(algorithm).update(bytes).digest("hex") === hex;
   const known = await readFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return undefined;
     throw error;
   });
-  if (known !== undefined && isIt(known)) return known;
+  if (known !== undefined && hasHash(known)) return known;
   const bytes = await get();
-  if (!isIt(bytes)) throw new ImageError(`${what} does not match its pin: its ${algorithm} is not ${hex}`);
+  if (!hasHash(bytes)) throw new ImageError(`${what} does not match its pin: its ${algorithm} is not ${hex}`);
   await mkdir(folder, { recursive: true });
   // Concurrent downloads write separate files, and the last rename wins.
   await writeFile(`${file}.${process.pid}`, bytes);
@@ -34,7 +34,7 @@ export async function kept(
 
 export type Fetched = { readonly kind: "found"; readonly bytes: Uint8Array } | { readonly kind: "missing" };
 
-const patienceMs = 120_000;
+const timeoutMs = 120_000;
 const maxBytes = 1 << 28;
 
 /** Fetches a file by HTTP, through the user's forward proxy if there is one. The caller must verify its hash. */
@@ -45,10 +45,10 @@ export async function fetchFile(address: string): Promise<Fetched> {
     content: "packages",
     addresses: { allowsLoopback: true },
     insecureHosts,
-    stallMs: patienceMs,
+    stallMs: timeoutMs,
   });
   try {
-    const response = await client.get(url, { isPinned: true, signal: AbortSignal.timeout(patienceMs) });
+    const response = await client.get(url, { isPinned: true, signal: AbortSignal.timeout(timeoutMs) });
     if (response.status !== 404)
       return {
         kind: "found",

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { readTar } from "./archive/tar.ts";
-import { type Digest, kept } from "./download.ts";
+import { cachedDownload, type Digest } from "./download.ts";
 import { type Entry, file } from "./entry.ts";
 import { ImageError } from "./image-error.ts";
 import { nodePath } from "./places.ts";
@@ -31,7 +31,7 @@ export function nodeVersion(lock: LockFile, architecture: Architecture): string 
 export async function nodeEntries({ lock, architecture, downloads, offline, report }: NodeOptions): Promise<Entry[]> {
   const name = nodePackage(architecture);
   const what = `${name} ${nodeVersion(lock, architecture)}`;
-  const archive = await kept(downloads, digestOf(lock, name), what, async () => {
+  const archive = await cachedDownload(downloads, digestOf(lock, name), what, async () => {
     if (offline) throw new ImageError(`${what} is not in the cache, and --offline fetches nothing`);
     report(`fetching ${what}`);
     return await pack(`${name}@${nodeVersion(lock, architecture)}`);

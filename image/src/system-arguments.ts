@@ -1,4 +1,4 @@
-// The options that `npm run image` and `npm run deploy` have in common.
+// The options of `npm run image` and `npm run deploy` that choose the operating system: a base image or a mirror.
 import type { Mirrors } from "./debian/mirror.ts";
 import { defaultBase } from "./system.ts";
 

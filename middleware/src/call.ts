@@ -1,4 +1,4 @@
-// Runs the handler for one HTTP request, for which Envoy opens one call:
+// Runs the user's handler for one HTTP request, over one ext_proc gRPC stream (a call) from Envoy:
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/service/ext_proc/v3/external_processor.proto
 import { types } from "node:util";
 import type { MessageInitShape } from "@bufbuild/protobuf";

@@ -1,3 +1,4 @@
+// Converts between the headers of Envoy's ext_proc messages and the web's `Headers` that a handler reads and edits.
 import type { HttpHeaders } from "@gatewright/crd-types/proto/envoy/service/ext_proc/v3/external_processor_pb";
 import { Failure } from "./failure.ts";
 
@@ -16,10 +17,10 @@ export type HeaderValues = ReadonlyMap<string, readonly string[]>;
 /** Envoy frames each message itself. */
 const framing = /^(content-length|transfer-encoding|connection|keep-alive|proxy-connection|upgrade|te|trailer)$/;
 /** Envoy would silently ignore a change of these. */
-const fixed =
+const readOnly =
   /^(host|authority|expect|http2-settings|proxy-authenticate|proxy-authorization|forwarded|x-real-ip|x-(forwarded|envoy|gatewright)-.*)$/;
 
-const isEnvoys = (name: string): boolean => fixed.test(name) || framing.test(name);
+const isReserved = (name: string): boolean => readOnly.test(name) || framing.test(name);
 
 /** `Headers` takes most of these, but Envoy would fail the request, with no line in our log. */
 const controlCharacter = /[^\t -~\x80-\xff]/;
@@ -81,16 +82,16 @@ export function coverSpellings(headers: Headers, { fields }: Head): void {
 export function buildMutation(side: Side, before: HeaderValues, headers: Headers) {
   const after = valuesOf(headers);
   // A handler may have edited a copy of the headers, and a client may send the very value that the handler sets.
-  const isRival = (name: string) =>
-    side === "request" && /[_.]/.test(name) && after.has(normalName(name)) && !isEnvoys(normalName(name));
+  const isOtherSpelling = (name: string) =>
+    side === "request" && /[_.]/.test(name) && after.has(normalName(name)) && !isReserved(normalName(name));
   const setHeaders: ReturnType<typeof buildHeader>[] = [];
   const removeHeaders: string[] = [];
   for (const name of new Set([...before.keys(), ...after.keys()])) {
     const values = after.get(name);
     const isSame = before.get(name)?.join("\n") === values?.join("\n");
-    if (isSame && isRival(name)) removeHeaders.push(name);
+    if (isSame && isOtherSpelling(name)) removeHeaders.push(name);
     if (isSame || framing.test(name)) continue;
-    if (side === "request" && fixed.test(name.replaceAll("_", "-")))
+    if (side === "request" && readOnly.test(name.replaceAll("_", "-")))
       throw new Failure(503, `the handler changed or dropped the header ${name}, which only the Gateway can set`);
     if (values?.some((value) => controlCharacter.test(value)))
       throw new Failure(503, `the handler put a control character into the header ${name}`);

@@ -1,5 +1,5 @@
-// A handler can copy a request whose body it never reads. `new Request(request)` pipes the body into a new stream, and
-// reads one chunk ahead. So neither the identity of the stream nor a first read says what the handler does. Instead, a
+// A stub for a body that Envoy does not send to the ext_proc handler: a read fails, but a copy works. `new
+// Request(request)` pipes the body into a new stream and reads one chunk ahead, so a first read proves nothing. So a
 // piped stream gives empty chunks: a copy stops after one, and a real reader asks for more.
 import type { Failure } from "./failure.ts";
 

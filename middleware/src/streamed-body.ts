@@ -1,3 +1,5 @@
+// Gives the handler a body that Envoy's ext_proc sends in chunks as a `ReadableStream`, with backpressure.
+
 /** Stops and restarts the messages of a call. Envoy then stops reading from the client or the backend. */
 export type Flow = { readonly pause: () => void; readonly resume: () => void };
 

@@ -1,4 +1,4 @@
-// A bundle contains code of other packages, whose licences require their notices beside it.
+// Writes the licence notices of the third-party packages whose code is in our esbuild bundles.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 

@@ -1,4 +1,5 @@
-// Does in Helm what ../adjust.ts does for cdk8s. A template cannot return a value, so these change mappings in place.
+// Generates the Helm templates that patch the chart's values, such as `extraEnv`, into the rendered manifests, by the
+// table in ../adjustments.ts. A template cannot return a value, so these change mappings in place.
 import { unsetValues } from "../adjust.ts";
 import { adjustments } from "../adjustments.ts";
 

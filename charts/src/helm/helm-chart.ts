@@ -1,3 +1,4 @@
+// Generates the files of the released Helm charts from the cdk8s charts: templates, values, schema and CRDs.
 import { supportedReleases } from "@gatewright/crd-types";
 import { App, type Chart } from "cdk8s";
 import { stringify } from "yaml";
@@ -32,10 +33,7 @@ type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly 
 
 export const subcharts = ["shared-crds", "crds"] as const;
 
-/**
- * We release two Helm charts. These are the files in which they differ, by each chart's folder:
- * charts/src/helm/crd-guard.ts.
- */
+/** The files in which our two Helm charts differ, by each chart's folder. crd-guard.ts says why there are two. */
 const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
   "gatewright-chart": (version, { own, shared }) => [
     // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.
@@ -73,14 +71,14 @@ const conditions: Readonly<Record<string, string>> = {
   GatewayClass: ".Values.gatewayClass",
 };
 
-const under = (condition: string | undefined, text: string) =>
+const wrapInIf = (condition: string | undefined, text: string) =>
   condition === undefined ? text : `{{- if ${condition} }}\n${text}{{- end }}\n`;
 
 /**
  * Marks the objects that must outlast an uninstall. A class that Gateways use has a finalizer, so without the operator
  * its deletion would never finish.
  */
-const lasting = (object: Synthesized): Synthesized =>
+const withKeepPolicy = (object: Synthesized): Synthesized =>
   object.kind === "GatewayClass"
     ? {
         ...object,
@@ -95,11 +93,10 @@ function templateOfChart(chart: Chart, condition?: string, byKind = conditions):
   const objects = (chart.toJson() as readonly Synthesized[])
     // Helm creates the namespace or uses an existing one.
     .filter(({ kind, metadata }) => kind !== "Namespace" || metadata.name !== markedOptions.namespace)
-    .map((object) => under(byKind[object.kind], templateOf(lasting(object))));
-  return under(condition, objects.join(""));
+    .map((object) => wrapInIf(byKind[object.kind], templateOf(withKeepPolicy(object))));
+  return wrapInIf(condition, objects.join(""));
 }
 
-/** The files of the Helm charts, each in its folder. */
 export function helmCharts({ version, image }: HelmChartOptions): readonly File[] {
   const app = new App();
   const common = commonFiles(app, image);

@@ -1,13 +1,10 @@
+// A Helm template that fails a release which would drop the GatewayClass's MeshConfig, or not apply `meshConfig`.
 import { formerSettings } from "@gatewright/crd-types/internal";
 import { settingsName } from "../class-settings.ts";
 
 const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
 
-/**
- * Stops a release that would remove settings from the class, or whose `meshConfig` would not reach the class. The
- * latter happens if the class has survived an uninstall: Helm's client-side apply adopts a custom resource without
- * changing it.
- */
+/** A class may have survived an uninstall, and Helm's client-side apply adopts it without changing it. */
 export const settingsGuard = `{{- if and .Values.gatewayClass (.Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass") }}
 {{- with lookup "gateway.networking.k8s.io/v1" "GatewayClass" "" .Values.gatewayClass }}
 {{- $class := .metadata.name }}

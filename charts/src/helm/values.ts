@@ -1,3 +1,4 @@
+// Declares the values of the Helm chart, each with its default, description and JSON schema.
 import { defaultsNames } from "@gatewright/crd-types/internal";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
@@ -10,18 +11,17 @@ type Value = { readonly default: unknown; readonly description: string; readonly
 
 const text = (more: Schema = {}): Schema => ({ type: "string", ...more });
 const flag: Schema = { type: "boolean" };
-const free: Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+const anyObject: Schema = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 const texts: Schema = { type: "object", additionalProperties: text() };
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const domain = `${label}(\\.${label})*`;
 
-const list = (items: Schema = free): Schema => ({ type: "array", items });
-const named = list({ ...free, required: ["name"] });
+const list = (items: Schema = anyObject): Schema => ({ type: "array", items });
+const namedList = list({ ...anyObject, required: ["name"] });
 const fields = (properties: Readonly<Record<string, Schema>>): Schema => ({ type: "object", properties });
-const count: Schema = { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] };
+const intOrString: Schema = { "x-kubernetes-int-or-string": true, anyOf: [{ type: "integer" }, { type: "string" }] };
 const labels: Schema = { type: "object", additionalProperties: text({ pattern: "^[A-Za-z0-9_.-]{0,63}$" }) };
 
-/** A value that is empty by default. */
 const empty = (schema: Schema, description: string): Value => ({
   default: schema.type === "string" ? "" : schema.type === "array" ? [] : {},
   description,
@@ -32,29 +32,32 @@ const empty = (schema: Schema, description: string): Value => ({
 const workloadValues = {
   podLabels: empty(labels, "Labels of all pods of this chart. For the pods of Envoys, use meshConfig"),
   deploymentAnnotations: empty(texts, "Annotations of the operator's Deployment"),
-  podSecurityContext: empty(free, "Merged with the security context of the operator's pods, such as {fsGroup: 2000}"),
-  securityContext: empty(free, "Merged with the security context of the operator's container"),
-  livenessProbe: empty(free, "Merged with the operator's liveness probe, such as {periodSeconds: 30}"),
-  readinessProbe: empty(free, "Merged with the operator's readiness probe"),
-  startupProbe: empty(free, "Merged with the operator's startup probe"),
+  podSecurityContext: empty(
+    anyObject,
+    "Merged with the security context of the operator's pods, such as {fsGroup: 2000}",
+  ),
+  securityContext: empty(anyObject, "Merged with the security context of the operator's container"),
+  livenessProbe: empty(anyObject, "Merged with the operator's liveness probe, such as {periodSeconds: 30}"),
+  readinessProbe: empty(anyObject, "Merged with the operator's readiness probe"),
+  startupProbe: empty(anyObject, "Merged with the operator's startup probe"),
   topologySpreadConstraints: empty(list(), "Replace the constraint that spreads the operator's pods over nodes"),
   dnsPolicy: empty(text(), "The DNS policy of the operator's pods"),
-  dnsConfig: empty(free, "The DNS settings of the operator's pods"),
+  dnsConfig: empty(anyObject, "The DNS settings of the operator's pods"),
   hostAliases: empty(list(), "Entries of /etc/hosts in the operator's pods"),
   extraArgs: empty(list(text()), "Extra arguments of the operator"),
-  extraEnv: empty(named, "Extra environment variables of the operator, such as [{name: HTTPS_PROXY, value: ...}]"),
+  extraEnv: empty(namedList, "Extra environment variables of the operator, such as [{name: HTTPS_PROXY, value: ...}]"),
   extraEnvFrom: empty(list(), "Secrets and ConfigMaps with extra environment variables of the operator"),
-  extraVolumes: empty(named, "Extra volumes of the operator's pods"),
-  extraVolumeMounts: empty(named, "Extra volume mounts of the operator's container"),
+  extraVolumes: empty(namedList, "Extra volumes of the operator's pods"),
+  extraVolumeMounts: empty(namedList, "Extra volume mounts of the operator's container"),
 };
 
 const component = fields({
   ...Object.fromEntries(Object.entries(workloadValues).map(([name, { schema }]) => [name, schema])),
   podAnnotations: texts,
-  resources: free,
-  nodeSelector: free,
+  resources: anyObject,
+  nodeSelector: anyObject,
   tolerations: list(),
-  affinity: free,
+  affinity: anyObject,
   priorityClassName: text(),
 });
 
@@ -67,7 +70,7 @@ export const parentValues = { global: { type: "object" }, enabled: flag } as con
 /** The values that a user may not unset. In Helm, setting a value to null removes it. */
 export const requiredValues = ["image", "replicas", "controllerName"] as const;
 
-/** The values of the Helm chart: options of the operator by the names that `OperatorOptions` gives them, and what is installed with it. */
+/** The operator's options have the same names as in `OperatorOptions`. */
 export const valuesOf = (image: string) =>
   ({
     image: { default: image, description: "The operator's image", schema: text({ minLength: 1 }) },
@@ -106,7 +109,7 @@ export const valuesOf = (image: string) =>
       'The name of that class\'s defaults, such as "0.8". Empty: a new class gets the latest, and an existing one keeps its own',
     ),
     meshConfig: empty(
-      schemas.MeshConfig.properties?.["spec"] ?? free,
+      schemas.MeshConfig.properties?.["spec"] ?? anyObject,
       "The settings of that class and its Envoys: the spec of a MeshConfig, such as {proxy: {replicas: 2}}",
     ),
     commonLabels: empty(labels, "Labels of all objects and pods, also of those that the operator creates"),
@@ -131,18 +134,18 @@ export const valuesOf = (image: string) =>
     resources: {
       default: defaultResources,
       description: "CPU and memory of each replica of the operator",
-      schema: free,
+      schema: anyObject,
     },
     nodeSelector: { default: {}, description: "Labels of the nodes on which the operator may run", schema: texts },
     tolerations: {
       default: [],
       description: "Taints of nodes that the operator tolerates",
-      schema: { type: "array", items: free },
+      schema: { type: "array", items: anyObject },
     },
     affinity: {
       default: defaultAffinity,
       description: "The affinity of the operator's pods. The default spreads them over zones",
-      schema: free,
+      schema: anyObject,
     },
     podAnnotations: { default: {}, description: "Annotations of the operator's pods", schema: texts },
     priorityClassName: { default: "", description: "The PriorityClass of the operator", schema: text() },
@@ -156,7 +159,7 @@ export const valuesOf = (image: string) =>
     serviceAccount: empty(fields({ annotations: texts }), "The operator's ServiceAccount: {annotations: ...}"),
     podDisruptionBudget: empty(
       {
-        ...fields({ enabled: flag, minAvailable: count, maxUnavailable: count }),
+        ...fields({ enabled: flag, minAvailable: intOrString, maxUnavailable: intOrString }),
         not: { required: ["minAvailable", "maxUnavailable"] },
       },
       "enabled, and minAvailable or maxUnavailable. By default, two or more replicas get maxUnavailable: 1",
@@ -193,7 +196,7 @@ export const valuesOf = (image: string) =>
     meshResources: {
       default: meshDefaults.resources,
       description: "CPU and memory of the mesh's pod on each node",
-      schema: free,
+      schema: anyObject,
     },
     rateLimit: {
       default: false,

@@ -1,3 +1,4 @@
+// Builds the Grafana dashboards of panels.ts. `OF` in a query stands for the selector of a dashboard's variables.
 import { Chart } from "cdk8s";
 import { ConfigMap } from "@gatewright/constructs/api";
 import {

@@ -1,8 +1,8 @@
+// The panels and PromQL queries of the two Grafana dashboards: one for traffic, one for the operator.
 import { byRule, errorShare, ofBackends, requestRate } from "./queries.ts";
 
 export type Panel = Graph | Table;
 
-/** A panel that shows the current series of a query as a table, with a row for each. */
 export type Table = {
   readonly kind: "table";
   readonly title: string;
@@ -48,13 +48,13 @@ function topRules(title: string, unit: Graph["unit"], query: string): Graph {
   return panel(title, unit, "{{name}} at {{gateway}}", `label_replace(${named}, "name", "no route", "name", "//")`);
 }
 /** The selector for metrics without route labels, where `OF` would not do: it uses only the variable `gateway`. */
-const ofGateways = 'gateway=~"$gateway", gateway!=""';
+const byGateway = 'gateway=~"$gateway", gateway!=""';
 
 /**
  * Envoy reports only its heap, a fraction of its memory. So the panel shows the kubelet's figure for the container, and
  * falls back to the heap if Prometheus does not collect the kubelet's metrics.
  */
-const heap = `max by (namespace, pod) (envoy_server_memory_physical_size{${ofGateways}})`;
+const heap = `max by (namespace, pod) (envoy_server_memory_physical_size{${byGateway}})`;
 const resident = 'max by (namespace, pod) (container_memory_working_set_bytes{container="envoy"})';
 const memory = [
   `label_replace(${resident} and ${heap}, "name", "$1", "pod", "(.*)")`,
@@ -80,13 +80,13 @@ export const trafficDashboard: Panels = {
       "Backends with the fewest healthy endpoints",
       "short",
       "{{envoy_cluster_name}}",
-      `bottomk(10, max by (envoy_cluster_name) (envoy_cluster_membership_healthy{${ofGateways}, ${ofBackends}}))`,
+      `bottomk(10, max by (envoy_cluster_name) (envoy_cluster_membership_healthy{${byGateway}, ${ofBackends}}))`,
     ),
     panel(
       "Open connections",
       "short",
       "{{gateway}}",
-      `sum by (gateway) (envoy_server_total_connections{${ofGateways}})`,
+      `sum by (gateway) (envoy_server_total_connections{${byGateway}})`,
     ),
     panel("Memory of Envoys", "bytes", "{{name}}", `topk(10, ${memory})`),
   ],

@@ -1,3 +1,4 @@
+// The PodMonitor for all Envoys. With the option `fewerSeries`, it keeps only the main metrics of each backend.
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
 import type { MonitoringOptions } from "../operator-monitoring.ts";
@@ -55,13 +56,13 @@ const notStartingWith = (prefix: string): string =>
     .join("|");
 
 /** Envoy itself leaves out the other statistics, which also makes a scrape smaller. Names of clusters have no dots. */
-const fewerOfProxies = {
+const filteredProxies = {
   ...proxies,
   params: { filter: [`^(${notStartingWith("cluster.")}|cluster[.][^.]+[.](${mainStatistics})$)`] },
 };
 
 /** A node's metrics endpoint takes no query parameters, so Prometheus drops the other statistics. */
-const fewerOfNodes = {
+const filteredNodes = {
   ...nodes,
   metricRelabelings: [
     {
@@ -73,7 +74,7 @@ const fewerOfNodes = {
   ],
 };
 
-/** Has the Prometheus operator collect the metrics of all Envoys in the cluster: those of Gateways and of the mesh's nodes. */
+/** Scrapes the Envoys of Gateways and those of the mesh's nodes, in the whole cluster. */
 export class EnvoyPodMonitor extends Chart {
   constructor(scope: Construct, id: string, { namespace, monitoringLabels, fewerSeries }: MonitoringOptions) {
     super(scope, id);
@@ -89,7 +90,7 @@ export class EnvoyPodMonitor extends Chart {
             { key: "app.kubernetes.io/component", operator: "In", values: ["proxy", "node"] },
           ],
         },
-        podMetricsEndpoints: fewerSeries ? [fewerOfProxies, fewerOfNodes] : [proxies, nodes],
+        podMetricsEndpoints: fewerSeries ? [filteredProxies, filteredNodes] : [proxies, nodes],
       },
     });
   }

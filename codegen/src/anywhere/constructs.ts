@@ -1,3 +1,4 @@
+// Generates cdk8s construct classes for CRDs, for `gatewright-codegen --constructs`.
 import { emitConstructClass, emitIdentity, localClassName } from "../api/emit-constructs.ts";
 import { importFrom, type SourceStatement } from "../api/source.ts";
 import { emitBaseClass } from "./base-class.ts";
@@ -16,7 +17,6 @@ export function emitCrdConstructs(definitions: readonly Crd[]): ReadonlyMap<stri
   return files;
 }
 
-/** The relative path from a module's file to the output folder. */
 const pathToRoot = (module: string) => "../".repeat(module.split("/").length);
 
 const imports = (module: string) => [

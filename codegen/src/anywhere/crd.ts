@@ -1,4 +1,5 @@
-/** The relevant fields of a CustomResourceDefinition (apiextensions.k8s.io/v1). */
+// Parses and validates a CustomResourceDefinition into the fields that the code generator needs.
+
 export type Crd = {
   readonly group: string;
   readonly kind: string;
@@ -89,7 +90,6 @@ const isName = (value: unknown, form: RegExp): value is string => typeof value =
 /** The file name that controller-gen gives to a CRD. */
 export const crdFileName = ({ group, plural }: Crd): string => `${group}_${plural}.yaml`;
 
-/** Sorts by group, then by kind. */
 export const sortCrds = (definitions: readonly Crd[]): readonly Crd[] =>
   definitions.toSorted((left, right) => compareText(`${left.group}/${left.kind}`, `${right.group}/${right.kind}`));
 

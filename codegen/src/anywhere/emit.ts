@@ -1,3 +1,4 @@
+// Generates the TypeScript modules `kinds`, `schemas`, `validators` and `index` for `gatewright-codegen`.
 import { importAliasOf } from "../api/emit-module.ts";
 import type { ApiModule } from "../api/model.ts";
 import {
@@ -42,14 +43,14 @@ export type KindVersion = {
 export const objectName = (definition: Crd, version: CrdVersion): string =>
   `${moduleNameOf(definition, version)}/${definition.kind}`;
 
-const each = <T>(definitions: readonly Crd[], map: (definition: Crd, version: CrdVersion) => T) =>
+const mapVersions = <T>(definitions: readonly Crd[], map: (definition: Crd, version: CrdVersion) => T) =>
   definitions.flatMap((definition) => definition.versions.map((version) => map(definition, version)));
 
 /** The module `kinds`: a table of all kinds, and the interface of each version. */
 export function emitCrdKinds(definitions: readonly Crd[]): readonly SourceStatement[] {
-  const modules = [...new Set(each(definitions, moduleNameOf))].toSorted();
+  const modules = [...new Set(mapVersions(definitions, moduleNameOf))].toSorted();
   const rows = definitions.map((definition) => JSON.stringify(rowOf(definition)));
-  const interfaces = each(definitions, (definition, version) =>
+  const interfaces = mapVersions(definitions, (definition, version) =>
     property(objectName(definition, version), `${importAliasOf(moduleNameOf(definition, version))}.${definition.kind}`),
   );
   return [
@@ -86,7 +87,7 @@ const rowOf = (definition: Crd): Fields => ({
 /** The generated module `schemas`: the OpenAPI schema of each version of each kind. */
 export function emitCrdSchemas(definitions: readonly Crd[]): readonly SourceStatement[] {
   const schemas = Object.fromEntries(
-    each(
+    mapVersions(
       definitions,
       (definition, version) => [objectName(definition, version), withoutDescriptions(version.schema)] as const,
     ),

@@ -1,3 +1,4 @@
+// The input of `gatewright-codegen from-go`: fetches a Go module, and derives CRDs from its kubebuilder types.
 import { createHash } from "node:crypto";
 import { mkdir, stat } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -11,7 +12,6 @@ import type { GoSource } from "./arguments.ts";
 import { moduleRoot } from "./module-root.ts";
 import { type Crd, isFields, readCrd, sortCrds } from "./crd.ts";
 
-/** A Go module on this machine. */
 export type GoModule = {
   /** `MODULE@VERSION` or the folder, as the user wrote it. */
   readonly name: string;
@@ -81,7 +81,7 @@ export async function readGoTypes(
 const pathPrefixOf = ({ name, version }: GoModule): string =>
   version === undefined ? path.join(name, "/").replace(/^\.\//, "") : `${name}/`;
 
-/** Makes the file paths in Go's messages, which are absolute or relative to the module, start with `pathPrefixOf`. */
+/** Makes the file paths in Go's messages, absolute or relative to the module, start with `pathPrefixOf`. */
 function withPathPrefix(text: string, module: GoModule): string {
   const inside = `${module.folder}/`;
   return text

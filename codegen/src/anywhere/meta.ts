@@ -1,8 +1,9 @@
+// Describes the types of Kubernetes' `meta/v1` by hand, for `gatewright-codegen from-crds`, since CRDs lack them.
 import type { ApiModule, StructMember, TypeRef } from "../api/model.ts";
 
 const text: TypeRef = { kind: "string" };
 const texts: TypeRef = { kind: "map", elem: text };
-const own = (name: string): TypeRef => ({ kind: "named", module: "meta/v1", name });
+const metaRef = (name: string): TypeRef => ({ kind: "named", module: "meta/v1", name });
 const listOf = (elem: TypeRef): TypeRef => ({ kind: "array", elem });
 const field = (name: string, doc: string, type: TypeRef, optional = true): StructMember => ({
   name,
@@ -12,10 +13,7 @@ const field = (name: string, doc: string, type: TypeRef, optional = true): Struc
 });
 const time = "A point in time as RFC 3339, for example `2026-01-31T12:00:00Z`.";
 
-/**
- * The metadata of objects, which CRDs do not describe.
- * https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/object-meta/
- */
+/** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/object-meta/ */
 export const metaModule: ApiModule = {
   name: "meta/v1",
   package: "meta/v1",
@@ -34,7 +32,7 @@ export const metaModule: ApiModule = {
           field("remainingItemCount", "How many items follow on further pages, if known.", {
             kind: "number",
           }),
-          field("shardInfo", "The shard that the list contains.", own("ShardInfo")),
+          field("shardInfo", "The shard that the list contains.", metaRef("ShardInfo")),
         ],
       },
     },
@@ -47,9 +45,9 @@ export const metaModule: ApiModule = {
           field("manager", "The name of the client.", text),
           field("operation", "The operation: Apply or Update.", text),
           field("apiVersion", "The API version of the write.", text),
-          field("time", "When fields were last added or changed.", own("Time")),
+          field("time", "When fields were last added or changed.", metaRef("Time")),
           field("fieldsType", "The format of the fields; always FieldsV1.", text),
-          field("fieldsV1", "The fields.", own("FieldsV1")),
+          field("fieldsV1", "The fields.", metaRef("FieldsV1")),
           field("subresource", "The subresource that was written.", text),
         ],
       },
@@ -67,14 +65,14 @@ export const metaModule: ApiModule = {
           field("uid", "Unique in time and space; set by the server.", text),
           field("resourceVersion", "Changes with every change of the object; set by the server.", text),
           field("generation", "Increases with every change of the spec; set by the server.", { kind: "number" }),
-          field("creationTimestamp", "When the object was created; set by the server.", own("Time")),
-          field("deletionTimestamp", "When the object will be deleted, if that was requested.", own("Time")),
+          field("creationTimestamp", "When the object was created; set by the server.", metaRef("Time")),
+          field("deletionTimestamp", "When the object will be deleted, if that was requested.", metaRef("Time")),
           field("deletionGracePeriodSeconds", "The grace period of the deletion, in seconds.", { kind: "number" }),
           field("labels", "Labels, by which selectors find the object.", texts),
           field("annotations", "Annotations for tools.", texts),
-          field("ownerReferences", "The owners with which the object is deleted.", listOf(own("OwnerReference"))),
+          field("ownerReferences", "The owners with which the object is deleted.", listOf(metaRef("OwnerReference"))),
           field("finalizers", "What must be finished before the object is deleted.", listOf(text)),
-          field("managedFields", "Which client manages which fields.", listOf(own("ManagedFieldsEntry"))),
+          field("managedFields", "Which client manages which fields.", listOf(metaRef("ManagedFieldsEntry"))),
         ],
       },
     },

@@ -1,3 +1,4 @@
+// Converts the OpenAPI schemas of CRDs to the type model from which `gatewright-codegen` prints TypeScript.
 import type { ApiModule, ApiType, Literal, StructMember, TypeRef } from "../api/model.ts";
 import {
   compareText,
@@ -12,7 +13,7 @@ import {
 } from "./crd.ts";
 import { metaModule } from "./meta.ts";
 
-/** The TypeScript modules for CRDs: one for each group version, and one for metadata. */
+/** One module for each group version, and one for metadata. */
 export function modulesForCrds(definitions: readonly Crd[]): readonly ApiModule[] {
   const types = new Map<string, ApiType[]>();
   for (const definition of definitions)

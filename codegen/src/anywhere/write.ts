@@ -1,3 +1,4 @@
+// Writes the output folder of `gatewright-codegen`, and tracks its files to skip unneeded runs and remove old files.
 import { createHash } from "node:crypto";
 import { mkdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/promises";
 import path from "node:path";
@@ -40,10 +41,7 @@ export async function diffOutputFolder(folder: string, files: ReadonlyMap<string
   return lines.toSorted(compareText);
 }
 
-/**
- * Writes changed files and removes those of the last run that are no longer needed. Returns how many files have
- * changed.
- */
+/** Writes changed files, removes the last run's unneeded ones, and returns how many files have changed. */
 export async function writeOutput(folder: string, files: ReadonlyMap<string, string>, inputs: string): Promise<number> {
   let changed = 0;
   for (const [file, text] of files) {
@@ -65,7 +63,6 @@ export async function writeOutput(folder: string, files: ReadonlyMap<string, str
   return changed;
 }
 
-/** Replaces a file atomically. */
 async function replaceAtomically(target: string, text: string): Promise<void> {
   await mkdir(path.dirname(target), { recursive: true });
   const fresh = `${target}.${process.pid}.new`;

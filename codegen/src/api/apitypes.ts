@@ -1,3 +1,4 @@
+// Builds and runs `apitypes`, our Go program that reads Go API types and prints them as a JSON model.
 import path from "node:path";
 import { buildGoCommand, runWithGo } from "../go/go.ts";
 import { cacheFolder, root } from "../root.ts";

@@ -1,3 +1,4 @@
+// Generates a cdk8s construct class for each Kubernetes kind, for `constructs/src/generated`.
 import { type ClassDeclarationStructure, StructureKind } from "ts-morph";
 import { emitInputs } from "./emit-inputs.ts";
 import type { ApiKind, ApiModel } from "./model.ts";
@@ -12,7 +13,7 @@ import {
 } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
-/** A construct for each kind, by file name. `up` is the relative path to the hand-written sources. */
+/** The files by name. `up` is the relative path to the hand-written sources. */
 export const emitConstructs = (model: ApiModel, up = ".."): ReadonlyMap<string, string> => {
   const docs = new Map(model.modules.flatMap(({ types }) => types.map(({ name, doc }) => [name, doc])));
   const inputs = emitInputs(model, up);

@@ -1,4 +1,5 @@
-// A factory for each typed form of an HTTPFilter.
+// Generates the factories of `FilterConfig`, one for each typed form of an HTTPFilter: a field such as `jwt` that
+// configures one kind of filter. The opaque form has raw Envoy configuration instead.
 import { CodegenError } from "../step.ts";
 import { createTypeLookup } from "./emit-inputs.ts";
 import type { ApiModel, TypeRef } from "./model.ts";
@@ -8,8 +9,7 @@ import { docsOf, literal } from "./text.ts";
 
 const module = "config/v1";
 
-/** The fields of the opaque form. */
-const opaque = ["filter", "typedConfig", "backendRef", "valuesFrom"];
+const opaqueFields = ["filter", "typedConfig", "backendRef", "valuesFrom"];
 
 /** The fields of which the CEL rule of HTTPFilterSpec demands exactly one. */
 function formsOf({ schemas }: ApiModel): ReadonlySet<string> {
@@ -31,7 +31,7 @@ export function emitFilterForms(model: ApiModel): readonly SourceStatement[] {
   const types = createTypeLookup(model);
   const named = formsOf(model);
   const fields = types.fieldsOf({ kind: "named", module, name: "HTTPFilterSpec" });
-  const others = fields.filter(({ name }) => !opaque.includes(name));
+  const others = fields.filter(({ name }) => !opaqueFields.includes(name));
   const placement = others.filter(({ name }) => !named.has(name)).map(({ name }) => name);
   const factories = others
     .filter(({ name }) => named.has(name))

@@ -1,3 +1,4 @@
+// Generates the TypeScript interfaces, aliases and constants for the types of one API package.
 import path from "node:path/posix";
 import type { ImportDeclarationStructure, InterfaceDeclarationStructure, PropertySignatureStructure } from "ts-morph";
 import type { ApiModule, ApiType, Enum, Struct, StructMember, TypeRef } from "./model.ts";
@@ -72,8 +73,7 @@ const emitField = (field: StructMember, context: ModuleContext): PropertySignatu
   ]),
 });
 
-// The type of an enum. In an open one, `string & {}` lets editors suggest the known values although others are valid
-// too.
+// In an open enum, `string & {}` lets editors suggest the known values although others are valid too.
 const enumText = (values: Enum): string => {
   if (!values.open) return unionOf(values.values);
   return values.base === "number" ? "number" : [...values.values.map(literal), "(string & {})"].join(" | ");

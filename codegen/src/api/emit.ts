@@ -1,3 +1,4 @@
+// Collects the files that `npm run generate` writes from the Go API types: TypeScript types, CRDs and constructs.
 import { describeFields } from "./describe-fields.ts";
 import { emitConstructs } from "./emit-constructs.ts";
 import { emitCrd, withImportableProperties } from "./emit-crds.ts";
@@ -48,11 +49,11 @@ export const emitOverlayCrds = (overlay: ApiModel, name: string): ReadonlyMap<st
   new Map(
     overlay.crds
       .filter(({ folder }) => folder === "experimental")
-      .map((crd) => [`${name}/${crd.file}`, emitCrd({ ...crd, definition: marked(crd, name) })]),
+      .map((crd) => [`${name}/${crd.file}`, emitCrd({ ...crd, definition: withOverlayAnnotation(crd, name) })]),
   );
 
 /** Adds an annotation that distinguishes the CRD from the released one. */
-const marked = ({ definition }: CustomResourceDefinition, name: string): unknown => {
+const withOverlayAnnotation = ({ definition }: CustomResourceDefinition, name: string): unknown => {
   const { metadata, ...others } = fieldsOf(definition);
   const { annotations, ...named } = fieldsOf(metadata);
   return {

@@ -1,3 +1,5 @@
+// Lists the Go API packages for which `npm run generate` writes TypeScript: the input of the Go program `apitypes`.
+
 /** A Go package that becomes a TypeScript module. */
 export type PackageRequest = {
   /** The path under `@gatewright/crd-types/`. */
@@ -104,7 +106,6 @@ export const modules: readonly PackageRequest[] = [
   kubernetes("authentication/v1", ["UserInfo"], { kinds: false }),
 ];
 
-/** The input of the Go program `apitypes`. */
 export type ApitypesRequest = {
   readonly modules: readonly PackageRequest[];
   /** The package that lists the Gateway API's features. */

@@ -1,6 +1,5 @@
-// Programs that read a required field stop compiling if it becomes optional. So a field that was required in a release
-// stays required in its TypeScript type, although the CRD no longer requires it. The factory of its form also accepts
-// objects without the field.
+// Keeps generated types backward compatible: a field that a release required stays required in its TypeScript type,
+// although the CRD now accepts another field `instead`. Objects with that field get a `variant` type.
 import type { ApiModule, ApiType } from "./model.ts";
 
 type ReleasedField = {
@@ -44,10 +43,10 @@ export const releasedFieldOf = (module: string, type: string): ReleasedField | u
 
 export const withReleasedFields = (module: ApiModule): ApiModule => ({
   ...module,
-  types: module.types.flatMap((type) => formsOf(module.name, type)),
+  types: module.types.flatMap((type) => withVariant(module.name, type)),
 });
 
-function formsOf(module: string, type: ApiType): readonly ApiType[] {
+function withVariant(module: string, type: ApiType): readonly ApiType[] {
   const { name, struct } = type;
   const row = releasedFieldOf(module, name);
   if (row === undefined || struct === undefined) return [type];

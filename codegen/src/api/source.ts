@@ -1,4 +1,4 @@
-// Emitters describe a file as structures of ts-morph, which prints them.
+// Helpers with which the code generators build TypeScript statements as structures of ts-morph, and print them.
 import {
   type ExportDeclarationStructure,
   type ImportDeclarationStructure,
@@ -39,7 +39,6 @@ export function printSource(statements: readonly SourceStatement[], firstLine = 
   return text;
 }
 
-/** Whether a statement is an import or a re-export. */
 export const isImportOrReexport = (
   statement: SourceStatement | undefined,
 ): statement is ImportDeclarationStructure | ExportDeclarationStructure =>

@@ -1,8 +1,9 @@
+// Checks the generated TypeScript with ts-morph: its syntax, its imports, `readonly`, and each kind's interface.
 import path from "node:path/posix";
 import { type InterfaceDeclaration, type Node, Project, type SourceFile, SyntaxKind, ts } from "ts-morph";
 import type { ApiKind } from "./model.ts";
 
-/** Parses the generated files and returns problems as `[file:line]: problem`. */
+/** Returns problems as `[file:line]: problem`. */
 export const verifyApi = (files: ReadonlyMap<string, string>, kinds: readonly ApiKind[]): readonly string[] => {
   const project = new Project({ useInMemoryFileSystem: true, skipLoadingLibFiles: true });
   const sources = new Map([...files].map(([file, text]) => [file, project.createSourceFile(`/${file}`, text)]));
@@ -91,7 +92,6 @@ const isParameter = (node: Node, name: string) =>
     .getAncestors()
     .some((ancestor) => ancestor.isKind(SyntaxKind.MappedType) && ancestor.getTypeParameter().getName() === name);
 
-/** Checks that there is no `any` and everything is readonly. */
 const verifyReadonly = (source: SourceFile, report: ReportProblem): void => {
   source.forEachDescendant((node) => {
     if (node.isKind(SyntaxKind.AnyKeyword)) report(node, "the type is any");

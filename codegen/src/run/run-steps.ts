@@ -1,3 +1,4 @@
+// Runs the steps of `npm run generate`, and skips those whose inputs and outputs have the same hashes as last time.
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import path from "node:path";
 import type { CodegenStep } from "../step.ts";
@@ -45,8 +46,7 @@ const runStep = async (step: CodegenStep, options: RunStepsOptions): Promise<Ste
     throw error;
   }
   await mkdir(options.cacheFolder, { recursive: true });
-  // The stored hash is that of the inputs before the run, so that the step is outdated again if an input was edited
-  // meanwhile.
+  // This is the hash from before the run, so an input that was edited meanwhile makes the step outdated again.
   await writeFile(stateFile, stateText(inputs, await hashFiles(options.root, step.outputs)));
   options.print(`${step.name}: done`);
   return "ran";

@@ -1,5 +1,5 @@
-// cdk8s makes names and labels from the paths of constructs, so they differ between the stages of one app. That is no
-// difference in how requests are handled.
+// Aligns the names and labels that cdk8s generates from construct paths, so that `RoutingDiff` does not report them as
+// changes between two stages of one app.
 import { type ApiObject, Chart } from "cdk8s";
 import { entriesIn, mapValues } from "../json.ts";
 import type { Rendered } from "../rendered.ts";
@@ -9,7 +9,7 @@ import { type Cluster, clusterNameOf } from "../settings.ts";
 const addressLabel = "cdk8s.io/metadata.addr";
 
 /** Where an object is within its stage. */
-function placeOf(object: ApiObject): string {
+function pathInStage(object: ApiObject): string {
   const { scopes } = object.node;
   const start = scopes.findIndex((scope) => clusterNameOf(scope) !== undefined);
   return JSON.stringify([
@@ -25,7 +25,7 @@ function generatedIn({ objects }: Cluster): ReadonlyMap<string, unknown> {
     const labels = entriesIn(object.toJson()).filter(({ field }) => field.endsWith(`metadata.labels.${addressLabel}`));
     const isGenerated = object.name === Chart.of(object).generateObjectName(object);
     const all = [...labels, ...(isGenerated ? [{ field: "metadata.name", value: object.name }] : [])];
-    return all.map(({ field, value }) => [placeOf(object) + field, value] as const);
+    return all.map(({ field, value }) => [pathInStage(object) + field, value] as const);
   });
   // In a cluster with several scopes, the same place may occur twice, and we cannot tell the two apart.
   const byPlace = Map.groupBy(texts, ([place]) => place);

@@ -1,3 +1,4 @@
+// The result of a simulated request in an app's tests, and `expect`, which compares it with what the test expects.
 import type { Outcome } from "@gatewright/check";
 import { resolutionOf } from "../kubernetes-object.ts";
 import { knownOptions, requireList } from "../options.ts";
@@ -30,8 +31,8 @@ const expectable = ["route", "rule", "backends", "filters", "status", "location"
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"];
 
-/** How many of the rules that did not get the request a failed expectation lists, if it names none of them. */
-const closest = 3;
+/** A failed expectation lists this many rules that did not get the request, if it names none of them. */
+const maxListedRules = 3;
 
 /**
  * What happens to a request. Objects of the app appear as the app's own constructs, and other objects as the results of
@@ -178,10 +179,7 @@ function failuresOf(actual: RoutedRequest, expected: Expected): readonly string[
   ].filter((each) => typeof each === "string");
 }
 
-/**
- * Says why the rules that would have met the expectation did not get the request. If there are none, says it for the
- * closest rules.
- */
+/** Says why the expected rules, or else the closest ones, did not get the request. */
 function whyLost(
   actual: RoutedRequest,
   expected: Expected,
@@ -192,8 +190,8 @@ function whyLost(
   const missed = [...(expected.backends ?? []), ...(expected.filters ?? [])]
     .filter((one) => !reached.some((other) => isSame(one, other)))
     .map(originOf);
-  const losers = lost.map((each) => ({ ...each, route: find(each.route) }));
-  const wanted = losers.filter(({ route, rule }) => {
+  const unmatched = lost.map((each) => ({ ...each, route: find(each.route) }));
+  const wanted = unmatched.filter(({ route, rule }) => {
     if (expected.route !== undefined && !isSame(expected.route, route)) return false;
     if (expected.rule !== undefined) return rule === undefined || isRule(route, rule, expected.rule);
     const prefix = rule === undefined ? "" : `spec.rules[${indexOfRule(route, rule)}]`;
@@ -202,7 +200,7 @@ function whyLost(
       ? expected.route !== undefined
       : uses.some((use) => missed.some(({ kind, name }) => use.kind === kind && use.name === name));
   });
-  return (wanted.length > 0 ? wanted : losers.slice(0, closest)).map(
+  return (wanted.length > 0 ? wanted : unmatched.slice(0, maxListedRules)).map(
     ({ route, rule, reason }) => `  ${describeObject(route)}${rule === undefined ? "" : `, rule ${rule}`}: ${reason}`,
   );
 }

@@ -1,3 +1,4 @@
+// Renders and checks a cdk8s app for the test assertions (`Routing`, `Exposure`, `RoutingDiff`), and throws on errors.
 import { Construct, type IConstruct } from "constructs";
 import { withStatedDefaults } from "../class-defaults.ts";
 import { type Examination, examine } from "../examine.ts";
@@ -5,7 +6,7 @@ import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
 
 /** The app-wide warnings that mean that the checks could not examine the app. */
-const obstacles = new Set(["internal", "duplicate-object"]);
+const fatalRules = new Set(["internal", "duplicate-object"]);
 
 /** As `examineValidApp`, but each class of the app has only the defaults that it states. */
 export function renderValidApp(caller: string, scope: IConstruct): Examination {
@@ -29,7 +30,7 @@ export function examineValidApp(caller: string, scope: IConstruct): Examination 
   const { problems, examination } = problemsIn(cluster);
   const errors = problems
     .filter(
-      ({ severity, rule, construct }) => severity === "error" || (construct === cluster.root && obstacles.has(rule)),
+      ({ severity, rule, construct }) => severity === "error" || (construct === cluster.root && fatalRules.has(rule)),
     )
     .map((problem) => `\n  [${problem.construct.node.path}] ${describeProblem(problem)}`);
   if (errors.length > 0) throw new Error(`${caller}: the app has errors:${errors.join("")}`);

@@ -1,4 +1,5 @@
-// The defaults that a GatewayClass chooses by name: docs/reference/meshconfig.md#defaults
+// The versioned sets of MeshConfig defaults. A GatewayClass selects one by an annotation, so an upgrade changes none:
+// docs/reference/meshconfig.md#defaults
 import type { MeshConfigSpec } from "../generated/api/config/v1.ts";
 
 export const defaultsAnnotation = "gatewright.dev/defaults";

@@ -1,3 +1,5 @@
+// Walks a JSON value, and gives each member its field path, such as `spec.rules[0].name`.
+
 export type Entry = { readonly field: string; readonly key: string; readonly value: unknown };
 
 /** All members of a value, at any depth. `key` is empty for the items of lists. */

@@ -1,4 +1,4 @@
-// What our packages share about late values and installations. It is no API: any release may change it.
+// Code that our packages share, as for placeholders and installations. It is no API: any release may change it.
 export * from "./defaults.ts";
 export { acknowledgeAnnotation, acknowledgedBy, withRenamedRules } from "./acknowledged.ts";
 export { entriesIn, isWithin } from "./entries.ts";

@@ -1,4 +1,5 @@
-// Placeholders stand for values that a tool fills in later: docs/reference/constructs.md#late-values
+// Finds and fills the placeholders of Flux, Helm and the CDKs in manifests, such as `${DOMAIN}`. They are also called
+// late values: docs/reference/constructs.md#late-values
 import { entriesIn } from "./entries.ts";
 
 export type Value = string | number | boolean;

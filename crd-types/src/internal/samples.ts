@@ -1,4 +1,5 @@
-// A placeholder without a value gets a sample, so that the checks can judge the rest of its object.
+// Picks a sample value for each placeholder, such as `${PORT}`, so that the checks can validate the rest of its object.
+// It tries forms (a name, a number, a URL, a duration) until the schema accepts one.
 import { isWithin } from "./entries.ts";
 import type { Use, Value } from "./placeholders.ts";
 

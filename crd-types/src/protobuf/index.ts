@@ -1,2 +1,2 @@
-// Helpers for building descriptors.
+// Exports the helper that makes protobuf descriptors load faster.
 export { importOf } from "./import-of.ts";

@@ -1,3 +1,4 @@
+// Implements Kubernetes' CEL functions for IP addresses and CIDRs, to evaluate the rules of CRDs without a cluster.
 import { type CelFunc, celFunc, type CelMap, celMap, celMethod, CelScalar, mapType } from "@bufbuild/cel";
 
 const { BOOL, DYN, INT, STRING } = CelScalar;
@@ -56,7 +57,7 @@ const contains = (network: Network, { address, prefix }: Network): boolean =>
   network.prefix <= prefix &&
   masked(network).address.bits === masked({ address, prefix: network.prefix }).address.bits;
 
-/** The CEL type of an address or network. CEL has no 128-bit integers, so we use a map, which CEL compares by value. */
+/** CEL has no 128-bit integers, so an address or network is a map, which CEL compares by value. */
 const record = mapType(STRING, DYN);
 
 const recordOf = ({ address: { family, bits }, prefix }: Network): CelMap =>

@@ -1,3 +1,4 @@
+// The CEL environment for the validation rules of CRDs: those of the API server's extensions that our kinds use.
 import { type CelEnv, celEnv, celFunc, celMethod, CelScalar, listType } from "@bufbuild/cel";
 import { strings } from "@bufbuild/cel/ext";
 import { isRequestUri } from "../schema/formats.ts";
@@ -9,10 +10,7 @@ import { labelViolations, labelValueViolations, qualifiedNameViolations, subdoma
 const { BOOL, DYN, STRING } = CelScalar;
 const texts = listType(STRING);
 
-/**
- * The API server's CEL extensions that the rules of our kinds use. A rule that needs another one is skipped: see
- * `uncheckedRules`. https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-cel-libraries
- */
+/** Rules that need others are skipped. https://kubernetes.io/docs/reference/using-api/cel/#kubernetes-cel-libraries */
 const formats = {
   dns1123Label: labelViolations,
   dns1123Subdomain: subdomainViolations,

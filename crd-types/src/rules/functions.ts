@@ -1,3 +1,4 @@
+// Finds the functions that a CEL rule calls, so that a rule with one that we do not implement can be skipped.
 import type { parse } from "@bufbuild/cel";
 import { environment } from "./environment.ts";
 
@@ -10,7 +11,6 @@ export const isKnownFunction = (name: string): boolean =>
   environment.funcs.find(name) !== undefined ||
   [...environment.funcs].some((func) => func.name.endsWith(`.${name}`));
 
-/** The names of all functions that an expression calls. */
 export function calledFunctions(expression: ReturnType<typeof parse>): ReadonlySet<string> {
   const found = new Set<string>();
   const visit = (value: unknown): void => {

@@ -1,3 +1,4 @@
+// Evaluates the CEL rules of a CRD (`x-kubernetes-validations`) without a cluster, with the API server's messages.
 import { isCelError, isCelList, isCelMap, parse, plan } from "@bufbuild/cel";
 import { formatPath, type Path, type Schema } from "../schema/index.ts";
 import { environment } from "./environment.ts";
@@ -32,10 +33,7 @@ type CompiledRule = { readonly rule: Rule; readonly holds: Expression; readonly 
 /** Reports the rules that a value violates. `self` is the CEL form of the value, if it was already converted. */
 type Checker = (value: unknown, self: Value | undefined, path: Path, report: (problem: RuleProblem) => void) => void;
 
-/**
- * Evaluates the CEL rules (`x-kubernetes-validations`) on an object that fits the schema, with the API server's messages. Transition rules
- * (`oldSelf`) are skipped, because a file has no previous version.
- */
+/** The object must fit the schema. Transition rules (`oldSelf`) are skipped: a file has no previous version. */
 export function ruleProblems(schema: Schema, object: Fields): readonly RuleProblem[] {
   const problems: RuleProblem[] = [];
   checkerOf(schema)?.(object, undefined, [], (problem) => problems.push(problem));
@@ -44,10 +42,7 @@ export function ruleProblems(schema: Schema, object: Fields): readonly RuleProbl
 
 const checkers = new WeakMap<Schema, { readonly check: Checker | undefined }>();
 
-/**
- * The function that checks a schema's rules, compiled once for each schema. Undefined if neither the schema nor its
- * children have rules.
- */
+/** Compiled once for each schema. Undefined if neither the schema nor its children have rules. */
 function checkerOf(schema: Schema): Checker | undefined {
   const known = checkers.get(schema);
   if (known !== undefined) return known.check;
@@ -66,7 +61,7 @@ function compileChecker(schema: Schema): Checker | undefined {
     typeof schema.additionalProperties === "object" ? compileChecker(schema.additionalProperties) : undefined;
   const item = schema.items === undefined ? undefined : compileChecker(schema.items);
   if (sources.length + members.length === 0 && other === undefined && item === undefined) return undefined;
-  // The rules are compiled only when the first value is checked, because most objects omit most fields that have rules.
+  // The rules are compiled lazily, because most objects omit most fields that have rules.
   let rules: readonly CompiledRule[] | undefined;
   let converter: ReturnType<typeof compileConverter> | undefined;
   const convert = (value: unknown) => (converter ??= compileConverter(schema))(value);

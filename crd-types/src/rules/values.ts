@@ -1,3 +1,4 @@
+// Converts JSON values to CEL values as the API server does, for the validation rules of CRDs.
 import { type CelMap, type CelValue, celList, celMap } from "@bufbuild/cel";
 import type { Schema } from "../schema/index.ts";
 
@@ -69,7 +70,6 @@ export function compileConverter(schema: Schema | undefined): Converter {
   };
 }
 
-/** Converts a value that has no schema. */
 function convertUnknown(value: unknown): Value {
   unknown ??= compileConverter(undefined);
   return unknown(value);

@@ -1,8 +1,16 @@
+// Validates a list against a CRD's OpenAPI schema as the API server does: its items, length and uniqueness.
 import { canonicalJson } from "./go-text.ts";
-import { type Findings, isFull, reportDuplicate, reportInvalid, reportInvalidBare, reportTooMany } from "./problem.ts";
+import {
+  type Findings,
+  isFull,
+  reportDuplicate,
+  reportInvalid,
+  reportInvalidBare,
+  reportTooMany,
+  type Validator,
+} from "./problem.ts";
 import type { Schema } from "./schema.ts";
 import { has, isObject } from "./types.ts";
-import type { Validator } from "./problem.ts";
 
 export function compileArray(schema: Schema, compile: (schema: Schema) => Validator): Validator | undefined {
   const { items, minItems = 0, maxItems = Number.POSITIVE_INFINITY, uniqueItems = false } = schema;
@@ -29,7 +37,7 @@ export function compileArray(schema: Schema, compile: (schema: Schema) => Valida
 
 type ListCheck = (list: readonly unknown[], findings: Findings) => void;
 
-/** Compiles the check for `x-kubernetes-list-type`: the elements of a set, and the keys of a map, must be unique. */
+/** `x-kubernetes-list-type`: the elements of a set, and the keys of a map, must be unique. */
 function compileListType(schema: Schema): ListCheck | undefined {
   const keys = schema["x-kubernetes-list-map-keys"] ?? [];
   switch (schema["x-kubernetes-list-type"]) {
@@ -44,7 +52,7 @@ function compileListType(schema: Schema): ListCheck | undefined {
             findings,
           );
         else
-          at(findings, odd, () =>
+          withIndex(findings, odd, () =>
             reportInvalidBare(findings, list[odd], "must be an object for an array of list-type map"),
           );
       };
@@ -66,11 +74,11 @@ function reportRepeated(values: readonly unknown[], findings: Findings): void {
     const text = canonicalJson(value);
     const before = times.get(text) ?? 0;
     times.set(text, before + 1);
-    if (before === 1) at(findings, index, () => reportDuplicate(findings, value));
+    if (before === 1) withIndex(findings, index, () => reportDuplicate(findings, value));
   }
 }
 
-function at(findings: Findings, index: number, say: () => void): void {
+function withIndex(findings: Findings, index: number, say: () => void): void {
   findings.path.push(index);
   say();
   findings.path.pop();

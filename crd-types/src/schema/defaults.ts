@@ -1,3 +1,4 @@
+// Fills in the `default` values of a CRD's schema, as the API server does before it validates an object.
 import type { Schema } from "./schema.ts";
 import { has, isObject, type JsonObject, setMember } from "./types.ts";
 
@@ -14,10 +15,7 @@ type Member = {
   readonly fallback: unknown;
 };
 
-/**
- * Applies defaults as the API server does before validation: a disallowed null is replaced by the default or removed, then missing fields
- * are filled in recursively.
- */
+/** A disallowed null is replaced by the default or removed. Then missing fields are filled in recursively. */
 export function compileDefaulter(schema: Schema): Defaulter {
   const members = new Map(
     Object.entries(schema.properties ?? {}).map(([name, member]) => [name, compileMember(member)]),

@@ -1,8 +1,8 @@
+// Validates, defaults and prunes an object by its CRD's OpenAPI schema, as the API server does.
 import { compileDefaulter, type Defaulter } from "./defaults.ts";
-import { newFindings, type SchemaProblem } from "./problem.ts";
+import { newFindings, type SchemaProblem, type Validator } from "./problem.ts";
 import { compilePruner, type Pruner } from "./pruning.ts";
 import type { Schema } from "./schema.ts";
-import type { Validator } from "./problem.ts";
 import { compileValidator } from "./validator.ts";
 
 /** Compiles each schema object once, on first use. */

@@ -1,7 +1,7 @@
-import { formatPath, reportInvalid, reportInvalidBare } from "./problem.ts";
+// Validates a number against a CRD's OpenAPI schema, with the API server's messages.
+import { formatPath, reportInvalid, reportInvalidBare, type Validator } from "./problem.ts";
 import type { Schema } from "./schema.ts";
 import { typeOf } from "./types.ts";
-import type { Validator } from "./problem.ts";
 
 export function compileNumber(schema: Schema): Validator | undefined {
   const { minimum, maximum, exclusiveMinimum = false, exclusiveMaximum = false, multipleOf } = schema;

@@ -1,7 +1,7 @@
-import { isFull, reportInvalid, reportRequired, reportTooMany } from "./problem.ts";
+// Validates an object's properties against a CRD's OpenAPI schema, with the API server's messages.
+import { isFull, reportInvalid, reportRequired, reportTooMany, type Validator } from "./problem.ts";
 import type { Schema } from "./schema.ts";
 import { has, isObject } from "./types.ts";
-import type { Validator } from "./problem.ts";
 
 export function compileObject(schema: Schema, compile: (schema: Schema) => Validator): Validator | undefined {
   const { required = [], minProperties = 0, maxProperties = Number.POSITIVE_INFINITY, additionalProperties } = schema;

@@ -1,3 +1,4 @@
+// Collects the violations of a CRD's schema, worded exactly as the API server words them.
 import { formatValue, quote } from "./go-text.ts";
 
 export type Path = readonly (string | number)[];
@@ -40,7 +41,6 @@ export type Validator = (value: unknown, findings: Findings) => void;
 
 export const newFindings = (path: Path = []): Findings => ({ path: [...path], problems: [], matches: 0 });
 
-// Validation stops after this many problems.
 const maxProblems = 100;
 
 export const isFull = (findings: Findings): boolean => findings.problems.length >= maxProblems;
@@ -49,9 +49,7 @@ function report(findings: Findings, kind: SchemaProblemKind, body: string, path 
   if (!isFull(findings)) findings.problems.push({ kind, path, message: `${formatPath(path)}: ${body}` });
 }
 
-/**
- * Reports an invalid value. In the message, `detail` is preceded by the path and ` in body`, as kube-openapi writes it.
- */
+/** In the message, the path and ` in body` precede `detail`, as kube-openapi writes it. */
 export function reportInvalid(findings: Findings, value: unknown, detail: string): void {
   const place = formatPath(findings.path);
   report(findings, "invalid", `Invalid value: ${formatValue(value)}: ${place} in body ${detail}`);

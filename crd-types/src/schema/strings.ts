@@ -1,9 +1,9 @@
+// Validates a string's length, pattern and format against a CRD's OpenAPI schema, with the API server's messages.
 import { formatOf, heededFormat } from "./formats.ts";
 
-import { reportInvalid, reportTooLong, reportType } from "./problem.ts";
+import { reportInvalid, reportTooLong, reportType, type Validator } from "./problem.ts";
 import { matcherOf } from "./pattern.ts";
 import type { Schema } from "./schema.ts";
-import type { Validator } from "./problem.ts";
 
 export function compileString(schema: Schema): Validator | undefined {
   const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern = "" } = schema;
@@ -24,7 +24,7 @@ export function compileString(schema: Schema): Validator | undefined {
   };
 }
 
-/** Whether a text has more than `max` characters. It counts them only if its length in UTF-16 units leaves doubt. */
+/** Counts the characters only if the length in UTF-16 units leaves doubt. */
 function isLongerThan(text: string, max: number): boolean {
   if (text.length <= max) return false;
   if (text.length > 2 * max) return true;

@@ -1,3 +1,4 @@
+// Compiles a CRD's OpenAPI schema to a function that validates a value as the API server does.
 import { compileArray } from "./arrays.ts";
 import { compileComposition } from "./composition.ts";
 import { compileEmbedded } from "./embedded.ts";
@@ -10,7 +11,7 @@ import type { Schema } from "./schema.ts";
 import { compileString } from "./strings.ts";
 import { type JsonType, typeOf } from "./types.ts";
 
-/** Compiles a schema to a validator. Compiling costs a thousand times as much as validating. */
+/** Compiling costs a thousand times as much as validating. */
 export function compileValidator(schema: Schema): Validator {
   const types = expectedTypes(schema);
   const checks: Readonly<Partial<Record<JsonType, Validator | undefined>>> = {

@@ -1,7 +1,6 @@
 // The Debian layer: libraries, programs for the mesh, CA certificates, and package metadata for scanners.
-import type { Entry } from "../entry.ts";
-import { file, folder, link } from "../entry.ts";
-import { fetchFile, kept } from "../download.ts";
+import { type Entry, file, folder, link } from "../entry.ts";
+import { cachedDownload, fetchFile } from "../download.ts";
 import { readDeb } from "../archive/deb.ts";
 import { ImageError, messageOf, NoDebianError } from "../image-error.ts";
 import { meshPrograms } from "../places.ts";
@@ -68,7 +67,7 @@ async function collect(packages: readonly Pin[], options: DebianOptions): Promis
 
 async function fetchPin(pin: Pin, { downloads, mirrors, offline, env, report }: DebianOptions): Promise<Uint8Array> {
   const what = `${pin.name} ${pin.version}`;
-  return await kept(downloads, { algorithm: "sha256", hex: pin.sha256 }, what, async () => {
+  return await cachedDownload(downloads, { algorithm: "sha256", hex: pin.sha256 }, what, async () => {
     if (offline) throw new ImageError(`${what} is not in the cache, and --offline fetches nothing`);
     const mirror = mirrorOf(pin.archive, mirrors, env);
     report(`fetching ${what}`);

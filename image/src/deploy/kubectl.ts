@@ -1,3 +1,4 @@
+// Connects `npm run deploy` to a cluster: fixes kubectl's context, and reads the architectures of the nodes.
 import { ImageError, messageOf } from "../image-error.ts";
 import { type Architecture, architectures } from "../platform.ts";
 import { report } from "../progress.ts";

@@ -1,4 +1,4 @@
-// What the operator's Deployment tells about the options of an installation.
+// Reads an installation's options from the operator's Deployment, to find those that an upgrade would reset.
 import { isDeepStrictEqual } from "node:util";
 
 type Pod = {

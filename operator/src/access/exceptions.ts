@@ -1,5 +1,6 @@
-// An exception must expose only what it names. So it is ignored on a rule that could rewrite an exempt request to
-// something that the filter guards: docs/adr/0120-exceptions.md
+// Keeps an exception (an HTTPFilter's `except`: requests that skip it) from exposing more than it names. It is ignored
+// or narrowed on a rule that could rewrite an exempt request to a path that the filter protects. A guard is an auth
+// filter or limit. See docs/adr/0120-exceptions.md
 import {
   appliesToRule,
   coversHost,
@@ -118,10 +119,7 @@ export function withNarrowedExceptions(host: VirtualHost): VirtualHost {
 
 const isFixedResponse = ({ action }: Route): boolean => action.kind !== "forward" && !isSubstituteResponse(action);
 
-/**
- * Whether a namespace may decide about what a filter guards on a rule: it must own either the filter or all backends of
- * the rule.
- */
+/** Whether a namespace may decide what a filter guards on a rule: it must own the filter or all backends. */
 export function ownsFilterOrBackends(
   namespace: string,
   filter: RequestFilter,
@@ -135,7 +133,7 @@ export function ownsFilterOrBackends(
   return [...(destinationsOf({ action }) ?? []), ...others].every((each) => namespaceOfDestination(each) === namespace);
 }
 
-const isOfService = (filter: RequestFilter, route: Route): boolean =>
+const targetsService = (filter: RequestFilter, route: Route): boolean =>
   routeBackendsOf(route)
     .map(({ filters }) => listsOfBackend(filters))
     .some((lists) =>
@@ -156,16 +154,16 @@ function rewritesToGuarded(entry: FilterException, filter: RequestFilter, route:
   if (action.kind !== "forward") return false;
   const { hostnames, path } = entry;
   const change = action.rewrite?.path;
-  const guardsService = isOfService(filter, route);
+  const guardsService = targetsService(filter, route);
   // Whoever owns the filter or the backends may decide which of their paths are public.
   const isOwnerIn = (namespace: string) => ownsFilterOrBackends(namespace, filter, route);
   const isOwner = isOwnerIn(origin.namespace);
 
   const overriding = overridingHeadersOf([entry]);
   if (!isOwner && maySetHeaders(route, overriding)) return true;
-  const ofListener = rules.host.filters ?? [];
+  const listenerFilters = rules.host.filters ?? [];
   // The filters of a ListenerSet follow those of its Gateway.
-  const later = ofListener.includes(filter) ? ofListener.slice(ofListener.indexOf(filter) + 1) : [];
+  const later = listenerFilters.includes(filter) ? listenerFilters.slice(listenerFilters.indexOf(filter) + 1) : [];
   const isForeign = ({ origin: own }: RequestFilter) => own !== undefined && !isOwnerIn(own.namespace);
   if (later.some((each) => isForeign(each) && mayWriteHeaders(each, overriding))) return true;
 
@@ -176,21 +174,18 @@ function rewritesToGuarded(entry: FilterException, filter: RequestFilter, route:
   if (leavesHosts && (guardsService || !isOwner)) return true;
   if (path === undefined || change === undefined) return false;
 
-  const open = (filter.except ?? [])
+  const exemptPaths = (filter.except ?? [])
     .filter((other) => coversException(other, entry))
     .map((other) => other.path ?? allPaths);
-  const isOpen = (paths: PathMatch) => open.some((each) => coversPaths(each, paths));
-  if (isOpen(rewriteExceptedPaths(path, match.path, change))) return false;
+  const isExempt = (paths: PathMatch) => exemptPaths.some((each) => coversPaths(each, paths));
+  if (isExempt(rewriteExceptedPaths(path, match.path, change))) return false;
   if (!isOwner) return true;
   // The exception names a subset of the rule's paths, and a prefix rewrite keeps that subset separate from the rest.
   if (!coversPaths(path, match.path)) return change.kind !== "prefix";
-  return guardsService || rules.beside(route).some((other) => !isOpen(other.match.path));
+  return guardsService || rules.beside(route).some((other) => !isExempt(other.match.path));
 }
 
-/**
- * Whether a rule of a route that is exempt by name can reach the paths of a guarded rule, in a way that we cannot guard
- * selectively.
- */
+/** Whether a rule of a route that is exempt by name can reach a guarded rule's paths, beyond what we can narrow. */
 function reachesGuardedRule(entry: FilterException, filter: RequestFilter, route: Route, rules: LazyRules): boolean {
   if (entry.routes === undefined || entry.path !== undefined || !choosesClients(traitsOf(filter))) return false;
   const [own, change, isOwner] = [
@@ -198,10 +193,10 @@ function reachesGuardedRule(entry: FilterException, filter: RequestFilter, route
     pathChangeOf(route),
     ownsFilterOrBackends(route.origin.namespace, filter, route),
   ];
-  const asksForAny =
+  const mayReachAny =
     filtersOfRoute(route).some((each) => traitsOf(each).rewritesPath) ||
     (!isOwner && maySetHeaders(route, overridingHeaders.path));
-  if (!asksForAny && change === undefined) return false;
+  if (!mayReachAny && change === undefined) return false;
   const isExcepted = (origin: Origin, paths: PathMatch) =>
     filter.except?.some(
       ({ routes, ...other }) =>
@@ -216,7 +211,7 @@ function reachesGuardedRule(entry: FilterException, filter: RequestFilter, route
     );
   const beside = rules.beside(route);
   const guarded = beside.filter((other) => hasFilter(other) && !isExcepted(other.origin, other.match.path));
-  if (asksForAny || change === undefined) return guarded.length > 0;
+  if (mayReachAny || change === undefined) return guarded.length > 0;
   const result = rewriteExceptedPaths(own, own, change);
   if (filter.except?.some((other) => other.path && coversException(other, entry) && coversPaths(other.path, result)))
     return false;
@@ -233,7 +228,7 @@ function reachesGuardedRule(entry: FilterException, filter: RequestFilter, route
     .map((other) => ({ ...rewriteReachOf(route, other), isPlain: other.match.method === undefined }))
     .filter(({ kind }) => kind !== "none");
   // Another team's route must not expose any part of a guarded Service.
-  if (reaches.length > (isOwner || !isOfService(filter, route) ? maxBypasses : 0)) return true;
+  if (reaches.length > (isOwner || !targetsService(filter, route) ? maxBypasses : 0)) return true;
   return reaches.some(({ kind, paths, isPlain }) => (kind === "unknown" && !paths) || (kind === "whole" && isPlain));
 }
 

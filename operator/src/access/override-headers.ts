@@ -1,6 +1,6 @@
-// Some frameworks take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`. Legitimate clients
-// send the method override, so we keep it, and the request must pass the guards of both methods. We remove the path
-// override wherever it could bypass a guard.
+// Keeps headers that override the method or path from bypassing a guard (an auth filter or limit). Legitimate clients
+// send `X-HTTP-Method-Override`, so it stays, and the request must pass the guards of both methods. `X-Original-URL` is
+// removed wherever it could bypass a guard.
 import { holdsForSample, type PartTest } from "../core/conditions/index.ts";
 import {
   type FilterException,
@@ -69,10 +69,10 @@ export const refuseUncheckedOverrides = (planned: PlannedRoute, filters: FilterL
       overrideRefusals(planned, pattern, headers).map((each) => withHeaderTests(each, ...outsideOfExceptions(filter)));
     if (asksServer(filter)) {
       // If the author forwards the header to the authorization server, that server decides.
-      const sent = isFilterOf(externalAuth, filter) ? filter.config.requestHeaders : [];
+      const forwarded = isFilterOf(externalAuth, filter) ? filter.config.requestHeaders : [];
       return refusing(
         ".+",
-        overridingHeaders.method.filter((name) => !sent.includes(name)),
+        overridingHeaders.method.filter((name) => !forwarded.includes(name)),
       );
     }
     const tests: readonly MethodTest[] =
@@ -146,22 +146,21 @@ export const headersToRemoveFor = (filters: FilterList): readonly string[] =>
       asksServer(each) ? forwardAuthHeaders : testsDecidingAt(each).flatMap(({ on }) => overridingHeaders[on]),
     );
 
-/**
- * Returns a function for the headers that a rule removes. `hasOtherMethods` means that a method override affects route
- * selection.
- */
+/** Returns the finder of a rule's removed headers. With `hasOtherMethods`, an override affects route selection. */
 export function createHeaderRemoval(rules: HostRules) {
   const { filters = [] } = rules.host;
-  const ofListener = headersToRemoveFor(filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)));
+  const listenerHeaders = headersToRemoveFor(
+    filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute)),
+  );
   // A listener's guard that exempts some routes still applies to the paths that no route matches. A catch-all rule of
   // another namespace changes that only if it is exempt too.
-  const ofRest = {
+  const unroutedGuards = {
     possible: filters.flatMap((each) => (each.except?.some(({ routes }) => routes) ? guardOf(each) : [])),
   };
-  const complete = rules.all.filter(({ route }) => matchesAllRequests(route.match));
-  const hasRest = ({ route: { origin } }: HostRule) =>
-    !complete.some(
-      ({ route, guards }) => route.origin.namespace === origin.namespace || admitsMoreClients(guards, ofRest),
+  const catchAlls = rules.all.filter(({ route }) => matchesAllRequests(route.match));
+  const leavesUnrouted = ({ route: { origin } }: HostRule) =>
+    !catchAlls.some(
+      ({ route, guards }) => route.origin.namespace === origin.namespace || admitsMoreClients(guards, unroutedGuards),
     );
   const guarded = rules.all.flatMap((rule) =>
     rule.guards.possible.length > 0
@@ -169,7 +168,7 @@ export function createHeaderRemoval(rules: HostRules) {
       : [],
   );
   // Most rules of a large host have the same guards, so checking one of them is enough.
-  const kindOf = ({ rule, at }: (typeof guarded)[number]) => {
+  const guardsKey = ({ rule, at }: (typeof guarded)[number]) => {
     const { namespace } = rule.route.origin;
     const guards = rule.guards.possible.map(({ id, except }) => [id, except]);
     return JSON.stringify([
@@ -179,11 +178,11 @@ export function createHeaderRemoval(rules: HostRules) {
       guards,
     ]);
   };
-  const byNamespace = Map.groupBy(new Map(guarded.map((each) => [kindOf(each), each])).values(), ({ at }) =>
+  const byNamespace = Map.groupBy(new Map(guarded.map((each) => [guardsKey(each), each])).values(), ({ at }) =>
     namespaceOfDestination(at),
   );
   const skipsGuard = (own: HostRule) =>
-    (admitsMoreClients(own.guards, ofRest) && hasRest(own)) ||
+    (admitsMoreClients(own.guards, unroutedGuards) && leavesUnrouted(own)) ||
     own.destinations
       .flatMap((at) => byNamespace.get(namespaceOfDestination(at)) ?? [])
       .some(({ rule }) => admitsMoreClients(guardsAfter(rule, own), rule.guards) && sharesBackend(own, rule, true));
@@ -192,7 +191,7 @@ export function createHeaderRemoval(rules: HostRules) {
     [
       ...(skipsGuard(own) ? overridingHeaders.path : []),
       ...(hasOtherMethods || isExceptedByMethod(own.route) ? overridingHeaders.method : []),
-      ...ofListener,
+      ...listenerHeaders,
       ...headersToRemoveFor(filtersDecidingOn(rules, own.route)),
     ].filter((name) => !isSetBy([...filters, ...filtersOfRoute(own.route)], own.route, name));
 }

@@ -1,4 +1,5 @@
-// What `access` gives to `xds`: routes with extra tests of headers, each of which is served or refused.
+// The result of planning a virtual host: routes with extra header matchers, from which `xds` builds Envoy's routes.
+// Each is served, or refused because its requests could bypass a guard (an auth filter or limit).
 import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
 import { regexTokens } from "../core/lib/index.ts";
 import { dotSegmentPath, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
@@ -34,10 +35,7 @@ export type PlannedRoute = {
   readonly shown?: PathMatch | undefined;
   /** Set if the route's requests are refused, and not served. */
   readonly refusal?: keyof typeof refusals;
-  /**
-   * The request headers that the backend must not get. Each has a flag that says whether only variants of its name are
-   * removed.
-   */
+  /** The request headers that the backend must not get. `true` removes only the variants of a name. */
   readonly removed?: ReadonlyMap<string, boolean>;
 };
 

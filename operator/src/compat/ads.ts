@@ -1,3 +1,4 @@
+// Keeps the xDS server's deprecated exports working for programs that were written against earlier releases.
 import {
   type ResourceSuffix,
   appendAdaptation,

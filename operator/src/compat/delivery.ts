@@ -1,3 +1,4 @@
+// Keeps the deprecated exports for serving modules to Envoys working, for programs that use earlier releases' API.
 import type { Relay, RelayClient, Relayed } from "../serve/ads/index.ts";
 import * as delivery from "../serve/delivery/index.ts";
 import { createConversionCounters, createModuleRelay, mayHavePlaceholders } from "../serve/relay/index.ts";

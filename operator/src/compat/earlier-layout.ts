@@ -1,4 +1,5 @@
-// The form in which the filter chain of release 0.1.0 read filters: in 42 slots. The operator no longer serves that chain.
+// Lays out a route's filters for the HTTP filter chain of release 0.1.0, which had 42 slots (fixed positions that
+// routes fill). Only deprecated exports use this; the operator no longer serves that chain.
 import {
   type BackendFilters,
   routeBackendsOf,

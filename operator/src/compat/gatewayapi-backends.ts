@@ -1,3 +1,4 @@
+// Keeps the deprecated exports for resolving backendRefs working, for programs that use earlier releases' API.
 import { LabelServiceName } from "@gatewright/crd-types/discovery/v1";
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { LabelServiceName as LabelImportName } from "@gatewright/crd-types/multicluster/v1beta1";

@@ -1,3 +1,4 @@
+// Keeps the deprecated exports for translating HTTPFilters working. A guard authenticates or refuses requests.
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { namesMeantBy } from "../gatewayapi/filters/guard.ts";

@@ -1,3 +1,4 @@
+// Keeps the deprecated exports for translating Gateways working, for programs that use earlier releases' API.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HttpConnectionManager } from "../core/ir/index.ts";
 import * as steps from "../gatewayapi/gateway/index.ts";

@@ -6,14 +6,14 @@ export {
   /** @deprecated */ createCapturedListeners,
   /** @deprecated */ createMesh,
   /** @deprecated */ createMeshRoutes,
-  /** @deprecated */ createNodesGrants,
+  /** @deprecated */ createMeshGrants as createNodesGrants,
   /** @deprecated */ type FilteredPorts,
   /** @deprecated */ indexCapturedTables,
   /** @deprecated */ isHeadless,
   /** @deprecated */ meshSettingsOf,
   /** @deprecated */ type MeshView,
   /** @deprecated */ tcpPortsOf,
-  /** @deprecated */ withNodes,
+  /** @deprecated */ withMeshEntry as withNodes,
   /** @deprecated */ type XMeshView,
 } from "../gatewayapi/mesh/index.ts";
 

@@ -32,7 +32,7 @@ export {
   /** @deprecated */ describeProblem,
   /** @deprecated */ type DesiredCondition,
   /** @deprecated */ type DesiredStatus,
-  /** @deprecated */ disallowancesOf,
+  /** @deprecated */ disallowedFilters as disallowancesOf,
   /** @deprecated */ type EnrolledPort,
   /** @deprecated */ type Enrolment,
   /** @deprecated */ entryText,

@@ -1,7 +1,9 @@
 import type { Graph } from "../core/lib/index.ts";
 import { type InEffect, type TranslationInputs, type LastKnownGood, keptConfig } from "../gatewayapi/index.ts";
 
-/** Lets a step of translation take the released `inEffect` in place of the memory. */
+/**
+ * Adapts a translation step to the deprecated input `inEffect`, the last known good objects. Today `memory` has them.
+ */
 export const takingInEffect =
   <Rest extends readonly unknown[], Result>(step: (graph: Graph, inputs: TranslationInputs, ...rest: Rest) => Result) =>
   (graph: Graph, inputs: TranslationInputs, ...rest: Rest): Result => {

@@ -11,7 +11,7 @@ import {
   traitsOf,
   traitsOfName,
 } from "../filters/index.ts";
-import { otherGuards } from "../gatewayapi/filters/guard.ts";
+import { unsupportedGuards } from "../gatewayapi/filters/guard.ts";
 
 export { defaultExtensionFilters, extensionFilterNames } from "../filters/index.ts";
 export { withCounterOf as countedFor } from "../gatewayapi/filters/index.ts";
@@ -37,8 +37,8 @@ const namesWhere = (has: (traits: FilterTraits) => boolean | undefined): readonl
   extensionFilterNames.filter((name) => has(traitsOfName(name)));
 
 /** @deprecated This list and the following ones name only Envoy's filters, and lack Gatewright's own. */
-export const guardFilters = [...namesWhere(({ isGuard }) => isGuard), ...otherGuards];
-export const accessGuards = [...namesWhere(restrictsAccess), ...otherGuards];
+export const guardFilters = [...namesWhere(({ isGuard }) => isGuard), ...unsupportedGuards];
+export const accessGuards = [...namesWhere(restrictsAccess), ...unsupportedGuards];
 export const authenticationFilters = namesWhere(({ authenticates }) => authenticates);
 export const changingExtensionFilters = namesWhere(({ changesMessages }) => changesMessages);
 export const instantExtensionFilters = namesWhere(({ isInstant }) => isInstant);

@@ -1,3 +1,4 @@
+// Keeps the deprecated names and shapes of the IR, the model between the Gateway API and xDS, for earlier programs.
 import { maxWaitingOfService, type Origin } from "../core/ir/index.ts";
 import type {
   ActionWith,

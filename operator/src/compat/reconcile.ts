@@ -1,3 +1,4 @@
+// Keeps the reconciler's deprecated exports working for programs that were written against earlier releases.
 import { nodesConfiguration } from "../core/ir/index.ts";
 import type { Adaptation, ResourceSuffix, EnvoyLocation } from "../core/lib/index.ts";
 import * as reconcile from "../serve/reconcile/index.ts";

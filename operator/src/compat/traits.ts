@@ -1,4 +1,4 @@
-// The traits of filters as earlier releases had them. Today a filter says what it provides and needs.
+// Derives the deprecated boolean flags of earlier releases from a filter's traits: what it provides and needs.
 import { countsByIdentity, decidesByClaims, needs, needsOwnRoute, type FilterTraits } from "../filters/index.ts";
 
 function flagsOf(traits: FilterTraits, name: string) {

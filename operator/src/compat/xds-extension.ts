@@ -1,3 +1,4 @@
+// Keeps the deprecated exports about the supported Envoy HTTP filters working, for programs of earlier releases.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   BufferPerRouteSchema,

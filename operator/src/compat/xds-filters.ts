@@ -1,3 +1,4 @@
+// Keeps the deprecated exports that build per-route filter configuration working, for programs of earlier releases.
 import type { ExtensionConfig, VirtualHost } from "../core/ir/index.ts";
 import {
   corsFilter,

@@ -1,3 +1,4 @@
+// The registry of HTTP filters: it finds a filter's definition by name, and answers questions about it for other code.
 import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
@@ -84,7 +85,7 @@ export const refusesWith = (shortName: string, details: string): boolean =>
 export const isReadable = (filter: RequestFilter): boolean =>
   !isEnvoyFilter(filter) || filter.config.typeUrl.endsWith(knownFilters.get(filter.filter)?.perRoute.typeName ?? "");
 
-/** Caches which headers each configuration uses. Translation asks for each route, and each result requires decoding. */
+/** Cached, because translation asks for each route, and each result requires decoding. */
 const headerUses = new WeakMap<ExtensionConfig, HeaderUse | undefined>();
 
 export function headerUseOf(filter: RequestFilter): HeaderUse | undefined {
@@ -129,10 +130,7 @@ export function claimKeysOf(filter: RequestFilter): readonly string[] {
   return keys;
 }
 
-/**
- * The filter without the parts that would read a hidden header after later filters have run. Returns the same object if
- * it has no such parts.
- */
+/** The filter without the parts that would read a hidden header after later filters have run. */
 export function withoutLateReads<F extends RequestFilter>(filter: F, isHidden: (header: string) => boolean): F {
   if (!isReadable(filter)) return filter;
   const config = byName.get(filter.filter)?.withoutLateReads?.(filter.config, isHidden) ?? filter.config;
@@ -203,7 +201,7 @@ export const knownReplays: ReadonlyMap<string, FilterReplay> = new Map(
 
 export const authenticates = (filter: RequestFilter): boolean => traitsOf(filter).authenticates === true;
 
-/** Whether a filter asks a server who the client is. That server must see the request as the client sent it. */
+/** Whether a filter calls an authentication server, which must see the request as the client sent it. */
 export const isLoginServer = (filter: RequestFilter): boolean => filter.servers !== undefined && authenticates(filter);
 
 /** Reads the settings of all filters from a MeshConfig, by the name of the filter. */

@@ -1,4 +1,4 @@
-// How the filters of a listener affect the choice of a request's route.
+// Finds whether filters can change a request's path, method or route after Envoy has selected the route.
 import { filtersOfHost, hasValueConditions, type RequestFilter, type VirtualHost } from "../core/ir/index.ts";
 import { isRateLimit } from "./kit/index.ts";
 import { traitsOf } from "./lookup.ts";
@@ -18,10 +18,7 @@ export const keepsMethods = (host: VirtualHost): boolean =>
 export const treatsUpgradesApart = (filter: RequestFilter): boolean =>
   (traitsOf(filter).limitsBody ?? traitsOf(filter).readsBody) === true;
 
-/**
- * The global limits of a listener that run before its authentication filter. They must count requests without a backend
- * too.
- */
+/** A listener's global limits that precede its authentication. They must count requests without a backend too. */
 export function limitsBeforeLogin(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   const login = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
   return filters

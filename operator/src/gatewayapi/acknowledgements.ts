@@ -1,5 +1,4 @@
-// An annotation suppresses a warning about the object that carries it:
-// docs/reference/commands/check.md#acknowledge-a-warning
+// A user acknowledges (suppresses) a warning by an annotation: docs/reference/commands/check.md#acknowledge-a-warning
 import { acknowledgeAnnotation, acknowledgedBy } from "@gatewright/crd-types/internal";
 import { checkRules, isWarningRule, type RuleId } from "../core/ir/index.ts";
 import { formatList } from "./messages.ts";

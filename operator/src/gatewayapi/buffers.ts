@@ -5,7 +5,7 @@ import { bytesOfSize } from "../filters/index.ts";
 
 const wholeBytes = (size: string | number): number => Math.ceil(bytesOfSize(size));
 
-/** Translates the sizes and pings that MeshConfig has for clients, and ServicePolicy for backends. The schemas have checked their ranges. */
+/** Translates the buffer sizes, HTTP/2 windows and pings of a MeshConfig (clients) or ServicePolicy (backends). */
 export function translateBuffers({ bufferSize, http2 }: Pick<ClientPolicy, "bufferSize" | "http2">): {
   readonly buffers?: Buffers;
 } {

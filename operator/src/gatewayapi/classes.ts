@@ -1,3 +1,5 @@
+// Translates our GatewayClasses: their conditions, and their settings from a MeshConfig and the named defaults (a
+// preset that an annotation selects). If these become invalid, the last valid settings stay in effect.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
   type Gateway,
@@ -32,14 +34,13 @@ import { unreadProblem } from "./unread.ts";
 /** The Gateway API release that our types and rules come from. */
 const gatewayApiVersion = "v1.7.1";
 
-/** The GatewayClasses that name us as their controller, by name. */
 export function createClasses(graph: Graph, inputs: TranslationInputs): Table<ClassView> {
   const { store, settings, classesInUse } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
   const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classesThatServed);
 
-  /** Tools that render a chart cannot tell an installation from an upgrade, so the operator decides that. */
-  function isNew(name: string, { metadata, spec, status }: GatewayClass): boolean {
+  /** Whether the class belongs to a new installation. Tools that render a chart cannot tell that from an upgrade. */
+  function isNewInstall(name: string, { metadata, spec, status }: GatewayClass): boolean {
     if (!served || (spec.parametersRef && metadata.annotations?.[defaultsAnnotation] !== undefined)) return false;
     const kept = lastKnownGood(inputs, "GatewayClass", name);
     if (kept !== undefined) return kept.isNew === true;
@@ -62,11 +63,11 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
       const parametersRef = stated?.spec.parametersRef ?? (classesInUse && lastGoodReference(inputs, name));
       const owner = { metadata: {}, ...stated, spec: parametersRef ? { parametersRef } : {} };
       const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
-      const isFirst = stated !== undefined && isNew(name, stated);
+      const isFirst = stated !== undefined && isNewInstall(name, stated);
       const last = () => lastKnownGood(inputs, "GatewayClass", name);
       const implied = () => (isFirst ? latestDefaults : ((classesInUse && last()?.defaults) ?? settings.defaults));
-      const named = stated?.metadata.annotations?.[defaultsAnnotation] ?? implied() ?? "none";
-      const view = viewOf(parameters, named, last, inputs);
+      const defaultsName = stated?.metadata.annotations?.[defaultsAnnotation] ?? implied() ?? "none";
+      const view = viewOf(parameters, defaultsName, last, inputs);
       return { ...view, conditions: [...view.conditions, versionCondition(inputs)], ...(isFirst && { isNew: true }) };
     },
   });
@@ -135,23 +136,20 @@ function versionCondition({ unavailable }: TranslationInputs): DesiredCondition 
 
 type LastValidSettings = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
 
-/**
- * If the MeshConfig or the name of the defaults is invalid, its last valid value is used, so edits of the other one
- * still apply.
- */
+/** An invalid MeshConfig or name of defaults keeps its last valid value, so edits of the other still apply. */
 function viewOf(
   parameters: ClassParameters,
-  named: string,
+  defaultsName: string,
   last: () => LastValidSettings | undefined,
   inputs: TranslationInputs,
 ): ClassView {
   const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};
   const usable = mesh && withLastValidOwners(effectivePart(mesh, quarantine), () => last()?.config);
-  const defaults = isDefaultsName(named) ? named : last()?.defaults;
+  const defaults = isDefaultsName(defaultsName) ? defaultsName : last()?.defaults;
   const { contradiction, ...present } = settingsOf(usable, defaults, settings.rootNamespace);
   const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;
-  const problem = unusable ?? (isDefaultsName(named) ? undefined : unknownName(named));
+  const problem = unusable ?? (isDefaultsName(defaultsName) ? undefined : unknownName(defaultsName));
   if (problem === undefined) {
     const ignored = mesh && ignoredPart(mesh, quarantine);
     const message = mesh && ignored && `MeshConfig ${storeKeyOf(mesh)}: ${describeProblem(ignored)}`;

@@ -1,3 +1,4 @@
+// Builds status conditions. Their `wording` keeps the parts of a message, so that warnings can be suppressed later.
 import { cutMessage } from "./messages.ts";
 import { describeProblem, describeProblems, flattenProblem, type Problem } from "./problem.ts";
 import type { DesiredCondition, RulesView, Wording } from "./views.ts";
@@ -47,7 +48,7 @@ export function withMessage<C extends Pick<DesiredCondition, "message" | "wordin
   return { ...condition, message: formatWording(wording), ...(hasWarnings && { wording }) };
 }
 
-/** Ends the message of a condition with a signature, regardless of what else is added or omitted. */
+/** Ends the message of a condition with a signature, such as the controller's name, whatever else is added. */
 export function withSignature(condition: DesiredCondition, signature: string): DesiredCondition {
   const wording = { parts: condition.wording?.parts ?? [condition.message], signature };
   return { ...condition, message: formatWording(wording), wording };

@@ -1,7 +1,9 @@
+// A Service's port is enrolled in the mesh's mTLS by a ServicePolicy, in steps. A receiver is the Envoy on the node of
+// the port's pod, which terminates mTLS.
 import type { CallerMatch, CapturedPort, EnrolmentStep, MtlsPayload } from "../core/ir/index.ts";
 import type { Problem } from "./problem.ts";
 
-/** A port of a Service or ServiceImport whose ServicePolicy sets `mtls`. `service` is the name of that backend. */
+/** `service` is the name of the Service or ServiceImport. */
 export type Enrolment = CapturedPort & {
   readonly portName: string;
   /** Set for a ServiceImport. This cluster only calls it, and the clusters that export it have the receivers. */

@@ -1,4 +1,4 @@
-// What statuses say about the Envoys that should apply an object.
+// Builds the condition `Programmed` for the mesh, and says why no Envoy of a Gateway or of the mesh runs.
 import { configurationTraits, gatewayOf, nodesConfiguration } from "../core/ir/index.ts";
 import { falseCondition, summaryCondition, trueCondition } from "./conditions.ts";
 import type { TranslationInputs } from "./inputs.ts";
@@ -8,7 +8,7 @@ import type { DesiredCondition } from "./views.ts";
 export const meshNotRunning = "MeshNotRunning";
 export const captureFailed = "CaptureFailed";
 
-/** Says on how many nodes the mesh applies. Undefined if that is not known, as in `check`. */
+/** Says on how many nodes the mesh runs. Undefined if that is not known, as in `check`. */
 export function programmedOnNodes({
   meshNodes,
   proxyStates,

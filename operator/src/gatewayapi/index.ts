@@ -61,13 +61,13 @@ export {
   withRevision,
 } from "./last-known-good.ts";
 export {
-  authoritySuspect,
-  certificateSuspect,
-  chainSuspect,
-  listenerSuspect,
+  caQuarantineKey,
+  certQuarantineKey,
+  chainQuarantineKey,
+  contentVersionOf,
+  listenerQuarantineKey,
   routesKeyOf,
   tlsTextOf,
-  versionOfSuspect,
 } from "./rejections.ts";
 export { configurationOf as proxyKeyOf, type ExtensionProblem, type ExtensionSpec } from "../core/ir/index.ts";
 /** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
@@ -120,7 +120,7 @@ export { parentKey, parseParentKey } from "./listener-parents.ts";
 export {
   comparePrecedence,
   decidingCriterion,
-  disallowancesOf,
+  disallowedFilters,
   misdirectedRoute,
   misordersOf,
   type PrecedenceKey,

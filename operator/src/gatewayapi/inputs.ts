@@ -1,3 +1,5 @@
+// The inputs of translation: the stored objects, the operator's settings, and feedback from Envoys and pods. The
+// quarantine lists the objects whose config Envoy has NACKed.
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
@@ -21,7 +23,7 @@ import type { Store } from "../core/store/index.ts";
 import type { EnrolledPort } from "./enrolment.ts";
 import type { LastKnownGood, UsableCertificate } from "./last-known-good.ts";
 
-/** All inputs of translation. Equal inputs give the same IR and statuses, whatever the order of changes. */
+/** Equal inputs give the same IR and statuses, whatever the order of changes. */
 export type TranslationInputs = {
   readonly store: Store;
   /** The addresses and ports of each Gateway's Envoys. Nothing is built for a Gateway without an entry. */
@@ -32,14 +34,12 @@ export type TranslationInputs = {
   readonly refusedListeners: Table<RejectedConfig>;
   /** Envoy's errors for rejected clusters, by name. */
   readonly refusedClusters?: Table<string>;
-  /** Objects whose configuration Envoy rejected, by `quarantineKey`. They are left out until they change. */
+  /** By `quarantineKey`. These objects are left out until they change. */
   readonly quarantine: Table<RejectedConfig>;
   /** Validates an HTTPFilter's configuration. `xds` provides it, because it has Envoy's rules. */
   readonly checkExtension: ExtensionCheck;
   readonly settings: TranslationSettings;
-  /**
-   * The time in milliseconds, under the key `now`. Without it there are no warnings about the expiry of certificates.
-   */
+  /** The time in milliseconds, under the key `now`. Without it, nothing warns of expiring certificates. */
   readonly clock?: Table<number>;
   /** Kinds that could not be read and `OptionalField`s that the cluster lacks, by name. Undefined: all are available, as with files. */
   readonly unavailable?: Table<Unavailability>;
@@ -47,7 +47,7 @@ export type TranslationInputs = {
   readonly invalidObjects?: Table<true>;
   /** On how many nodes the mesh runs, under the key `nodesConfiguration`. Without an entry it is assumed to run. */
   readonly meshNodes?: Table<MeshNodes>;
-  /** The roots of the mesh's own CA in PEM, at `nodesConfiguration`. Without them no connection with mTLS succeeds. */
+  /** The mesh's own CA roots in PEM, at `nodesConfiguration`. Without them no mTLS connection succeeds. */
   readonly meshRoots?: Table<string>;
   /**
    * How far each port has come in its switch to mTLS, with its last settings, by `enrolledPortKey`. For a port without
@@ -85,10 +85,7 @@ export type TranslationInputs = {
   readonly sessionKeys?: Table<Sensitive>;
   /** The scripts that Envoys have stopped at a limit, by `scriptNameOf`. Only statuses read them. */
   readonly stoppedScripts?: Table<readonly ScriptStop[]>;
-  /**
-   * The proxies whose Envoys have recently restarted a crashed wasm plugin, by the plugin's key. Only statuses read
-   * them.
-   */
+  /** The proxies that have recently restarted a crashed wasm plugin, by its key. Only statuses read them. */
   readonly crashedPlugins?: Table<readonly string[]>;
   /** Keys of TrafficExtensions whose download has exceeded the time for which we hold back other changes. */
   readonly slowModules?: Table<true>;
@@ -176,7 +173,7 @@ export type Placement = {
   readonly balancerProblem?: string;
   /** Where Envoy binds a Gateway's port. */
   readonly bind: (port: number) => Binding;
-  /** Ports of the Gateway that cannot be bound here, with the reason in words: their listeners are not accepted (`PortUnavailable`). */
+  /** Why ports cannot be bound here. Their listeners are not accepted (`PortUnavailable`). */
   readonly unavailablePorts?: ReadonlyMap<number, string>;
   /** Where clients reach each UDP port of the Gateway. Undefined: where Envoy binds it. */
   readonly publicUdp?: Readonly<Record<number, PublicUdp>>;

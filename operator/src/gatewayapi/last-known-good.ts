@@ -1,5 +1,5 @@
-// The last known good inputs, which stay in effect when the cluster loses an object or it becomes invalid:
-// docs/adr/0116-a-class-keeps-its-settings.md
+// Defines the last known good copies of settings, certificates and specs, which stay in effect when an object is
+// deleted or becomes invalid, and picks the newer of two: docs/adr/0116-a-class-keeps-its-settings.md
 import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { DefaultsName } from "@gatewright/crd-types/internal";
@@ -32,7 +32,7 @@ type KeptSettings = {
 } & (
   | {
       readonly kind: "GatewayClass" | "XMesh";
-      /** The settings, without the named defaults. */
+      /** The settings, without the preset `defaults`. `isNew`: the class had served no Gateway when we first saw it. */
       readonly config: MeshConfig;
       readonly defaults?: DefaultsName;
       readonly isNew?: true;
@@ -47,7 +47,7 @@ type KeptSettings = {
        * that did not save them.
        */
       readonly config?: MeshConfig;
-      /** The settings that the Gateway's MeshConfig itself had, if they differ from `config`. */
+      /** The Gateway's own MeshConfig, before inheritance, if that differs from `config`. */
       readonly stated?: MeshConfigSpec;
     }
 );
@@ -61,7 +61,10 @@ export type LastKnownGood = { readonly key: string } & (
       /** The certificates before it, newest first, in case Envoy rejects it. They are not saved. */
       readonly earlier?: readonly UsableCertificate[];
     }
-  /** A `Guard` was deleted with its CRD, and a `Spec` has fields that a CRD prunes. Their keys begin with a kind. */
+  /**
+   * Whole objects, by kind and key. `Guard`: a fail-closed filter, such as authentication, that was deleted with its
+   * CRD. `Spec`: an object with fields that another version of its CRD prunes.
+   */
   | { readonly kind: "Guard" | "Spec"; readonly change: Change }
 );
 
@@ -156,10 +159,7 @@ function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
 const referencesOf = (kept: KeptSettings): string =>
   `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
 
-/**
- * Records when the owner switched to these settings. Its other edits keep the revision, so they cause no write of the
- * saved copy.
- */
+/** Records when the owner switched to these settings. Other edits keep the revision, and so cause no write. */
 export function withRevision(next: KeptSettings, inputs: WithLastKnownGood & { readonly store: Store }): KeptSettings {
   const before = lastKnownGood(inputs, next.kind, next.key);
   const owner = inputs.store.objects[next.kind].get(next.key);

@@ -1,4 +1,4 @@
-// How the named defaults, a class's MeshConfig and a Gateway's combine: docs/reference/meshconfig.md
+// Merges the named defaults (a preset), a class's MeshConfig and a Gateway's: docs/reference/meshconfig.md
 import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
 import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal";
 import { schemas } from "@gatewright/crd-types/schemas";
@@ -102,19 +102,19 @@ function inheritedPart({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: M
 const inheritedTrust = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
   own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
 
-const ofBalancers = { loadBalancerClass: null, loadBalancerSourceRanges: null, udp: null };
+const balancerFields = { loadBalancerClass: null, loadBalancerSourceRanges: null, udp: null };
 
 /** The fields that a type of Service cannot have. A Gateway has no way to remove them, so it does not inherit them. */
-const foreignTo: Readonly<Record<string, object>> = {
-  NodePort: ofBalancers,
-  ClusterIP: { ...ofBalancers, externalTrafficPolicy: null, nodePorts: null },
+const unsupportedFields: Readonly<Record<string, object>> = {
+  NodePort: balancerFields,
+  ClusterIP: { ...balancerFields, externalTrafficPolicy: null, nodePorts: null },
 };
 
 /** The annotations of `udp` replace those of the main Service, which may keep the load balancer internal. */
 const inheritedService = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
   own.udp?.annotations
     ? { ...ofClass, udp: { annotations: ofClass.udp?.annotations ?? ofClass.annotations } }
-    : mergePatch(ofClass, foreignTo[own.type ?? ""] ?? {});
+    : mergePatch(ofClass, unsupportedFields[own.type ?? ""] ?? {});
 
 /** The rest of the log is inherited in `observability`, which resolves the class's references in the class's namespace. */
 function inheritedLog(own: AccessLog = {}, { format, json }: AccessLog = {}) {

@@ -1,3 +1,4 @@
+// Validates a MeshConfig, the parameters of a GatewayClass or a Gateway, and finds the parts that have no effect.
 import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
@@ -20,9 +21,9 @@ import { unreadProblem } from "./unread.ts";
 export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
   const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
   if (unread !== undefined || mesh.metadata.namespace === rootNamespace) return unread;
-  const beyond = classFieldsOf(mesh);
-  if (beyond.length === 0) return undefined;
-  const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${formatList(beyond)}, which only a class may set`;
+  const classOnly = classFieldsOf(mesh);
+  if (classOnly.length === 0) return undefined;
+  const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${formatList(classOnly)}, which only a class may set`;
   return { reason: MeshConfigReasonInvalid, message };
 }
 
@@ -77,7 +78,7 @@ export function gatewaysTelemetry(mesh: MeshConfig): MeshConfig {
   return { ...mesh, spec: { telemetry: { ...rest, ...(isOwn && { accessLog }) } } };
 }
 
-/** Warns of settings that have no effect, because another one of the same MeshConfig, or the operator, overrides them. */
+/** Warns of settings that another one of the same MeshConfig, or the operator, overrides. */
 export const overriddenFields = (mesh: MeshConfig): readonly Problem[] => [
   ...overriddenScale(mesh),
   ...replacedLabels(mesh),
@@ -161,7 +162,6 @@ export function effectivePart(mesh: MeshConfig, quarantine: Table<RejectedConfig
   return { ...mesh, spec: { ...spec, telemetry: { ...spec.telemetry, accessLog } } };
 }
 
-/** The part of a MeshConfig that is not in effect, while the rest is; undefined if all of it is. */
 export const ignoredPart = (mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined =>
   joinProblems([ignoredLog(mesh, quarantine) ?? [], unknownFilters(mesh), wrongValues(mesh)].flat());
 
@@ -193,9 +193,7 @@ function ignoredLog(mesh: MeshConfig, quarantine: Table<RejectedConfig>): Proble
       };
 }
 
-/**
- * Reports the names in the MeshConfig's lists of filters that no HTTPFilter can have. Most such names are misspelled.
- */
+/** Reports unknown names in the MeshConfig's lists of filters. Most such names are misspelled. */
 function unknownFilters({ spec }: MeshConfig): readonly Problem[] {
   const { allowed = [], alsoAllowed = [], order = [] } = spec?.extensionFilters ?? {};
   return Object.entries({ allowed, alsoAllowed, order }).flatMap(([list, names]) =>

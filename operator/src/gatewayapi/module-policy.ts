@@ -1,3 +1,4 @@
+// Reads `spec.modules` of a MeshConfig: how Wasm and dynamic modules are fetched, verified and delivered to Envoy.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { maxModuleBytes } from "../core/ir/index.ts";
 import { parseQuantity } from "../core/lib/index.ts";
@@ -16,7 +17,6 @@ export function deliveryOf(mesh: MeshConfig | undefined): ModulePolicy["delivery
   return enabled === true && delivery === "Agent" ? "Agent" : "Mirror";
 }
 
-/** How modules are fetched, verified and delivered for the Gateways of a class. */
 export function modulePolicyOf(mesh: MeshConfig | undefined): ModulePolicy {
   const { versionEnforcement, maxSize = "", architecture, fetch, signatures } = mesh?.spec?.modules ?? {};
   return {

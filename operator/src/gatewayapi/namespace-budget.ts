@@ -1,5 +1,5 @@
-// Reads the budget that a class gives each namespace. A typo such as `128m` must neither reject all routes nor remove
-// the limit.
+// Reads `namespaceBudget`, a class's quota for each namespace's Envoy configuration and requests in flight. A typo such
+// as `128m` must neither reject all routes nor remove the limit.
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Proxy } from "../core/ir/index.ts";
@@ -13,14 +13,13 @@ type Size = (typeof sizes)[number];
 /** The bytes that a new installation allows. They replace an invalid size, and warnings use them if a class sets none. */
 export const initialBudget = (size: Size): number => bytesOfSize(namedDefaults[latestDefaults].namespaceBudget[size]);
 
-const isOff = (stated: string | number | undefined): boolean => String(stated) === "0";
-const isValid = (stated: string | number): boolean => isOff(stated) || bytesOfSize(stated) >= 2 ** 20;
+const isOff = (value: string | number | undefined): boolean => String(value) === "0";
+const isValid = (value: string | number): boolean => isOff(value) || bytesOfSize(value) >= 2 ** 20;
 
-/** The bytes that a class enforces. */
 export function budgetOf(spec: MeshConfigSpec | undefined, size: Size): number | undefined {
-  const stated = spec?.namespaceBudget?.[size];
-  if (stated === undefined || isOff(stated)) return undefined;
-  return isValid(stated) ? bytesOfSize(stated) : initialBudget(size);
+  const value = spec?.namespaceBudget?.[size];
+  if (value === undefined || isOff(value)) return undefined;
+  return isValid(value) ? bytesOfSize(value) : initialBudget(size);
 }
 
 /** The class's limits on each namespace's requests in flight. */
@@ -32,8 +31,8 @@ export function inFlightBudgetOf(spec: MeshConfigSpec | undefined): Pick<Proxy, 
 
 export const budgetProblems = (spec: MeshConfigSpec | undefined): readonly Problem[] =>
   sizes.flatMap((size) => {
-    const stated = spec?.namespaceBudget?.[size];
-    if (stated === undefined || isValid(stated)) return [];
+    const value = spec?.namespaceBudget?.[size];
+    if (value === undefined || isValid(value)) return [];
     const message = `must be a size of at least 1Mi, or 0 for no limit; the budget is ${formatMebibytes(initialBudget(size))} instead`;
     return { reason: MeshConfigReasonInvalid, field: `spec.namespaceBudget.${size}`, message };
   });

@@ -1,4 +1,5 @@
-// Reads and validates the list `hostOwners` of one MeshConfig: docs/reference/host-owners.md
+// Reads and validates a MeshConfig's `hostOwners`, which says which namespaces may route a hostname. An owner may use
+// the whole host, and a guest only some path prefixes: docs/reference/host-owners.md
 import { type HostOwner, type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { coversHost } from "../core/ir/index.ts";
 import { deepEqual } from "../core/lib/index.ts";
@@ -23,7 +24,7 @@ const byHostname = (list: readonly HostOwner[]) =>
     ({ hostname }) => hostname,
   );
 
-/** The entries of a list by hostname. Nobody has a share in a hostname whose entries contradict each other. */
+/** The entries of a list by hostname. No namespace may use a hostname whose entries contradict each other. */
 export const listedHosts = (list: readonly HostOwner[]): ReadonlyMap<string, ListedHost> =>
   new Map([...byHostname(list)].map(([hostname, entries]) => [hostname, listedHost(entries)]));
 
@@ -57,7 +58,6 @@ function contradictionsIn(entries: readonly OwnerEntry[]): readonly Problem[] {
   });
 }
 
-/** The entries that contradict another entry for the same hostname. */
 export const ownerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   [...byHostname(spec?.hostOwners ?? []).values()].flatMap(contradictionsIn);
 

@@ -1,6 +1,6 @@
-// Validates the patches of a class without a Gateway, so that the webhook and `check` can do it too. A patch is applied
-// to an outline of its object, which has only what the operator relies on, and must leave that outline intact. Whether
-// Kubernetes accepts the result is for the API server to say.
+// Validates `spec.proxy.patches`, which change Envoy's Deployment, Service and other objects. It needs no Gateway. A
+// patch is applied to an outline of its object, which has only what the operator relies on, and must leave that outline
+// intact. Whether Kubernetes accepts the result is for the API server to say.
 import { MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { applyPatch, ownFolders, ownPorts, patchKeys, type ProxyPatch } from "../core/ir/index.ts";
 import {
@@ -16,27 +16,30 @@ import {
 import { describeProblem, type Problem } from "./problem.ts";
 
 /** In an outline, a symbol marks a field that no patch may set or remove. Its description says why. */
-const ours = Symbol("the operator relies on it");
-const use = (field: string) => Symbol(`use ${field}`);
-const allOurs = (...names: readonly string[]): Fields => Object.fromEntries(names.map((name) => [name, ours]));
+const reserved = Symbol("the operator relies on it");
+const useInstead = (field: string) => Symbol(`use ${field}`);
+const allReserved = (...names: readonly string[]): Fields => Object.fromEntries(names.map((name) => [name, reserved]));
 
-const labels = allOurs(...Object.values(ownLabels));
+const labels = allReserved(...Object.values(ownLabels));
 const metadata = {
-  ...allOurs("name", "generateName", "namespace", "uid", "resourceVersion", "ownerReferences", "finalizers"),
+  ...allReserved("name", "generateName", "namespace", "uid", "resourceVersion", "ownerReferences", "finalizers"),
   labels,
-  annotations: allOurs(controllerAnnotation),
+  annotations: allReserved(controllerAnnotation),
 };
 
 const container = (name: string, folders: readonly string[]) => ({
   name,
-  image: name === "envoy" ? use("spec.proxy.image") : ours,
-  ...allOurs("command", "args", "restartPolicy"),
-  volumeMounts: folders.map((mountPath) => ({ mountPath, ...allOurs("name", "readOnly", "subPath", "subPathExpr") })),
+  image: name === "envoy" ? useInstead("spec.proxy.image") : reserved,
+  ...allReserved("command", "args", "restartPolicy"),
+  volumeMounts: folders.map((mountPath) => ({
+    mountPath,
+    ...allReserved("name", "readOnly", "subPath", "subPathExpr"),
+  })),
 });
 
 /** A patch may configure the volumes that are named in `empty`, or give them another source. */
 const volumes = (...empty: readonly string[]) => [
-  ...["config", "identity"].map((name) => ({ name, ...allOurs("configMap", "secret") })),
+  ...["config", "identity"].map((name) => ({ name, ...allReserved("configMap", "secret") })),
   ...empty.map((name) => ({ name })),
 ];
 
@@ -44,19 +47,19 @@ const envoy = {
   ...container("envoy", Object.values(ownFolders)),
   env: ["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"].map((name) => ({
     name,
-    ...allOurs("value", "valueFrom"),
+    ...allReserved("value", "valueFrom"),
   })),
   ports: [{ containerPort: ownPorts.management, protocol: "TCP", name: "management" }],
-  readinessProbe: allOurs("httpGet", "tcpSocket", "exec", "grpc"),
-  lifecycle: { preStop: use("spec.proxy.drainSeconds") },
+  readinessProbe: allReserved("httpGet", "tcpSocket", "exec", "grpc"),
+  lifecycle: { preStop: useInstead("spec.proxy.drainSeconds") },
 };
 
 const workload = {
-  ...allOurs("selector", "paused"),
+  ...allReserved("selector", "paused"),
   template: {
-    metadata: { labels, annotations: allOurs("gatewright.dev/config") },
+    metadata: { labels, annotations: allReserved("gatewright.dev/config") },
     spec: {
-      hostNetwork: use("spec.proxy.network"),
+      hostNetwork: useInstead("spec.proxy.network"),
       securityContext: { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] },
       containers: [envoy],
       initContainers: [container("agent", [ownFolders.agent, ownFolders.identity])],
@@ -68,10 +71,10 @@ const workload = {
 /** Any port that the patch names may be a listener's port, and so may a port that it does not name. */
 function service(patch: object) {
   const named = listOf(fieldAt(patch, "spec", "ports")).map(fieldsOf);
-  const address = use("spec.addresses of the Gateway");
+  const address = useInstead("spec.addresses of the Gateway");
   return {
-    selector: ours,
-    type: use("spec.proxy.service.type"),
+    selector: reserved,
+    type: useInstead("spec.proxy.service.type"),
     clusterIP: address,
     clusterIPs: address,
     loadBalancerIP: address,
@@ -85,11 +88,11 @@ function service(patch: object) {
 const specs: Fields = {
   Deployment: workload,
   DaemonSet: workload,
-  HorizontalPodAutoscaler: allOurs("scaleTargetRef"),
-  PodDisruptionBudget: allOurs("selector"),
+  HorizontalPodAutoscaler: allReserved("scaleTargetRef"),
+  PodDisruptionBudget: allReserved("selector"),
   TrialPod: {
-    restartPolicy: ours,
-    nodeSelector: allOurs("kubernetes.io/arch"),
+    restartPolicy: reserved,
+    nodeSelector: allReserved("kubernetes.io/arch"),
     containers: [container("envoy", ["/module", "/config", ownFolders.work])],
     initContainers: [container("download", ["/module", ownFolders.identity, ownFolders.work])],
     volumes: volumes("work", "module"),
@@ -104,7 +107,7 @@ function outlineOf({ kind, value }: ProxyPatch): Fields {
 /** Says what a patch has changed in an outline. `path` ends with the name of the field. */
 function violations(outline: unknown, patched: unknown, path: readonly string[]): readonly string[] {
   const at = path.join(".").replaceAll(".[", "[");
-  const why = (typeof outline === "symbol" ? outline : ours).description;
+  const why = (typeof outline === "symbol" ? outline : reserved).description;
   if (patched === undefined) return [`must not remove ${at}: ${why}`];
   if (Array.isArray(outline))
     return listOf(outline).flatMap((item) => {

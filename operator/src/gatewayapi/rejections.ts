@@ -1,3 +1,5 @@
+// Looks up objects in the quarantine: the table of objects that are left out of the configuration because Envoy NACKed
+// them. The keys that are built here can also name a part of an object, such as one listener.
 import { hash } from "node:crypto";
 import { type ConfigurationKey, secretOfCertificate, type TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
@@ -27,38 +29,35 @@ export function objectRejectionOf(
   return rejection?.content === objectVersionOf(object) ? rejection.message : undefined;
 }
 
-/** Says that Envoy rejects `what`, and why, if the suspect is in quarantine. */
-export function describeRejection(
-  quarantine: Table<RejectedConfig>,
-  suspect: string,
-  what: string,
-): string | undefined {
-  const rejection = quarantine.get(suspect);
+/** Says that Envoy rejects `what`, and why, if `key` is in quarantine. */
+export function describeRejection(quarantine: Table<RejectedConfig>, key: string, what: string): string | undefined {
+  const rejection = quarantine.get(key);
   return rejection && `Envoy rejects ${what}: ${rejection.message}`;
 }
 
 /** Envoy demands more of a listener's certificate than of one that it presents to backends. */
 export type CertificateUse = "any" | "listener";
 
-/** The quarantine's key for one certificate of a Secret, which may be an earlier, last known good one. */
-export const certificateSuspect = ({ name, certificateChain }: TlsCertificate, use: CertificateUse): string =>
+/** The key for one certificate of a Secret, which may be an earlier, last known good one. */
+export const certQuarantineKey = ({ name, certificateChain }: TlsCertificate, use: CertificateUse): string =>
   quarantineKeyAs(`Secret ${secretOfCertificate(name)}`, `${use} certificate ${digestOf(certificateChain)}`);
 
 /**
- * The quarantine's key for the CAs of an object, for the clients of one configuration or the backends of one namespace.
- * Otherwise a Gateway's owner could choose an Envoy image that rejects a common CA, and so take it from everybody.
+ * The key for an object's CAs, as one Gateway or one namespace uses them. With one key for all, a Gateway's owner could
+ * choose an Envoy image that rejects a common CA, and so take it from everybody.
  */
-export const authoritySuspect = (
+export const caQuarantineKey = (
   object: string,
   user: { readonly proxy: ConfigurationKey } | { readonly namespace: string },
 ): string =>
   "proxy" in user ? quarantineKeyIn(object, user.proxy) : quarantineKeyAs(object, `CA of ${user.namespace}`);
 
 /** The quarantine's key for one listener of a Gateway or ListenerSet, by its `parentKey`. */
-export const listenerSuspect = (parent: string, name: string): string => quarantineKeyAs(parent, `listener ${name}`);
+export const listenerQuarantineKey = (parent: string, name: string): string =>
+  quarantineKeyAs(parent, `listener ${name}`);
 
 /** The quarantine's key for the filter chain of a TLSRoute's host. A route that is left out still keeps its hosts. */
-export const chainSuspect = (proxy: ConfigurationKey, chain: string): string =>
+export const chainQuarantineKey = (proxy: ConfigurationKey, chain: string): string =>
   quarantineKeyAs(ownerQuarantineKey(proxy), `chain ${chain}`);
 
 /** The key among rejected listeners for what the requests of one route table need: the table, its hosts, extensions. */
@@ -72,7 +71,7 @@ export function tlsTextOf(object: Change["object"]): string | undefined {
 }
 
 /** Like `objectVersionOf`, also for Secrets and ConfigMaps, which have no generation. */
-export function versionOfSuspect(object: NonNullable<Change["object"]>): string {
+export function contentVersionOf(object: NonNullable<Change["object"]>): string {
   const text = tlsTextOf(object);
   return text === undefined ? objectVersionOf(object) : digestOf(text);
 }

@@ -1,3 +1,4 @@
+// Looks up routes of all five kinds by one key, so that later steps can keep them in one table.
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { Store, StoredKinds } from "../core/store/index.ts";
 
@@ -11,7 +12,6 @@ export type RouteKindName = "HTTPRoute" | (typeof otherKinds)[number];
  */
 export const placeholderUid = "stand-in";
 
-/** A route of any kind. */
 export type RouteObject = {
   readonly [K in RouteKindName]: { readonly kind: K; readonly object: StoredKinds[K] };
 }[RouteKindName];

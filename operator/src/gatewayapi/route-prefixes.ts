@@ -1,6 +1,6 @@
 import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
 
-/** How the names of Envoy's routes begin for the routes that a MeshConfig names, such as `demo/shop/`. */
+/** The prefixes of Envoy's route names, such as `demo/shop/`, for the routes that telemetry settings list. */
 export const routePrefixes = ({ metadata }: MeshConfig, routes: readonly LoggedRoute[]): readonly string[] =>
   routes.map(
     ({ namespace = metadata.namespace, name, sectionName }) =>

@@ -1,3 +1,4 @@
+// Reports in a status that Envoy has aborted the object's Lua script at its memory or instruction limit.
 import { type Origin, scriptNameOf, type ScriptStop } from "../core/ir/index.ts";
 import { falseCondition } from "./conditions.ts";
 import type { TranslationInputs } from "./inputs.ts";
@@ -12,11 +13,8 @@ type ScriptOwner = {
 const describeStop = ({ proxy, limit, limits }: ScriptStop): string =>
   `an Envoy of ${proxy} has stopped the script at ${limit === "memory" ? `${limits.memoryBytes / 2 ** 20} MiB of memory` : `${limits.instructions} instructions`}`;
 
-/**
- * The condition of an object whose script Envoy has stopped since its last edit. `effect` describes what happens to the
- * request.
- */
-export function stopConditions(
+/** The condition `WithinLimits`, if that happened since the last edit. `effect` says what the request gets. */
+export function luaLimitConditions(
   kind: string,
   { metadata: { namespace = "", name = "" }, spec }: ScriptOwner,
   effect: string,

@@ -1,4 +1,5 @@
-// The first steps of translation: classes, Gateways, backends and attachments.
+// Wires up the first half of translation: classes, Gateways, listeners, backends and the attachment of routes. Each
+// step is a table, which caches its results by key and recomputes only those whose inputs change.
 
 import type { GatewayKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
@@ -87,11 +88,11 @@ import {
   createMesh,
   createMeshRoutes,
   createXMeshes,
-  type XMeshView,
   type FilteredPorts,
-  withNodes,
   meshSettingsOf,
   type MeshView,
+  withMeshEntry,
+  type XMeshView,
 } from "./mesh/index.ts";
 import { createEnrolments, type Enrolments, withMtls, withReceivedImports } from "./mtls/index.ts";
 import { createTelemetry } from "./observability/index.ts";
@@ -101,7 +102,6 @@ import { type Authorities, authorityKey, createAuthorities } from "./trust/index
 import type { RouteSources } from "./translate-routes.ts";
 import type { ClassView, GatewaySide, ListenerSetView, TelemetryView } from "./views.ts";
 
-/** Merges tables of deadlines. */
 const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
   graph.join<number>("deadlines", {
     keysOf: tables,
@@ -160,11 +160,11 @@ export function createGatewaySide(
   const { gatewayTls, clientCertificates } = createGatewayTls(graph, { own, grants, certificates, authorities });
   // The mesh always denies external names: a node's Envoy runs in the node's network, where a tenant's DNS name could
   // lead it to the node's own loopback.
-  const backendLimits = withNodes(graph, createBackendLimits(graph, own, classes), mesh, ({ config }) =>
+  const backendLimits = withMeshEntry(graph, createBackendLimits(graph, own, classes), mesh, ({ config }) =>
     backendLimitsOf("the mesh", { ...config.spec?.backends, externalNames: "Deny" }),
   );
   // Filters and backends come before listeners, which may refer to both.
-  const classFilters = withNodes(
+  const classFilters = withMeshEntry(
     graph,
     createClassFilters(graph, own, classes, rootNamespace),
     mesh,

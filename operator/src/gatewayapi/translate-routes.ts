@@ -1,4 +1,5 @@
-// The steps of translation that follow those of Gateways.
+// Wires up the second half of translation: rules, clusters, virtual hosts and route tables. Each step is a table, which
+// caches its results by key. translate-gateways.ts has the first half.
 
 import {
   type Cluster,
@@ -37,7 +38,7 @@ import {
 } from "./filters/index.ts";
 import type { TranslationInputs } from "./inputs.ts";
 import type { BackendTls, BackendTlsView, ServicePolicies } from "./policies/index.ts";
-import { createNodesGrants, indexCapturedTables, type MeshView } from "./mesh/index.ts";
+import { createMeshGrants, indexCapturedTables, type MeshView } from "./mesh/index.ts";
 import {
   createEnrolledPods,
   createEnrolments,
@@ -130,7 +131,7 @@ export function createRouteSide(
   const { filters, readBackend, backendTls, servicePolicies, clientCertificates } = gatewaySide;
 
   const grants = createGrants(graph, store, inputs.settings);
-  const grantsOf = createNodesGrants(grants, mesh);
+  const grantsOf = createMeshGrants(grants, mesh);
   const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
   const targets = gatewaySide.filterTargets ?? createFilterTargets(graph, store);
   // Keyed by `attachments`, so that the many routes that a cluster may have for other controllers are skipped.

@@ -1,4 +1,5 @@
-// The order of translation: each step reads those before it.
+// Wires up the translation of Gateway API objects to the IR, from which xDS is built, and to statuses. Each step is a
+// table that caches its results by key, and reads the steps before it.
 
 import type { ClientSettings, Ir, Listener, MeshNode, WantedProvider } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
@@ -124,10 +125,7 @@ export type Translation = {
 export type InspectedTranslation = Omit<Translation, "enrolments" | "meshNodes"> &
   Partial<Pick<Translation, "enrolments">>;
 
-/**
- * Translates Gateway API objects to the IR and desired statuses. Work happens when the graph settles, and only for entries whose inputs
- * changed.
- */
+/** Creates the tables. Work happens when the graph settles, and only for entries whose inputs changed. */
 export function createTranslation(graph: Graph, inputs: TranslationInputs): Translation {
   // Gateways first: routes need to know where they are attached.
   const side = createGatewaySide(graph, inputs);

@@ -1,4 +1,5 @@
-// The tables that translation steps pass to each other. One pure function computes each value.
+// The types of the tables that translation steps pass to each other. A view is the validated, resolved form of one
+// Kubernetes object. A guard is a filter that must fail closed, such as authentication or authorization.
 import type { ReportedBackendKind } from "./backend-objects.ts";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { DefaultsName } from "@gatewright/crd-types/internal";

@@ -1,6 +1,6 @@
 import type { ModuleState, WantedModule } from "./types.ts";
 
-/** The state of a module that is taken to be ready, although it has not been fetched. */
+/** A made-up ready state for a wasm or dynamic module, so that offline translation need not fetch it. */
 export const assumedModule = ({ settings = "" }: Partial<WantedModule> = {}): ModuleState => ({
   kind: "ready",
   sha256: "0".repeat(64),

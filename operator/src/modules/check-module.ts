@@ -21,7 +21,7 @@ export type DownloadedModule = {
 
 export type CheckedModule = Pick<ReadyModule, "acceptsRouteConfig" | "startsThreads" | "warning">;
 
-/** Throws a `ModuleFault` if Envoy cannot or must not use the file. Never executes it. */
+/** Validates a downloaded module or GeoIP database without running it. Throws a `ModuleFault` if it is unusable. */
 export async function checkModule(
   file: DownloadedModule,
   request: FileRequest,

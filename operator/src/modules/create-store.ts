@@ -1,3 +1,4 @@
+// Downloads the wasm and dynamic modules that extensions want, caches them on disk, and tracks the state of each.
 import { createHash } from "node:crypto";
 import { type Clock, createFetchStore, type Logger, systemClock } from "../core/lib/index.ts";
 import { createModuleCache, type ModuleCache } from "./cache/module-cache.ts";
@@ -37,7 +38,6 @@ type ModuleSlot = {
 const purgeIntervalMs = 3_600_000;
 const unusedMs = 24 * 3_600_000;
 
-/** Keeps the wanted modules in a cache on this machine's disk. */
 export function createModuleStore(options: ModuleStoreOptions): RunningModuleStore {
   const { logger, clock = systemClock } = options;
   const cache = createModuleCache(options.cacheFolder);
@@ -67,8 +67,7 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
     const progress = jobs.get(slot.job)?.progress ?? { kind: "pending" };
     if (progress.kind === "ready") return toReady(progress.module, slot);
     if (progress.kind === "pending") return { ...progress, ...(previous && { previous }) };
-    // The job has failed, so fall back on an earlier module, but only on one that has passed the current signature
-    // policy.
+    // The job has failed, so fall back on an earlier module that has passed the current signature policy.
     const { earlier, ...failure } = progress;
     const kept = previous && isTrusted(previous, slot) ? previous : earlier && toReady(earlier, slot);
     return { ...failure, ...(kept && { previous: kept }) };
@@ -152,11 +151,10 @@ const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: 
 /** A key that is equal for requests that can share a download. */
 function downloadKey({ request, policy }: WantedModule): string {
   const { requester: _, pullSecret, revision, ...rest } = request;
-  // With the pull policy `Always`, each edit of the extension (`revision`) causes a new pull, unless a hash pins the
-  // content.
-  const sign = request.sha256 === undefined ? revision : undefined;
+  // With the pull policy `Always`, each edit (`revision`) causes a new pull, unless a hash pins the content.
+  const pullTrigger = request.sha256 === undefined ? revision : undefined;
   const secret = pullSecret && createHash("sha256").update(pullSecret.reveal()).digest("hex");
-  return JSON.stringify([{ ...rest, failOpen: undefined }, { ...policy, delivery: undefined }, sign, secret]);
+  return JSON.stringify([{ ...rest, failOpen: undefined }, { ...policy, delivery: undefined }, pullTrigger, secret]);
 }
 
 function repeatEvery(clock: Clock, intervalMs: number, action: () => void): () => void {

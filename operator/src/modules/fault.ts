@@ -1,10 +1,10 @@
 import type { ModuleFailureReason } from "./types.ts";
 
-/** Why the module is unavailable, for the author of the extension. */
+/** Why a wasm or dynamic module cannot be fetched or used, in words for the author of the extension. */
 export class ModuleFault extends Error {
   override readonly name = "ModuleFault";
   readonly reason: ModuleFailureReason;
-  /** Whether the same request may succeed a moment later. */
+  /** Whether the failure is transient, so that the same request may succeed a moment later. */
   readonly isPassing: boolean;
   /** Set if the requested file itself is invalid, so that fetching it again cannot help. */
   readonly isFinal: boolean;

@@ -1,8 +1,8 @@
+// Fetches a wasm or dynamic module from an OCI registry, an HTTP server or a file, then verifies and unpacks it.
 import { copyFile, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { type Clock, sumOf } from "../core/lib/index.ts";
+import { type Clock, fieldOf, sumOf, textOf } from "../core/lib/index.ts";
 import { parse } from "yaml";
-import { fieldOf, textOf } from "../core/lib/index.ts";
 import { downloadToFile } from "./download.ts";
 import { ModuleFault } from "./fault.ts";
 import { expectOk, type HttpClient, readLimitedBody, withRetries } from "./http/index.ts";
@@ -59,7 +59,7 @@ export type ModuleFetchResult = { readonly signer: Signer | undefined } & (
 const loadSignatures = () => import("./signatures/index.ts");
 const maxSignatureBytes = 1024 * 1024;
 
-/** Fetches the file from its source, and verifies its hash and signature. Nothing is unpacked before that has passed. Throws a `ModuleFault`. */
+/** Any required signature is verified before unpacking. Throws a `ModuleFault`. */
 export async function fetchFromSource(
   request: FileRequest,
   policy: ModulePolicy,
@@ -104,8 +104,7 @@ async function signerOfFile(
     const url = new URL(source.url);
     url.pathname += suffix;
     return withRetries(async () => {
-      // `isPinned` permits plain HTTP. That is safe here, because a signature that was changed on the way does not
-      // verify.
+      // `isPinned` permits plain HTTP. That is safe here, because a changed signature does not verify.
       const response = await context.client.get(url, { signal: context.signal, isPinned: true });
       if (response.status === 404) return void response.body.destroy();
       return readLimitedBody(await expectOk(response, name + suffix), maxSignatureBytes, name + suffix);
@@ -234,10 +233,7 @@ function assertEnvoyVersion(
   if (problem !== undefined && enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
 }
 
-/**
- * The range of Envoy versions that a module claims. The first of `versions` that is set wins. If none is, the text of
- * the module's manifest.yaml decides.
- */
+/** The Envoy versions that a module declares: by the first of `versions` that is set, or else its manifest.yaml. */
 function claimOf(versions: readonly (string | undefined)[], manifest: string | undefined): VersionClaim | undefined {
   const stated = versions.find((version) => version !== undefined);
   if (stated !== undefined) return claimBuiltFor(stated);

@@ -1,3 +1,4 @@
+// Makes single attempts to get a wasm or dynamic module, with a limit on parallel downloads, and counts them.
 import { type Clock, namespaceOf, type Sensitive } from "../core/lib/index.ts";
 import type { ModuleCache } from "./cache/module-cache.ts";
 import type { PeerCache } from "./cache/peer-cache.ts";
@@ -15,10 +16,7 @@ export type FetcherOptions = {
   readonly defaultCredentials?: () => Promise<Sensitive | undefined>;
   /** Returns a client for URLs that the usual one cannot reach. */
   readonly clientFor?: (url: string) => HttpClient | undefined;
-  /**
-   * Returns the cache of another operator replica to try before the module's source, or undefined to go straight to the
-   * source.
-   */
+  /** Returns the cache of another operator replica to try before the module's source, if any. */
   readonly peer?: () => PeerCache | undefined;
 };
 
@@ -48,15 +46,11 @@ export type Fetcher = {
   readonly counters: ModuleCounters;
 };
 
-/**
- * How many downloads may run at once for each host and namespace, so that downloads that hang do not delay the modules
- * of others.
- */
+/** The limit is for each host and namespace, so that downloads that hang do not delay the modules of others. */
 const maxDownloads = 4;
 
 export const hostArchitecture: string = process.arch === "x64" ? "amd64" : process.arch;
 
-/** Makes single attempts to get a module, and counts them. */
 export function createFetcher(cache: ModuleCache, clock: Clock, options: FetcherOptions): Fetcher {
   const counters: ModuleCounters = { hits: 0, fetches: 0, fetchSeconds: 0, results: new Map() };
   const semaphores = new Map<string, Semaphore>();

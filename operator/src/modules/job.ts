@@ -11,9 +11,7 @@ export type DownloadProgress =
       readonly kind: "failed";
       readonly reason: ModuleFailureReason;
       readonly message: string;
-      /**
-       * The last build from this URL with an accepted signature, if a later build is refused because of its signature.
-       */
+      /** The last build from this URL with an accepted signature, if a later one's signature is refused. */
       readonly earlier?: ObtainedModule;
     };
 
@@ -26,10 +24,7 @@ export type JobOptions = {
   readonly onProgress: () => void;
 };
 
-/**
- * A download that takes longer is reported as failed, although it continues, so that no Gateway's listener waits longer
- * for it.
- */
+/** A slower download is reported as failed, although it continues, so that no listener waits longer for it. */
 const slowDownloadMs = 10_000;
 /** The timeout for one attempt, even if data still arrives. */
 const attemptTimeoutMs = 600_000;
@@ -37,7 +32,7 @@ const transientBackoff = { firstMs: 2_000, maxMs: 60_000 };
 /** The backoff for failures that a person has to fix. */
 const permanentBackoff = { firstMs: 30_000, maxMs: 600_000 };
 
-/** Gets one module, and asks for further attempts until it has it. */
+/** Downloads one wasm or dynamic module, reports its progress, and asks for retries with backoff. */
 export class DownloadJob implements FetchJob {
   readonly #options: JobOptions;
   #progress: DownloadProgress = { kind: "pending" };

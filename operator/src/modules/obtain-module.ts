@@ -28,13 +28,10 @@ export type ObtainContext = {
 
 export type ObtainedModule = CachedModule & CheckedModule;
 
-/**
- * The most signers that a record of the cache keeps. There can be several, because classes with different policies
- * share a record.
- */
+/** The most signers in a record of the cache. GatewayClasses with different policies share a record. */
 const maxSigners = 8;
 
-/** Gets a module from the cache if possible, else from its source. Throws a `ModuleFault`. */
+/** Gets a wasm or dynamic module from the cache, another replica, or else its source. Throws a `ModuleFault`. */
 export async function obtainModule(
   request: FileRequest,
   policy: ModulePolicy,
@@ -55,8 +52,7 @@ export async function obtainModule(
     try {
       return await check(known);
     } catch (error) {
-      // If the cached module is for another Envoy version, ask the source again: the image may state another version by
-      // now.
+      // The cached module is for another Envoy version. Ask the source again: the image may state another by now.
       if (!(error instanceof ModuleFault) || error.reason !== "IncompatibleVersion") throw error;
     }
   }

@@ -5,7 +5,7 @@ import { ModuleFault } from "./fault.ts";
 import { createFetcher, type FetcherOptions } from "./fetcher.ts";
 import type { ModuleFailure, WantedModule } from "./types.ts";
 
-/** Fetches and verifies a module once. Resolves to undefined if Envoy could load it. */
+/** Fetches and verifies a wasm or dynamic module once, without running it. Resolves to the failure, if any. */
 export type ModuleProbe = (wanted: WantedModule) => Promise<ModuleFailure | undefined>;
 
 const timeoutMs = 600_000;

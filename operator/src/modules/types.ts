@@ -1,3 +1,5 @@
+// The types for fetching the wasm and dynamic (native) modules of TrafficExtensions. A revision is one build with its
+// settings. A trial loads a new revision in a separate Envoy without traffic, before the serving Envoys get it.
 import type { DatabaseKind, Sensitive } from "../core/lib/index.ts";
 
 /** Code for Envoy that an extension needs. Equal requests share one download. */
@@ -12,23 +14,17 @@ export type ModuleRequest = {
   readonly url: string;
   /** The expected hash, as 64 lower-case hex digits. Always present for a native module. */
   readonly sha256?: string;
-  /**
-   * When to pull the module. If undefined, it is `Always` for an OCI image with the tag `latest`, and else
-   * `IfNotPresent`.
-   */
+  /** Default: `Always` for an OCI image with the tag `latest`, and else `IfNotPresent`. */
   readonly pullPolicy?: "IfNotPresent" | "Always";
   /** The extension's `resourceVersion`. Under `Always`, a change triggers a new pull. */
   readonly revision?: string;
   /** The registry's credentials, as in a Secret of type `kubernetes.io/dockerconfigjson`. Undefined: none. */
   readonly pullSecret?: Sensitive;
-  /**
-   * The `major.minor` of Envoy that the extension's author says the module was built for. It is meant for files and
-   * http(s), which have no annotation that says so.
-   */
+  /** The `major.minor` of Envoy that the author says the module was built for, where no image annotation can. */
   readonly builtForEnvoy?: string;
   /** Whether an Envoy that cannot load the module lets requests through. Default: it denies them. */
   readonly failOpen?: boolean;
-  /** Who the download is for, in logs and messages: `TrafficExtension namespace/name`. Ignored when requests are compared. */
+  /** `TrafficExtension namespace/name`, for logs and messages. Ignored when requests are compared. */
   readonly requester: string;
 };
 
@@ -73,7 +69,7 @@ export type WantedModule = {
     readonly tolerations?: readonly object[];
     readonly patches?: readonly { readonly kind: string; readonly value: object }[];
   };
-  /** How long a new build or configuration runs on one Envoy of a Gateway before the others get it. */
+  /** How long a new revision runs on one canary Envoy of a Gateway before the others get it. */
   readonly firstEnvoyMs?: number;
   /** Whether the module is fetched only for a trial, and the proxies do not get it. */
   readonly isCandidate?: boolean;
@@ -94,7 +90,7 @@ export type WantedModule = {
 export type ModuleValues = {
   /** Identifies the current values: by resourceVersions in a cluster, and by short hashes for files. */
   readonly version: string;
-  /** By version, then by the field that a value fills. Has the current version, and those of the last good revisions. */
+  /** By version, then by the field that a value fills: the current version, and those of the last good revisions. */
   readonly byVersion: Readonly<Record<string, Readonly<Record<string, Sensitive>>>>;
   readonly hasSecrets: boolean;
 };
@@ -102,9 +98,7 @@ export type ModuleValues = {
 /** A route's override of an extension's settings. The default `filterName` is that of the extension. */
 export type RouteSettings = { readonly config: string; readonly filterName?: string };
 
-/**
- * An override that Envoys must not get. With a `failure`, it has failed its trial; without one, it is still on trial.
- */
+/** An override that Envoys must not get: it has failed its trial (`failure`), or is still on trial. */
 export type WithheldOverride = RouteSettings & { readonly failure?: ModuleFailure };
 
 /** The administrator's settings for modules, from a MeshConfig. */
@@ -192,15 +186,9 @@ export type ReadyModule = {
   /** The settings of the request for which the module was prepared. */
   readonly settings?: string;
   readonly source: ModuleSource;
-  /**
-   * Whether a native module accepts per-route configuration. If a route has some for a module that does not, Envoy
-   * rejects the whole route table.
-   */
+  /** Whether a native module accepts per-route configuration. If not, Envoy rejects a route table that has some. */
   readonly acceptsRouteConfig: boolean;
-  /**
-   * Set if the module starts threads. Envoy must then not unload it: a thread that still runs its code would crash the
-   * process.
-   */
+  /** Set if the module starts threads. Envoy must then not unload it, or they would crash the process. */
   readonly startsThreads?: boolean;
   /** The id of the signature policy that it has passed, if any. */
   readonly verifiedUnder?: string;
@@ -225,7 +213,7 @@ export type ReadyModule = {
    * that change only after the module has passed.
    */
   readonly isOnRetrial?: true;
-  /** Set while only some Envoys run this revision: which ones, and for how long they do so before the others follow. */
+  /** Set while only canary Envoys run this revision: which ones, and for how long. */
   readonly first?: { readonly envoys: readonly string[]; readonly durationMs: number };
 };
 
@@ -262,7 +250,7 @@ export const failureReasons = [
   "TimedOut",
   // An Envoy crashed soon after it got the module.
   "CrashedInTraffic",
-  // The first Envoy that got it returned clearly more 5xx responses than the others.
+  // The canary Envoy returned clearly more 5xx responses than the others.
   "FailedInTraffic",
 ] as const;
 

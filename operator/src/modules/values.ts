@@ -1,5 +1,6 @@
-// The values that a module gets from Secrets and ConfigMaps. Settings are stored, so they name only the fields and the
-// version of the values. A changed value thus makes a new revision, which needs a trial. Only memory holds the earlier values.
+// Fills the `valuesFrom` of an extension, from Secrets and ConfigMaps, into its module's settings. Stored settings name
+// only the fields and a version of the values, so a changed value makes a new revision of the module, which is tested
+// again. Only memory holds the earlier values.
 import { fillField, stepsOfField } from "../core/lib/index.ts";
 import type { ModuleFailure, ModuleValues, WantedModule } from "./types.ts";
 

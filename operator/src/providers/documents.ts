@@ -1,3 +1,4 @@
+// Parses and validates what an identity provider publishes: its JWKS and its OIDC discovery document.
 import { createPublicKey } from "node:crypto";
 import { type Provider, tenantPlaceholder } from "../core/ir/index.ts";
 import { compareText, type Fields, fieldOf, fieldsOf, isFields, listOf, parseJson, textOf } from "../core/lib/index.ts";
@@ -7,7 +8,7 @@ type InvalidDocument = { readonly kind: "invalid"; readonly message: string };
 
 const invalid = (message: string): InvalidDocument => ({ kind: "invalid", message });
 
-/** The maximum size of a provider's keys. It is limited because each route with the filter carries a copy of them. */
+/** The maximum size of a provider's keys: each route with the filter carries a copy of them. */
 const maxKeysBytes = 64 * 1024;
 
 /** The maximum number of keys in a set. Parsing a key can block the operator for a millisecond. */

@@ -1,3 +1,4 @@
+// Fetches an identity provider's OIDC discovery document and JWKS, by URL or through a Service.
 import { type PeerCertificate, checkServerIdentity } from "node:tls";
 import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
 import { secureContextWith, systemCaBundle } from "../core/lib/index.ts";
@@ -15,10 +16,7 @@ export type ProviderFetchRules = { readonly policies: readonly FetchPolicy[]; re
 
 const maxDocumentBytes = 1024 * 1024;
 
-/**
- * Makes one attempt to get the discovery document and the keys. Its errors are worded for the filter's author. Before
- * it parses a document it waits for `nextTurn`, so that other work can run.
- */
+/** Makes one attempt. Errors are worded for the filter's author. `nextTurn` lets other work run before parsing. */
 export async function fetchProvider(
   wanted: WantedProvider,
   client: HttpClient,
@@ -47,10 +45,7 @@ export async function fetchProvider(
   return { keys: set.keys, keysUrl, ...discovered?.endpoints };
 }
 
-/**
- * Creates an HTTP client that obeys the administrator's fetch policies. If the provider is reached through a Service,
- * the number of the `attempt` selects its endpoints in rotation.
- */
+/** The client obeys the administrator's fetch policies. `attempt` rotates through the endpoints of a Service. */
 export function createProviderClient(
   { authorities, backend }: WantedProvider,
   rules: ProviderFetchRules,

@@ -1,4 +1,4 @@
-// Fetches the keys of identity providers, and keeps them fresh.
+// Fetches the keys (JWKS) of identity providers, and keeps them fresh.
 //
 // Envoy's `remote_jwks` caches keys in the route table, so it would lose them at any edit, and refuse valid tokens
 // while the provider is down. Instead, each replica fetches the keys and sends them inline, and the leader saves the
@@ -34,10 +34,7 @@ import { type FetchPolicy, ModuleFault } from "../modules/index.ts";
 import { type FetchedProvider, parseSavedProvider } from "./documents.ts";
 import { createProviderClient, fetchProvider } from "./fetch-provider.ts";
 
-/**
- * Saves the last good fetch of each provider, so that it outlasts the process. Its functions log their failures instead
- * of throwing.
- */
+/** Saves each provider's last good fetch across restarts. Its functions log failures instead of throwing. */
 export type ProviderCache = {
   readonly read: (id: string) => string | undefined;
   readonly write: (id: string, text: string) => void;
@@ -94,7 +91,6 @@ const firstFetchWaitMs = 2_000;
 /** How often unchanged keys are saved again, so that the time of their last fetch stays current. */
 const saveIntervalMs = 60_000;
 
-/** Keeps the keys of providers fresh. */
 export function createProviderStore(options: ProviderStoreOptions): ProviderStore {
   const { logger, memory, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
   const store = createFetchStore<ProviderJob>(clock);
@@ -103,10 +99,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   let policies: readonly FetchPolicy[] = [];
   let lastTurn = Promise.resolve();
 
-  /**
-   * Making a client and parsing a document take CPU. So they run one at a time, and the operator does its other work
-   * between them.
-   */
+  /** Making a client and parsing take CPU, so they run one at a time, with other work between them. */
   const nextTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => nextTick()));
 
   async function attempt(job: ProviderJob): Promise<NextAttempt> {
@@ -116,7 +109,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     if (job.stopped.aborted) return {};
     if (result.kind === "fetched") recordSuccess(job, { provider: result.provider, atMs: nowMs() });
     else recordFailure(job, result.message);
-    // Also notify after each failure, even a repeated one, because the keys may have passed their maximum age by now.
+    // Notify even after a repeated failure, because the keys may have passed their maximum age by now.
     if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome])) store.notify();
     job.tried.resolve();
     demand?.done.resolve();

@@ -1,3 +1,4 @@
+// Builds Envoy's access loggers: to a file, to standard output, or to an OpenTelemetry collector.
 import { type Any, durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { AccessLogSchema } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import { FileAccessLogSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/file/v3/file_pb";
@@ -39,9 +40,7 @@ const defaultFormat = [
   '"%ROUTE_NAME%" "%UPSTREAM_CLUSTER%" "%UPSTREAM_HOST%"',
 ].join(" ");
 
-/**
- * How lines are batched for a collector. They are sent each second, or when they reach `batchBytes`, by default 16 KiB.
- */
+/** Lines go to a collector each second, or when they reach `batchBytes`, by default 16 KiB. */
 type Batching = { readonly batchBytes?: number };
 
 type AccessLogInit = Init<typeof AccessLogSchema>;
@@ -61,19 +60,19 @@ export function buildAccessLog(log: AccessLog & Batching, isTraced = false, star
  * second logger leaves it out for the requests that no login can have refused.
  */
 export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly AccessLogInit[] {
-  const careful = buildAccessLog(log, isTraced);
-  if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [careful];
+  const redacting = buildAccessLog(log, isTraced);
+  if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [redacting];
   const plain = buildAccessLog(log, isTraced, defaultFormat.replace(safeDetails, "%RESPONSE_CODE_DETAILS%"));
-  const stated = buildLogFilter(log);
+  const userFilter = buildLogFilter(log);
   const only = (
     { name = "", configType = { case: undefined } }: AccessLogInit,
     filter: typeof pastLogins,
   ): AccessLogInit => ({
     name,
     configType,
-    filter: allLogFilters(stated ? [filter, stated] : [filter]),
+    filter: allLogFilters(userFilter ? [filter, userFilter] : [filter]),
   });
-  return [only(plain, pastLogins), only(careful, maybeAtLogin)];
+  return [only(plain, pastLogins), only(redacting, maybeAtLogin)];
 }
 
 /**

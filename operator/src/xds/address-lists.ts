@@ -1,5 +1,6 @@
-// Envoy's RBAC filter for TCP waits for the client's first byte, by which time a backend that speaks first has already
-// sent data. So the choice of the filter chain enforces address lists instead: gatewayapi/filters/address-lists.ts
+// Turns IP allow and deny lists into matches for L4 listeners. Envoy's RBAC filter for TCP waits for the client's first
+// byte, by which time a backend that speaks first has already sent data. So the choice of the filter chain enforces
+// address lists instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
 import { type AddressList, type AddressRange, withMappedRanges } from "../core/ir/index.ts";
 import { memoize, parseIpRange } from "../core/lib/index.ts";
@@ -32,17 +33,17 @@ const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0
  * the same narrowest range get the same verdict.
  */
 export const rangeVerdictsOf = memoize((lists: readonly AddressList[]): RangeVerdicts => {
-  const stated = lists.map(({ action, ranges, except }) => ({
+  const normalized = lists.map(({ action, ranges, except }) => ({
     action,
     ranges: withMappedRanges(ranges),
     except: withMappedRanges(except),
   }));
-  const tests = stated.map(({ action, ranges, except }) => {
+  const tests = normalized.map(({ action, ranges, except }) => {
     const [isListed, isExcepted] = [containment(ranges), containment(except)];
     return (bits: string) => isExcepted(bits) || isListed(bits) === (action === "allow");
   });
   // Envoy rejects a listener that has a range twice, in any notation.
-  const all = [...everybody, ...stated.flatMap(({ ranges, except }) => [...ranges, ...except])];
+  const all = [...everybody, ...normalized.flatMap(({ ranges, except }) => [...ranges, ...except])];
   const [admitted, refused]: [AddressRange[], AddressRange[]] = [[], []];
   for (const [bits, range] of new Map(all.map((each) => [bitsOf(each), each])))
     (tests.every((admits) => admits(bits)) ? admitted : refused).push(range);

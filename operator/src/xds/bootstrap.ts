@@ -1,3 +1,5 @@
+// Builds Envoy's bootstrap configuration.
+//
 // Envoy's watchdogs end a hung Envoy. We use no liveness probe for that: a probe reaches only one worker, and a kill by
 // the kubelet does not count as a crash, so the module that hangs would not be withdrawn. Process 1 ignores SIGABRT, so
 // the pod shares its process namespace, to report the true signal. A pod with a sidecar does not, since Envoy could
@@ -45,13 +47,13 @@ export type BootstrapOptions = OverloadOptions & {
    * Service.
    */
   readonly prefersIPv6?: boolean;
-  /** A path on the probe port that drains Envoy. If it is absent, the caller must drain Envoy in another way. */
+  /** A path on the probe port that drains Envoy. Without it, the caller must drain Envoy in another way. */
   readonly drain?: DrainHook;
   /** Where a node hands over connections that it captures on their way to Services. Default: nowhere. */
   readonly capture?: CapturePoint;
 };
 
-/** The bootstrap configuration, as JSON for `envoy -c`. Everything else comes over ADS. */
+/** JSON for `envoy -c`. Everything else comes over ADS. */
 export function buildBootstrap(options: BootstrapOptions): JsonObject {
   return readableMessage(messageToJson(BootstrapSchema, addProviderCalls(create(BootstrapSchema, bootstrap(options)))));
 }

@@ -1,12 +1,13 @@
-// Envoy reads only bare addresses in `X-Forwarded-For`. If it finds anything else, it treats the proxy as the client.
+// Cleans up `X-Forwarded-For`, so that Envoy finds the client's IP behind trusted proxies. Envoy reads only bare
+// addresses in `X-Forwarded-For`. If it finds anything else, it treats the proxy as the client.
 //
 // So early header mutations reduce each entry to its address; a filter would run only after Envoy has chosen the
 // client. If an entry is still unreadable, such as `unknown`, the request gets 403. With a placeholder address instead,
 // no deny list would stop it.
 //
 // We work around such gaps in Envoy because users seldom control the clients and proxies, but only where the feature is
-// in use, so that other requests pay nothing. clients/clients.test.ts, cases/credentials.test.ts and cases/streams.test.ts in
-// test/e2e have each case; a workaround can go once its test passes without it.
+// in use, so that other requests pay nothing. clients/clients.test.ts, cases/credentials.test.ts and
+// cases/streams.test.ts in test/e2e have each case; a workaround can go once its test passes without it.
 //
 // A trusted proxy's own header, such as `CF-Connecting-IP`, is copied into `X-Forwarded-For`, so that filters, logs and
 // backends agree. Envoy's extension for such headers reads neither lists nor ports, and leaves a client's own

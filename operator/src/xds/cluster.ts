@@ -1,3 +1,4 @@
+// Builds Envoy's clusters (CDS) from the IR: discovery type, protocol options, retries and timeouts.
 import { create, fromJson } from "@bufbuild/protobuf";
 import { AnySchema, durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
@@ -149,13 +150,13 @@ function sharedPart(cluster: Cluster): Uint8Array {
 }
 
 /** The health states in which an endpoint keeps its sessions. */
-const keeping = [HealthStatus.UNKNOWN, HealthStatus.HEALTHY, HealthStatus.DEGRADED, HealthStatus.DRAINING];
+const sessionHealthStates = [HealthStatus.UNKNOWN, HealthStatus.HEALTHY, HealthStatus.DEGRADED, HealthStatus.DRAINING];
 
 const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) => ({
   // Turns off panic mode. If no endpoint is healthy, Envoy returns 503 instead of trying those that are known to be
   // down.
   healthyPanicThreshold: { value: 0 },
-  ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...keeping] } }),
+  ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...sessionHealthStates] } }),
   // Envoy would hold a change of health back for up to a second, and with it the switch to or from a standby.
   ...((label ?? priorities) !== undefined && { updateMergeWindow: durationFromMs(0) }),
 });
@@ -237,7 +238,7 @@ const defaultIdleTimeoutMs = 900;
  */
 const perClientIdleTimeoutMs = 30_000;
 
-/** An aggregate cluster. It sends traffic to the first of `clusters` that exists in this Envoy and is healthy. */
+/** An aggregate cluster sends traffic to the first of `clusters` that exists in this Envoy and is healthy. */
 export function aggregate(clusters: readonly string[]): Init<typeof ClusterSchema> {
   const json = {
     "@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig",

@@ -5,8 +5,8 @@ import type { Init } from "../core/proto/index.ts";
 import { type EncodedResource, encodeResource, withFields } from "./resource.ts";
 
 /**
- * Builds the table that a mesh node's open connections use after their route table has lost its routes: a copy of
- * `successor`, or else a table that forwards to the Service's cluster IP.
+ * Builds the RouteConfiguration for draining connections of the mesh whose own one was removed: a copy of `successor`,
+ * or else a table that forwards to the Service's cluster IP.
  */
 export function buildDrainingTable(name: string, successor: EncodedResource | undefined): EncodedResource {
   const table = successor ?? encodeResource(RouteConfigurationSchema, passThrough);

@@ -1,5 +1,6 @@
-// A dry run is a resource that Envoy builds completely and then rejects, because its last part is deliberately invalid.
-// The error tells whether Envoy got that far, and Envoy keeps serving what it had: docs/adr/0004-quarantine.md
+// Builds dry runs of routes and ECDS resources (stages), to find the object behind a NACK. A dry run is a resource that
+// Envoy builds completely and then rejects, because its last part is deliberately invalid. The error tells whether
+// Envoy got that far, and Envoy keeps serving what it had: docs/adr/0004-quarantine.md
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Origin, RouteTable, TrafficExtension, VirtualHost } from "../core/ir/index.ts";
@@ -18,7 +19,7 @@ export type DryRun = {
 
 const encodeHost = (host: Init<typeof VirtualHostSchema>) => encode(VirtualHostSchema, create(VirtualHostSchema, host));
 
-/** A host without the parts that are left out. It may lack guards, so it gets a hostname that no request has. */
+/** A host without the parts that are left out. It may lack auth filters, so it gets a hostname that no request has. */
 const strippedHost = (host: VirtualHost, hostname: string, table: RouteTable, { isLeftOut }: DryRun): Uint8Array =>
   buildVirtualHost({ ...without(host, isLeftOut), host: hostname }, table.name, table.routeAttributes).encoded?.body ??
   new Uint8Array();
@@ -61,15 +62,15 @@ export function buildDryStage(
   const [first] = group.extensions;
   if (group.stage === "network" || first === undefined) return undefined;
   const { ofService: _, ...model } = first;
-  const standIn = (role: string, code: TrafficExtension["code"]): TrafficExtension => ({
+  const stub = (role: string, code: TrafficExtension["code"]): TrafficExtension => ({
     ...model,
     origin: { ...model.origin, namespace: "dry_run", name: role },
     code,
   });
   const extensions = [
-    standIn("start", { kind: "error" }),
+    stub("start", { kind: "error" }),
     ...group.extensions.filter(({ origin }) => !isLeftOut(origin)),
-    standIn("end", { kind: "lua", source: `error("${mark}")` }),
+    stub("end", { kind: "lua", source: `error("${mark}")` }),
   ];
   return buildExtensionGroup(name, { ...group, extensions });
 }

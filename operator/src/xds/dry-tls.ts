@@ -1,4 +1,5 @@
-// Dry runs of secrets and filter chains: see dry-run.ts. They have their secrets inline, because Envoy keeps a secret
+// Builds dry runs that test certificates and filter chains after a NACK: resources that end in a deliberate error (the
+// mark), so that Envoy checks them but never serves them. They have their secrets inline, because Envoy keeps a secret
 // that it has rejected, and then fails every TLS context that names it, whichever secret of that context it is given.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { anyUnpack } from "@bufbuild/protobuf/wkt";

@@ -1,4 +1,5 @@
-// What the Envoys that release 0.1.0 has started get until their pods are replaced: docs/adr/0038-earlier-chains-keep-their-tables.md
+// Adapts listeners for the Envoys of release 0.1.0, until their pods are replaced:
+// docs/adr/0038-earlier-chains-keep-their-tables.md
 import { fromBinary } from "@bufbuild/protobuf";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { type Adaptation, memoize, type XdsResource } from "../core/lib/index.ts";

@@ -1,3 +1,4 @@
+// Builds one filter chain of an Envoy listener: its match, its TLS, and its network filters.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { FilterChainSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { ConnectionLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/connection_limit/v3/connection_limit_pb";
@@ -28,7 +29,7 @@ export type ChainWithListener = {
 export type ChainContext = {
   /** The name in Envoy of a route table, by its key. */
   readonly routeTableName: (key: string) => string | undefined;
-  /** `RouteTable.keyModuleFolder`, by the key of the table. */
+  /** The folder of the module that selects the part of a split route table, by the table's key. */
   readonly keyModuleFolder: (key: string) => string | undefined;
   readonly hasSecret: (name: string) => boolean;
 };
@@ -64,7 +65,7 @@ function chainViolations(chain: ListenerChain, { hasSecret }: ChainContext): rea
   return details;
 }
 
-/** The server names of a chain, in lower case and each once, because Envoy compares them so and rejects duplicates. */
+/** A chain's server names, in lower case and each once, because Envoy compares them so and rejects duplicates. */
 const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
   ...new Set(serverNames.map((name) => name.toLowerCase())),
 ];
@@ -144,11 +145,11 @@ function buildNetworkFilter(
   keyModuleFolder: string | undefined,
 ): NonNullable<ChainInit["filters"]>[number] {
   const statPrefix = quic?.beside ?? name;
-  const ofMtls = mtls && ({ isReceiver: true } as const);
+  const receiverFlag = mtls && ({ isReceiver: true } as const);
   if (http === undefined)
     return typedFilter(
       "envoy.filters.network.tcp_proxy",
-      buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...ofMtls }),
+      buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...receiverFlag }),
     );
   const routeTable = routeTableName(http.routeTable);
   const named = { ...http, hasExactName: serverNames.length === 1 && !serverNames[0]?.startsWith("*") };
@@ -161,7 +162,7 @@ function buildNetworkFilter(
     plainPort: tls ? undefined : port,
     ...(tls?.clients && { validation: tls.clients }),
     ...(quic && { isHttp3: true }),
-    ...ofMtls,
+    ...receiverFlag,
   });
   const served = keyModuleFolder === undefined ? manager : withParts(manager, http.routeTable, keyModuleFolder);
   return typedFilter("envoy.filters.network.http_connection_manager", packAny(HttpConnectionManagerSchema, served));

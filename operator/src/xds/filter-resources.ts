@@ -1,3 +1,4 @@
+// Collects the SDS secrets and the OAuth token clusters that HTTP filters and telemetry collectors refer to.
 import { filtersOfHost, type Ir, type Listener, parseUseKey, useKey, type VirtualHost } from "../core/ir/index.ts";
 import type { Graph, Sensitive, Table } from "../core/lib/index.ts";
 import { filterSecretsOf, tokenClusterOf } from "../filters/index.ts";

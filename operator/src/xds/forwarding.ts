@@ -1,3 +1,4 @@
+// Configures how Envoy finds a client's IP and scheme, and which `X-Forwarded-*` headers it trusts or removes.
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
@@ -33,7 +34,7 @@ const removeMatching = (regex: `^x${string}`) => removeOnMatch(byRegex(regex));
  * Removes forwarding headers that are spelled with `_`, which many applications read as `-`. No proxy uses these
  * spellings, so a client has forged them, even if a trusted proxy passes them on.
  */
-const madeUp = removeMatching("^x(?:(?:-forwarded_|_forwarded[-_]).*|-real_ip|_real[-_]ip)");
+const removeUnderscored = removeMatching("^x(?:(?:-forwarded_|_forwarded[-_]).*|-real_ip|_real[-_]ip)");
 
 /**
  * Removes the forwarding headers, in every spelling. Envoy then sets its own `x-forwarded-for` and `x-forwarded-proto`.
@@ -68,12 +69,12 @@ const mutating = (mutations: readonly Mutation[]): ManagerInit => ({
 /** Envoy removes a client's `x-forwarded-client-cert` only in its usual spelling, so we remove this one. */
 const forgedCertificate = remove("x-forwarded-client_cert");
 
-export const withoutForgedCertificates: ManagerInit = mutating([madeUp, forgedCertificate]);
+export const withoutForgedCertificates: ManagerInit = mutating([removeUnderscored, forgedCertificate]);
 
 /**
- * How Envoy finds the client's address, and which forwarding headers it keeps. We set no `internal_address_config`, so
- * that no address counts as internal. Even with an empty one, Envoy 1.40 would obey the `x-envoy-…` headers of loopback
- * clients. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-for
+ * We set no `internal_address_config`, so that no address counts as internal. Even with an empty one, Envoy 1.40 would
+ * obey the `x-envoy-…` headers of loopback clients.
+ * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/headers#x-forwarded-for
  */
 export function forwardingSettings(
   trusted: ClientSettings["trustedProxies"],
@@ -83,12 +84,12 @@ export function forwardingSettings(
   const forged = forwardsCertificates ? [forgedCertificate] : [];
   // In the mesh, forwarding headers are kept, but the client is always the calling pod. Trusting only 0.0.0.0, from
   // which no connection comes, has that effect.
-  if (trusted?.kind === "pods") return trusting([{ address: "0.0.0.0", prefixLength: 32 }], []);
+  if (trusted?.kind === "pods") return trustRanges([{ address: "0.0.0.0", prefixLength: 32 }], []);
   if (trusted?.kind === "hops")
     return {
       useRemoteAddress: true,
       xffNumTrustedHops: trusted.count,
-      ...mutating([madeUp, ...forged, ...firstValues, ...bareAddresses(trusted.count)]),
+      ...mutating([removeUnderscored, ...forged, ...firstValues, ...bareAddresses(trusted.count)]),
     };
   const header = trusted?.header;
   if (trusted === undefined || !isFromTrusted)
@@ -97,10 +98,10 @@ export function forwardingSettings(
       ...mutating([...forwardingHeaders, ...(header ? [removeSpellings(header.name)] : [])]),
     };
   const ranges = withMappedRanges(trusted.ranges);
-  if (header === undefined) return trusting(ranges, [...forged, ...firstValues, ...bareAddresses(maxDecorated)]);
+  if (header === undefined) return trustRanges(ranges, [...forged, ...firstValues, ...bareAddresses(maxDecorated)]);
   const { name, isRequired } = header;
   const copying = [...removeOtherSpellings(name, [name]), remove("x-forwarded-for"), copyAddress(name, isRequired)];
-  return trusting(ranges, [...forged, ...firstValues, bareAddress], copying);
+  return trustRanges(ranges, [...forged, ...firstValues, bareAddress], copying);
 }
 
 /**
@@ -112,7 +113,7 @@ const maxDecorated = 4;
 const bareAddresses = (count: number): readonly Mutation[] => Array.from({ length: count }, () => bareAddress);
 
 /** `first` runs before any header is removed. */
-function trusting(
+function trustRanges(
   ranges: readonly AddressRange[],
   mutations: readonly Mutation[],
   first: readonly Mutation[] = [],
@@ -128,7 +129,7 @@ function trusting(
       },
     ],
     // Envoy overwrites `x-envoy-external-address` only for untrusted peers, so here a client's value must be removed.
-    ...mutating([...first, madeUp, remove("x-envoy-external-address"), ...mutations]),
+    ...mutating([...first, removeUnderscored, remove("x-envoy-external-address"), ...mutations]),
   };
 }
 
@@ -136,17 +137,17 @@ function trusting(
  * Some HTTP/2 servers, such as Kestrel, reject a `:scheme` that is not their connection's. `x-forwarded-proto` has the
  * client's.
  */
-const usual = { schemeHeaderTransformation: { matchUpstream: true } };
+const upstreamScheme = { schemeHeaderTransformation: { matchUpstream: true } };
 
 /** How Envoy finds the scheme that a client has used. `plainPort` is the listener's port, unless Envoy terminates TLS. */
 export function schemeSettings(
   { httpsPorts, proxyProtocol }: ClientSettings,
   plainPort: number | undefined,
 ): Init<typeof HttpConnectionManagerSchema> {
-  if (httpsPorts === undefined || plainPort === undefined) return usual;
-  if (proxyProtocol) return { ...usual, forwardProtoConfig: { httpsDestinationPorts: [...httpsPorts] } };
+  if (httpsPorts === undefined || plainPort === undefined) return upstreamScheme;
+  if (proxyProtocol) return { ...upstreamScheme, forwardProtoConfig: { httpsDestinationPorts: [...httpsPorts] } };
   // This sets `x-forwarded-proto` too. Envoy cannot combine it with `matchUpstream`.
   return httpsPorts.includes(plainPort)
     ? { schemeHeaderTransformation: { transformation: { case: "schemeToOverwrite", value: "https" } } }
-    : usual;
+    : upstreamScheme;
 }

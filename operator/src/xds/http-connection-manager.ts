@@ -1,5 +1,5 @@
-// An option of Envoy applies to all teams of a listener. So it is on only if it weakens no guard and breaks no request.
-// These stay off:
+// Builds Envoy's HttpConnectionManager. Its options apply to all teams of a listener, so one is on only if it weakens
+// no guard (auth filter) and breaks no request. These stay off:
 // - Upgrades by CONNECT, or to HTTP or TLS: the requests in the tunnel would pass no guard.
 // - `allow_connect` (WebSockets over HTTP/2): Envoy sends the backend no `Sec-WebSocket-Key`, and a client takes a
 //   plain 200 for a handshake. Browsers use HTTP/1.1 instead.
@@ -61,8 +61,8 @@ export type ManagerOptions = {
 };
 
 /**
- * Builds the connection manager of a chain. Its settings are those that Envoy recommends for an edge proxy, unless a
- * comment says otherwise: https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
+ * The settings are those that Envoy recommends for an edge proxy, unless a comment says otherwise:
+ * https://www.envoyproxy.io/docs/envoy/latest/configuration/best_practices/edge
  */
 export function buildHttpConnectionManager(http: HttpConnectionManager, options: ManagerOptions): Message {
   const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;

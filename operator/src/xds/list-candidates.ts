@@ -2,7 +2,10 @@ import { parseVirtualHostKey, type RouteTable } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { type HostBuild, keyOfOffer, type ListCandidate, listCandidateOf } from "./route/index.ts";
 
-/** Returns the lists of filters that many separate hosts of a route table have, by the table's key. */
+/**
+ * Finds the lists of HTTP filters that many VHDS hosts of a route table have in common, and that the table could store
+ * once for all of them. Returns them by the table's key.
+ */
 export function createListCandidates(
   graph: Graph,
   hosts: Table<HostBuild & { readonly table: RouteTable }>,

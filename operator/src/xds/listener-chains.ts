@@ -1,3 +1,4 @@
+// Expands a listener's filter chains by source IP: for trusted proxies, and for L4 allow and deny lists.
 import {
   type AddressRange,
   type ClientSettings,
@@ -7,7 +8,6 @@ import {
 } from "../core/ir/index.ts";
 import { rangeVerdictsOf } from "./address-lists.ts";
 
-/** One of Envoy's filter chains. */
 export type ListenerChain = FilterChain & {
   /** Set if the chain is for trusted proxies only. A copy of it serves all other clients. */
   readonly isFromTrusted?: true;
@@ -22,20 +22,20 @@ export type ListenerChain = FilterChain & {
   readonly listsVersion?: string;
 };
 
-/** The filter chains of a listener. HTTP chains appear twice if some proxies are trusted by address, and so do those with address lists. */
+/** HTTP chains appear twice if some proxies are trusted by address, and so do chains with address lists. */
 export function chainsOf({ filterChains, clients }: Listener): readonly ListenerChain[] {
   const hasTrusted = trustedRanges(clients).length > 0;
   return filterChains.flatMap((chain): readonly ListenerChain[] =>
     chain.http && hasTrusted
       ? [chain, { ...chain, name: `${chain.name} of trusted proxies`, isFromTrusted: true }]
-      : divided(chain),
+      : splitByAddress(chain),
   );
 }
 
 /** Ends the name of a chain for refused clients. */
 export const refusingSuffix = " for refused clients";
 
-function divided(chain: FilterChain): readonly ListenerChain[] {
+function splitByAddress(chain: FilterChain): readonly ListenerChain[] {
   const { name, serverNames, tcp, tls, passthrough } = chain;
   if (tcp?.addressLists === undefined) return [chain];
   const { admitted, refused, version: listsVersion } = rangeVerdictsOf(tcp.addressLists);

@@ -1,3 +1,4 @@
+// Builds Envoy's access log filters, which select the requests that a log records.
 import {
   type AccessLogFilterSchema,
   ComparisonFilter_Op,

@@ -1,3 +1,4 @@
+// The bootstrap listener for the kubelet's readiness probe and preStop hook, and for Prometheus scrapes.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   type ClusterSchema,
@@ -102,7 +103,7 @@ const drainFilters = () => [
   typedFilter(faultFilter, packAny(HTTPFaultSchema, {})),
 ];
 
-/** Serves probes and metrics scrapes, by default on all addresses. It does not drain, because probes continue until shutdown. */
+/** By default it binds all addresses. It does not drain, because probes continue until shutdown. */
 export function probeListener(
   {
     port,

@@ -1,7 +1,7 @@
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { ResourceBuild, ResourceType, XdsProblem } from "./resource.ts";
 
-/** The problems of all builds, each by a key of its own: `<type> <number> <key of the build>`. */
+/** Collects what Envoy would reject in all xDS resources into one table, by `<type> <number> <key of the build>`. */
 export function createProblems(
   graph: Graph,
   builds: { readonly [type in ResourceType]?: Table<ResourceBuild> },

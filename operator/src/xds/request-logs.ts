@@ -1,3 +1,4 @@
+// Builds the access loggers that produce metrics by route, and that send requests to the operator's dashboard.
 import type { AccessLogSchema } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import {
   Config_Histogram_Unit,
@@ -22,7 +23,6 @@ const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
 type LoggerInit = Init<typeof AccessLogSchema>;
 
-/** The access loggers for metrics, and for the dashboard. */
 export const buildRequestLogs = (http: HttpConnectionManager): LoggerInit[] => [
   ...loggersByRoute(http),
   ...(http.countsOnlyErrors ? [backendErrors(http.observation)] : []),

@@ -1,3 +1,4 @@
+// Envoy's retry policies: the default, a rule's own `retry`, and those for upgrades and for the mesh's mTLS.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
@@ -8,13 +9,13 @@ import { typedFilter } from "./typed-config.ts";
 export type RetryPolicyInit = Init<typeof RetryPolicySchema>;
 
 /** The failures after which no endpoint has seen the request, so that a retry is safe for any method. */
-const unseen = ["connect-failure", "refused-stream", "reset-before-request"];
+const safeFailures = ["connect-failure", "refused-stream", "reset-before-request"];
 
 /**
  * The failures that a rule's own `retry` covers. gRPC's UNAVAILABLE counts as a rejection before the backend has
  * started processing.
  */
-const stated = [...unseen, "retriable-status-codes", "unavailable"];
+const ruleFailures = [...safeFailures, "retriable-status-codes", "unavailable"];
 
 /**
  * Retries on an endpoint that has not failed, if there is one. Envoy picks the less busy of two random endpoints, which
@@ -41,14 +42,14 @@ export const atOnce: RetryPolicyInit = {
  */
 export const defaultRetryPolicy: RetryPolicyInit = {
   ...otherEndpoint,
-  retryOn: unseen.join(","),
+  retryOn: safeFailures.join(","),
   numRetries: 5,
   ...atOnce,
 };
 
 export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPolicy): RetryPolicyInit => ({
   ...otherEndpoint,
-  retryOn: stated.join(","),
+  retryOn: ruleFailures.join(","),
   retriableStatusCodes: [...statusCodes],
   numRetries: attempts,
   ...(backoffMs !== undefined && {
@@ -61,7 +62,7 @@ export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPol
  * does with an attempt over HTTP/1.1: it closes the connection, or returns 400 or 505.
  */
 export const upgradeRetryPolicy = (attempts: number): RetryPolicyInit => ({
-  retryOn: [...unseen, "reset", "retriable-status-codes"].join(","),
+  retryOn: [...safeFailures, "reset", "retriable-status-codes"].join(","),
   retriableStatusCodes: [400, 505],
   numRetries: attempts - 1,
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(10) },

@@ -1,4 +1,4 @@
-// Decides which requests get a span.
+// Builds the OpenTelemetry sampler, which decides which requests get a span.
 //
 // The decision is random, so that a client cannot affect the rate by choosing IDs. Envoy's parent-based sampler follows
 // only the flag in `traceparent`, so an early header mutation sets that flag from a random UUID. Without a parent,
@@ -9,8 +9,8 @@
 // always or never. `random_sampling` cannot overrule a parent, and ignores IDs that are not UUIDs. Envoy cannot fill in
 // `http.route`, so each route carries it, and switching tracing on or off sends all routes again.
 //
-// A route's own sampling rates have no effect beside a sampler. So routes are excepted by a CEL sampler, which gets only
-// the requests without a parent: those have no `tracestate` to lose.
+// A route's own sampling rates have no effect beside a sampler. So routes are excepted by a CEL sampler, which gets
+// only the requests without a parent: those have no `tracestate` to lose.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";

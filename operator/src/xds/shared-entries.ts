@@ -5,8 +5,8 @@ import { entriesWithLimits, type FastPath, listenerEntryName, sharedEntries } fr
 import { type EncodedResource, encodeResource } from "./resource.ts";
 
 /**
- * The ECDS resources of the entries that all filter chains have, by `useKey`. Envoy creates their filters for each
- * chain, and backstops take memory. So an entry has no backstops until a limit of the proxy needs them.
+ * The ECDS resources of the HTTP filters that all chains have, by `useKey`. Envoy creates them for each chain, and
+ * backstops (second rate limiters that survive route updates) take memory. So they come only with a rate limit.
  */
 export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>, fastPaths: Table<FastPath>) {
   const uses = graph.index("xds entry uses", ir.listeners, ({ proxy, filterChains }) =>

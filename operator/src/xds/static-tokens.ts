@@ -1,5 +1,5 @@
-// Envoy 1.40 crashes if a cluster of its bootstrap gets OAuth tokens. So in a static configuration, such a credential
-// is empty, and its requests get 503.
+// Removes OAuth2 credential injection from static configurations. Envoy 1.40 crashes if a cluster of its bootstrap gets
+// OAuth tokens. So such a credential is empty, and its requests get 503.
 import { create } from "@bufbuild/protobuf";
 import { type Any, anyIs, anyUnpack } from "@bufbuild/protobuf/wkt";
 import type { Cluster } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";

@@ -1,8 +1,9 @@
+// Collects the local rate limits of each route table, which has one instance of each for all its routes.
 import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { currentLayout, type LimitInstance, limitsOf, withSmallTable } from "./filters/index.ts";
 
-/** The limits of all hosts of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
+/** The limits of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
 export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly LimitInstance[];
 
 const limitKey = (host: string, { place, counter }: LimitInstance): string =>

@@ -1,3 +1,4 @@
+// Builds all xDS resources from the IR, incrementally. A `Table` is a cache of one step's results, by key.
 import {
   configurationTraits,
   type GatewayKey,
@@ -70,10 +71,7 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   readonly extensionGroups: Table<ExtensionGroup>;
 };
 
-/**
- * Builds Envoy's resources from the IR. Each part is encoded once, in a table by its own key, whatever the number of proxies
- * that use it and of resources that contain it; the tables by proxy only look it up.
- */
+/** Each part is encoded once, however many proxies and resources use it. The tables by proxy only look it up. */
 export function createXdsTables(
   graph: Graph,
   ir: Ir,

@@ -1,3 +1,4 @@
+// Builds a cluster's load balancing, circuit breakers, health checks and outlier detection:
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/upstream/upstream
 import { type Any, durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Cluster_LbPolicy, type ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
@@ -22,7 +23,6 @@ import { plainCheck, plainCheckSockets } from "./mesh/index.ts";
 type ClusterInit = Init<typeof ClusterSchema>;
 type CheckInit = Init<typeof HealthCheckSchema>;
 
-/** Load balancing, circuit breakers, health checks and outlier detection. */
 export function trafficSettings(cluster: Cluster): ClusterInit {
   const { limits, healthCheck, outliers, retryBudget } = cluster.traffic ?? {};
   return {
@@ -113,8 +113,8 @@ function balancing({
   if (followsPicker) return byMetadata(pickedEndpoint);
   // These clusters always use round robin. With sessions, the weights of endpoints stand for those of backends, and
   // `least-request` would distort them. For connections, it would prefer an endpoint that refuses them.
-  const takesTurns = protocol === "tcp" || protocol === "udp" || keepsSessions;
-  const algorithm = takesTurns ? "round-robin" : (traffic.algorithm ?? "least-request");
+  const isRoundRobin = protocol === "tcp" || protocol === "udp" || keepsSessions;
+  const algorithm = isRoundRobin ? "round-robin" : (traffic.algorithm ?? "least-request");
   if (algorithm === "utilization") return byUtilization();
   const lbPolicy = policies[algorithm];
   if (traffic.slowStart === undefined) return { lbPolicy };

@@ -1,4 +1,4 @@
-// The steps of a release: packaging/README.md.
+// The command line of `npm run release:build`, `release:try`, `release:publish` and `release:verify`.
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { buildRelease, versionOf } from "./build.ts";

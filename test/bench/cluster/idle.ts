@@ -1,10 +1,10 @@
-import { longSeconds, shortSeconds, trialWatches } from "../../../operator/src/cluster/kubernetes/watch-times.ts";
+import { bookmarksNeeded, longSeconds, shortSeconds } from "../../../operator/src/cluster/kubernetes/watch-times.ts";
 import { pause } from "./program.ts";
 import type { Session } from "./session.ts";
 import type { Figures } from "./workload.ts";
 
 /** By then, the watches have their lasting length, and V8 has collected the garbage of earlier work. */
-const settleMs = 1_000 * trialWatches * shortSeconds;
+const settleMs = 1_000 * bookmarksNeeded * shortSeconds;
 
 /** Measures a period without changes. CPU comes in bursts when watches end, so it counts only over whole cycles of them. */
 export async function idle(session: Session, cycles: number): Promise<Figures> {

@@ -1,5 +1,6 @@
-// Some frameworks treat a POST with `X-HTTP-Method-Override: DELETE` as a DELETE. If the rule for DELETE has a guard that
-// the rule for POST lacks, it gets such requests too. They are refused if it cannot serve them.
+// Plans the routes that keep `X-HTTP-Method-Override` from bypassing a guard (an auth filter). If the rule for DELETE
+// (`guarded`) has a guard that the rule for POST (`matched`) lacks, it also gets the POSTs that name DELETE, or they
+// are refused.
 import { hasValueConditions, matchesByPathAlone } from "../../core/ir/index.ts";
 import { anyMethodBut } from "../../filters/index.ts";
 import { methodOverridePattern, overrideRefusals, withEachOverride, withoutHeaders } from "../override-headers.ts";
@@ -21,13 +22,13 @@ import { maxPairs, type MethodGuard, narrowToRule, type RoutePlanner, withAnyMat
 export function methodGuardsOf(matched: HostRule, { near }: HostRules): readonly MethodGuard[] {
   const { method: own, path } = matched.route.match;
   return near(matched).flatMap((guarded, index, all) => {
-    const { method, path: its } = guarded.route.match;
+    const { method, path: guardedPath } = guarded.route.match;
     if (method === own || !bypassesGuards(matched, guarded)) return [];
     // The methods whose requests never get as far as the guarded rule. Undefined stands for all of them.
     const taken = all
       .slice(0, index)
       .filter(({ route: { match } }) => !hasValueConditions(match) && !match.isWidened)
-      .filter(({ route: { match } }) => coversPaths(match.path, path) || coversPaths(match.path, its))
+      .filter(({ route: { match } }) => coversPaths(match.path, path) || coversPaths(match.path, guardedPath))
       .flatMap((each) => (each === matched || sharesBackend(matched, each) ? [each.route.match.method] : []));
     if (taken.includes(undefined) || taken.includes(method)) return [];
     if (method !== undefined) return { guarded, pattern: methodOverridePattern(method) };
@@ -43,15 +44,15 @@ export function routesForOverrides(matched: HostRule, planner: RoutePlanner): re
   if (guards.length === 0) return [];
   if (guards.length > (hasRoom(matched) ? maxPairs : 0))
     return narrowToRule(matched, withAnyMatch(matched), rules).flatMap((each) => overrideRefusals(each));
-  const open = laterOpenRules(matched, rules).slice(0, maxPairs);
+  const openRules = laterOpenRules(matched, rules).slice(0, maxPairs);
   return guards.flatMap(({ guarded, pattern }, at) => {
     // Where an open rule precedes the guarded one, the other method needs no guard either.
-    const staying = open
+    const staying = openRules
       .filter(({ index }) => index < guarded.index && index > (guards[at - 1]?.guarded.index ?? -1))
       .map(({ route: { match } }) =>
         withHeaderTests(plainRoute(matched), pathIsIn(match.path), pathStaysWithin(match.path)),
       );
-    const overriding = routesOfGuarded(guarded, matched, planner).flatMap((each) =>
+    const overriding = guardedRoutes(guarded, matched, planner).flatMap((each) =>
       charge(matched, withEachOverride(withHeaderTests(each, ...testsForSkippedGuards(matched, guarded)), pattern)),
     );
     return [...charge(matched, staying), ...overriding.flatMap((each) => narrowToRule(matched, each, rules))].flatMap(
@@ -61,7 +62,7 @@ export function routesForOverrides(matched: HostRule, planner: RoutePlanner): re
 }
 
 /** The guarded rule without its test of the method, and the refusals of what it cannot serve for `matched`. */
-function routesOfGuarded(guarded: HostRule, matched: HostRule, planner: RoutePlanner): readonly PlannedRoute[] {
+function guardedRoutes(guarded: HostRule, matched: HostRule, planner: RoutePlanner): readonly PlannedRoute[] {
   const { method, ...match } = guarded.route.match;
   const anyMethod = { ...guarded, route: { ...guarded.route, match } };
   const served = withoutHeaders(plainRoute(anyMethod), planner.removedBy(matched));

@@ -1,6 +1,6 @@
-// Puts the routes of a host in order. A rule is called `matched` if Envoy would select it for a request, and `guarded`
-// if the backend may interpret the request as one for that rule. The routes for such requests come directly before the
-// matched rule.
+// Orders a virtual host's routes for Envoy, and adds those that keep requests from bypassing a guard (an auth filter or
+// limit). Envoy selects the `matched` rule for a request, but the backend may read it as one for the `guarded` rule.
+// The routes for such requests directly precede the matched rule.
 import type { VirtualHost } from "../../core/ir/index.ts";
 import {
   createHeaderRemoval,
@@ -26,7 +26,6 @@ import {
 } from "./planner.ts";
 import { routesForAmbiguousPaths, routesForGuardedVariants } from "./variant-routes.ts";
 
-/** The routes that Envoy must try for a host, in their order. */
 export function planRoutes(host: VirtualHost): readonly PlannedRoute[] {
   const { routes, filters = [] } = host;
   if (filters.length === 0 && !host.ignoresCase && !routes.some(mayHaveGuards))
@@ -38,9 +37,9 @@ export function planRoutes(host: VirtualHost): readonly PlannedRoute[] {
   const deferred = rules.all.filter(
     (own) => own.route.match.isWidened && laterOverlappingRules(own, rules).some((each) => !isClosedBy(each, own)),
   );
-  const ofAllRoutes = filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute));
+  const hostFilters = filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute));
   return [
-    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(withAnyMatch(rule), ofAllRoutes)),
+    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(withAnyMatch(rule), hostFilters)),
     ...rules.all.flatMap((rule) => [
       ...routesOfInvalidMatches(rule, deferred, planner),
       ...(variantsBefore.get(rule) ?? []),
@@ -67,11 +66,11 @@ function createPlanner(rules: HostRules): RoutePlanner {
     return { rule, bypasses, methodGuards, removed };
   });
 
-  function protect(stated: PlannedRoute): readonly PlannedRoute[] {
-    const own = forwarding[stated.index];
-    if (stated.refusal || own === undefined) return [stated];
+  function protect(given: PlannedRoute): readonly PlannedRoute[] {
+    const own = forwarding[given.index];
+    if (given.refusal || own === undefined) return [given];
     const { rule, bypasses, removed } = own;
-    const planned = withoutHeaders(stated, removed);
+    const planned = withoutHeaders(given, removed);
     return [
       ...refuseUncheckedOverrides(planned, filtersDecidingOn(rules, rule.route)),
       ...limit.charge(rule, routesOfBypasses(planned, rule, bypasses, limit.hasRoom(rule) ? maxAddedRoutes / 4 : 0)),

@@ -1,4 +1,5 @@
-// What the parts of a host's plan share: its rules, and a limit on the routes that they add.
+// The shared state for planning one virtual host's routes: its rules, and a quota for each namespace on the routes that
+// are added to keep requests from bypassing a guard (an auth filter or limit).
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { fitsEnvoy, pathInAnyCase } from "../../filters/index.ts";
 import { pathIsIn, type PlannedRoute, withHeaderTests, withMatchConditions } from "../planned-route.ts";
@@ -27,12 +28,12 @@ export const maxPairs = 16;
 export const maxAddedRoutes = 1_024;
 
 export function createRouteLimit({ all }: HostRules) {
-  const left = new Map<string, number>();
+  const remaining = new Map<string, number>();
   const change = ({ route: { origin } }: HostRule, by: number) =>
-    left.set(origin.namespace, (left.get(origin.namespace) ?? maxAddedRoutes) + by);
+    remaining.set(origin.namespace, (remaining.get(origin.namespace) ?? maxAddedRoutes) + by);
   for (const rule of all) change(rule, 4);
   return {
-    hasRoom: ({ route }: HostRule) => (left.get(route.origin.namespace) ?? 0) > 0,
+    hasRoom: ({ route }: HostRule) => (remaining.get(route.origin.namespace) ?? 0) > 0,
     /** Counts routes against the namespace of a rule, and returns them. */
     charge: (rule: HostRule, routes: readonly PlannedRoute[]): readonly PlannedRoute[] => {
       change(rule, -routes.length);
@@ -48,8 +49,8 @@ export function narrowToRule(matched: HostRule, planned: PlannedRoute, { host }:
   const { match } = matched.route;
   const paths = pathIsIn(host.ignoresCase ? pathInAnyCase(match.path) : match.path);
   const isNeeded = paths.pattern !== ".*" && fitsEnvoy(paths.pattern);
-  // A request gets its marks from the route that it matches first. So a fixed response must take it while it has none,
-  // or it would use the exception of the matched route.
+  // A request gets the marks that let it skip a filter from the route that it matches first. So a fixed response must
+  // take it while it has none, or it would use the exception of the matched route.
   const comesFirst = planned.route.action.kind === "respond" && matched.route.skips?.some(exceptsRoutes);
   return withMatchConditions(
     isNeeded ? withHeaderTests(planned, paths) : planned,

@@ -1,5 +1,6 @@
-// Decides where the routes for path variants go. With a guarded `/admin`, an open `/admin/help` and an open `/`, two
-// routes precede `/`: one leaves `/Admin/help` to `/`, and the next gives all other variants of `/admin` to that rule.
+// Places the routes that send variants of a path, such as `/Admin` or `/admin;x`, to the guarded rule: the one with an
+// auth filter. With a guarded `/admin`, an open `/admin/help` and an open `/`, two routes precede `/`: one leaves
+// `/Admin/help` to `/`, and the next gives all other variants to `/admin`.
 import { deepEqual } from "../../core/lib/index.ts";
 import {
   anyParameters,
@@ -88,11 +89,11 @@ function exemptVariants(guarded: HostRule, matched: HostRule, planner: RoutePlan
   const { match } = guarded.route;
   // Guards that check no clients, such as rate limits and body limits, matter only for path parameters, and a regex
   // may match a path only because of its parameters.
-  const ofParameters = matched.route.match.path.kind === "prefix" ? exemptionsOf(matched, guarded, rules, true) : [];
-  const ofCase = exemptionsOf(matched, guarded, rules).filter(
-    (one) => !ofParameters.some((each) => deepEqual(each.match, one.match)),
+  const byParams = matched.route.match.path.kind === "prefix" ? exemptionsOf(matched, guarded, rules, true) : [];
+  const byCase = exemptionsOf(matched, guarded, rules).filter(
+    (one) => !byParams.some((each) => deepEqual(each.match, one.match)),
   );
-  return [...ofParameters, ...ofCase].slice(0, maxPairs).flatMap((exemption) => {
+  return [...byParams, ...byCase].slice(0, maxPairs).flatMap((exemption) => {
     const [pattern, variants] = [patternOfExemption(exemption, guarded, matched, rules), pathVariantsPattern(guarded)];
     if (pattern === undefined || variants === undefined || !hasRoom(matched) || !fitsEnvoy(pattern)) return [];
     const testsMethod = exemption.match.method ?? match.method ?? planner.methodGuardsOf(matched).length;
@@ -101,7 +102,7 @@ function exemptVariants(guarded: HostRule, matched: HostRule, planner: RoutePlan
       pathMatches(pattern),
       ...(match.path.kind === "regex" && pattern !== variants ? [pathMatches(variants)] : []),
       pathMatches(dotSegmentPath, true),
-      ...(ofCase.includes(exemption) ? [pathMatches(anyParameters, true)] : []),
+      ...(byCase.includes(exemption) ? [pathMatches(anyParameters, true)] : []),
       ...(testsMethod ? withoutOverride() : []),
     );
     // An exempt subset must not capture the requests of a later guarded rule.
@@ -127,11 +128,11 @@ function patternOfExemption(
   }
   if (path.kind === "exact") return undefined;
   const prefix = path.kind === "regex" ? literalPrefixOf(path).replace(/\/[^/]*$/, "") : path.value;
-  const ofRule = of && open.kind === "exact" ? `|${withOwnParameters(open.value)}` : "";
+  const withParams = of && open.kind === "exact" ? `|${withOwnParameters(open.value)}` : "";
   if (prefix === "" || !coversPaths({ kind: "prefix", value: prefix }, open))
-    return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) + ofRule : undefined;
+    return open.kind === "exact" ? withQuery(skippingParameters(pathPattern(open.value))) + withParams : undefined;
   const anyPrefix = `(?i:${skippingParameters(pathPattern(prefix))})(?:;[^/?]*)?`;
-  return withQuery(anyPrefix + wholePathPattern({ ...open, value: open.value.slice(prefix.length) })) + ofRule;
+  return withQuery(anyPrefix + wholePathPattern({ ...open, value: open.value.slice(prefix.length) })) + withParams;
 }
 
 /**

@@ -1,5 +1,5 @@
-// The filters with which a rewriting rule serves the paths of a guarded rule. They run before the rewrite, so they see
-// `/de/admin` where the guarded rule's own requests have `/admin`.
+// A rule that rewrites `/de` to `/` must not serve `/de/admin` without the guards (auth filters) of the rule `/admin`.
+// This file copies (borrows) those filters for it. They run before the rewrite, so they see `/de/admin`.
 import { never } from "../../core/conditions/index.ts";
 import {
   type FilterList,

@@ -1,5 +1,5 @@
-// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard that `/admin` has at the same backend. This
-// file finds such bypasses, and chooses a remedy for each guard that is lost:
+// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard (auth filter) that `/admin` has at the
+// same backend. This file finds such bypasses, and chooses a remedy for each guard that is bypassed:
 //
 //   the rewriting rule                       its requests for the guarded paths
 //   is excepted from the guard               ignore that exception
@@ -62,15 +62,15 @@ export function createBypassFinder(rules: HostRules): (rewriting: HostRule) => r
       .flatMap((rule) => rule.destinations.map((at) => ({ rule, at }))),
     ({ at }) => at,
   );
-  return (stated) => {
-    if (pathChangeOf(stated.route) === undefined) return [];
-    const misled = guardsSeeingOldPath(stated, rules);
-    const certain = stated.guards.certain?.filter(({ id }) => !misled.includes(id));
-    const rewriting = { ...stated, guards: { ...stated.guards, certain } };
-    return [...new Set(stated.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
+  return (given) => {
+    if (pathChangeOf(given.route) === undefined) return [];
+    const oldPathIds = guardsSeeingOldPath(given, rules);
+    const certain = given.guards.certain?.filter(({ id }) => !oldPathIds.includes(id));
+    const rewriting = { ...given, guards: { ...given.guards, certain } };
+    return [...new Set(given.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
       .toSorted((left, right) => left.index - right.index)
       .values()
-      .flatMap((guarded) => (bypassesGuards(rewriting, guarded) ? bypassOf(rewriting, guarded, misled, rules) : []))
+      .flatMap((guarded) => (bypassesGuards(rewriting, guarded) ? bypassOf(rewriting, guarded, oldPathIds, rules) : []))
       .take(maxBypasses + 1)
       .map((each, index): RewriteBypass => (index < maxBypasses ? each : { guarded: each.guarded, enforced: [] }))
       .toArray()
@@ -96,7 +96,7 @@ function guardsSeeingOldPath({ route, guards }: HostRule, { host }: HostRules): 
 function bypassOf(
   rewriting: HostRule,
   guarded: HostRule,
-  misled: readonly Guard["id"][],
+  oldPathIds: readonly Guard["id"][],
   rules: HostRules,
 ): readonly RewriteBypass[] {
   const [own, other] = [rewriting.route, guarded.route];
@@ -105,10 +105,10 @@ function bypassOf(
   const { kind, paths } = reach;
   if (kind === "none") return [];
   const isUnusual = needsUnusualRequest(rewriting, guarded, reach, rules);
-  const closed = paths && closeBypass(rewriting, guarded, kind, misled, rules);
+  const closed = paths && closeBypass(rewriting, guarded, kind, oldPathIds, rules);
   if (closed) return [{ ...closed, paths, isUnusual }];
   const isExpected = hasOtherAuthentication(rewriting, guarded) || isIntended(rewriting, guarded, kind);
-  const losesGuard = lostClientGuards(rewriting.guards, guarded.guards).some(({ id }) => !misled.includes(id));
+  const losesGuard = lostClientGuards(rewriting.guards, guarded.guards).some(({ id }) => !oldPathIds.includes(id));
   return losesGuard && (kind === "some" || !isExpected) && !isUnusual ? [{ guarded, enforced: [] }] : [];
 }
 
@@ -117,25 +117,25 @@ function closeBypass(
   rewriting: HostRule,
   guarded: HostRule,
   kind: RewriteReach["kind"],
-  misled: readonly Guard["id"][],
+  oldPathIds: readonly Guard["id"][],
   rules: HostRules,
 ) {
   const [own, other, isKnown] = [rewriting.route, guarded.route, kind !== "unknown"];
-  const isMisled = ({ id }: Guard) => misled.includes(id);
+  const seesOldPath = ({ id }: Guard) => oldPathIds.includes(id);
   const hasException = ({ filter }: Guard) =>
     filtersDecidingOn(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin));
   const { excepted = [], lacked = [] } = Object.groupBy(lostClientGuards(rewriting.guards, guarded.guards), (guard) =>
-    isMisled(guard) || hasException(guard) ? "excepted" : "lacked",
+    seesOldPath(guard) || hasException(guard) ? "excepted" : "lacked",
   );
   const canCopy = (guard: Guard) => isKnown && copyGuards([guard], own, other) !== undefined;
   // If the rewrite reaches all of a guarded rule, exceptions.ts has left only the exceptions that name the rewritten
   // paths. Their author intends this.
-  const needed = excepted.filter((guard) => isMisled(guard) || kind !== "whole" || other.match.method);
+  const needed = excepted.filter((guard) => seesOldPath(guard) || kind !== "whole" || other.match.method);
   // Without its exception, a policy for paths would still see the wrong path. So a copy of it runs.
   const copied = needed.filter(
-    (each) => pathTestsOf(each).length > 0 && (isMisled(each) || isLenient(each, other)) && canCopy(each),
+    (each) => pathTestsOf(each).length > 0 && (seesOldPath(each) || isLenient(each, other)) && canCopy(each),
   );
-  const asTheyAre = needed.filter((guard) => !copied.includes(guard) && !isMisled(guard));
+  const asTheyAre = needed.filter((guard) => !copied.includes(guard) && !seesOldPath(guard));
 
   const isAlternative = hasOtherAuthentication(rewriting, guarded);
   const gaps = isAlternative && isKnown ? gapsOfAuthentication(rewriting, guarded, lacked) : undefined;

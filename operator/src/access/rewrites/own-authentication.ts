@@ -1,5 +1,5 @@
-// Two kinds of authentication are alternatives: a rule with API keys may rewrite to the paths of a rule with passwords,
-// since neither admits unauthenticated clients. That holds only for the requests that cannot skip the API keys.
+// Handles a rule that rewrites to another rule's paths, and has a different guard (auth filter). API keys may replace
+// passwords, except for the requests that skip the API keys by an exception or as CORS preflights: the gaps.
 import { preflight } from "../../core/conditions/index.ts";
 import type { FilterException } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";

@@ -1,5 +1,5 @@
-// A policy sees a path before the route rewrites it. Its author may rely on that, so we warn and do not check
-// the new path.
+// Warns if a rule rewrites a path that an RBAC filter admits to one for which it has stricter policies. The filter sees
+// the path before the rewrite. Its author may rely on that, so we do not enforce it on the new path.
 import { fromBinary } from "@bufbuild/protobuf";
 import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
@@ -47,7 +47,7 @@ export function warnOfRewrittenPath(
   { host, route, lists }: FilterPassage,
 ): FilterWarning | undefined {
   const change = pathChangeOf(route);
-  const isOfService = routeBackendsOf(route).flatMap(serviceChecksOf).includes(filter);
+  const targetsService = routeBackendsOf(route).flatMap(serviceChecksOf).includes(filter);
   if (change === undefined) return undefined;
   if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
     return undefined;
@@ -81,7 +81,7 @@ export function warnOfRewrittenPath(
     ([sent, received]) =>
       admitsMore(sent, received) &&
       matchedRuleOf(sent) === route &&
-      (isOfService || (isSamePage(matchedRuleOf(received)) && isMeantFor(matchedRuleOf(received)))),
+      (targetsService || (isSamePage(matchedRuleOf(received)) && isMeantFor(matchedRuleOf(received)))),
   );
   // The rule may run a second copy of the policy, for the rewritten paths.
   const hasCopy = ({ name, extensions }: Route) =>
@@ -110,10 +110,10 @@ function rewritesOf(
     change.kind === "regex" ? literalPrefixOf({ kind: "regex", value: change.pattern }) || matched : matched;
   const replacement = bare(change.kind === "regex" ? change.substitution.replace(/\\.*/, "") : change.value);
   // A target below the matched prefix is probably written as clients send it.
-  const ofBackend = targets.filter(
+  const backendPaths = targets.filter(
     (target) => bare(start) === "" || replacement.startsWith(start) || !target.startsWith(`${bare(start)}/`),
   );
-  const rests = ofBackend.flatMap((target) =>
+  const rests = backendPaths.flatMap((target) =>
     target.startsWith(`${replacement}/`) ? target.slice(replacement.length) : [],
   );
   return [...rests, "", "/x"].map((rest) => {

@@ -1,4 +1,5 @@
-// Finds which paths of another rule, at the same backend, one rule's rewrite can reach.
+// Finds which paths of another rule, at the same backend, one rule's path rewrite can reach. That other rule is called
+// `guarded`, since it has auth filters that the rewrite could bypass.
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../../core/ir/index.ts";
 import { deepEqual, parseRegex } from "../../core/lib/index.ts";
 import { ignoringParameters, inAnyCase, isUnambiguousPath, pathInAnyCase, pathPattern } from "../../filters/index.ts";
@@ -43,7 +44,7 @@ export function rewriteReachOf(own: Route, guarded: Route): RewriteReach {
   const reach = lowerCaseMatch(result ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" });
   if (isExactRewrite(path, change) && !pathsOverlap(reach, lowerCaseMatch(target))) return { kind: "none" };
   const reached = reachOfPaths(target, path, change);
-  if (reached.kind === "unknown" && target.kind === "regex") return intoRegex(target, path, change);
+  if (reached.kind === "unknown" && target.kind === "regex") return reachOfRegex(target, path, change);
   if (reached.kind !== "part" && !coversPaths(lowerCaseMatch(target), reach)) return reached;
   if (reach.kind !== "prefix" || !coversPaths(reach, lowerCaseMatch(target))) return { kind: "part" };
   const paths = { pattern: ".*", usual: path, example: path.value };
@@ -61,7 +62,7 @@ export function reachOfPaths(target: PathMatch, path: PathMatch, change: PathCha
 }
 
 /** The text of a regex such as `/(api|dav)/.*` does not show what it matches below `/api/hooks`, so we search. */
-function intoRegex(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
+function reachOfRegex(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
   const result = pathsAtBackend(path, change);
   if (!result || !isExactRewrite(path, change) || parseRegex(target.value).kind === "invalid")
     return { kind: "unknown" };

@@ -1,4 +1,6 @@
-// Turns the remedies of bypasses.ts into routes, or into tests for a guard's exceptions.
+// Builds the routes for bypasses: requests that a rule rewrites to the paths of a rule with a guard (an auth filter).
+// They are refused, or served with copies of that rule's filters (borrowed), unless that rule exempts them too. A mark
+// says that a request matches a filter's exception.
 import {
   appliesToRule,
   type ExceptionBypass,
@@ -44,7 +46,7 @@ import { backendPathsOf, reachOfPaths } from "./reach.ts";
 
 const refused = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "guarded-rewrite" });
 
-const unshown = (planned: PlannedRoute): PlannedRoute => ({ ...planned, shown: undefined });
+const unlisted = (planned: PlannedRoute): PlannedRoute => ({ ...planned, shown: undefined });
 
 const preflightTests = [
   { header: ":method", pattern: "OPTIONS" },
@@ -65,9 +67,9 @@ export function routesOfBypasses(
     const start = { ...planned, shown: isAsWritten ? paths?.usual : undefined };
     const { exempt, guarded } = splitRoute(start, rewriting.route, bypass, Math.ceil(maxExemptions / all.length));
     const preflights = refusesPreflights
-      ? guarded.map((each) => withHeaderTests(unshown(each), ...preflightTests))
+      ? guarded.map((each) => withHeaderTests(unlisted(each), ...preflightTests))
       : [];
-    const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? unshown(each) : each)) : [];
+    const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? unlisted(each) : each)) : [];
     return [
       ...exempt,
       ...preflights.map(refused),
@@ -89,7 +91,7 @@ function splitRoute(planned: PlannedRoute, own: Route, bypass: RewriteBypass, ma
     method
       ? [
           ...withMatchConditions(each, { ...match, method, headers: [], queryParams: [] }),
-          ...withEachOverride(unshown(each), methodOverridePattern(method)),
+          ...withEachOverride(unlisted(each), methodOverridePattern(method)),
         ]
       : each,
   );
@@ -109,7 +111,7 @@ function borrowingRoutes(
   const asMatched = withMarksOf(other, { match: { ...other.match, headers: [], queryParams: [], marks: [] } }, own);
   const served = remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowedTo(each, planned, own, other));
   return served.flatMap((each): readonly PlannedRoute[] => [
-    ...refuseUncheckedOverrides(unshown(each), borrowed.added),
+    ...refuseUncheckedOverrides(unlisted(each), borrowed.added),
     withoutHeaders(
       { ...each, route: withBorrowedFilters(each.route, other, borrowed), hasBorrowed: true },
       headersToRemoveFor(borrowed.added),

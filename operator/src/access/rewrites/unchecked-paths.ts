@@ -1,6 +1,6 @@
-// A server or a script sees a path before the route rewrites it. If `/admin` and `/de`, which rewrites to `/`, have the
-// same one, it may admit `/de/admin` and refuse `/admin`. So `forwardAuth` asks its server about `/admin` too. The
-// others get a warning, and `exposure` states what it assumes of them.
+// Handles authorization servers and scripts, which see a path before the route rewrites it. If `/admin` and `/de`,
+// which rewrites to `/`, share one, it may admit `/de/admin` and refuse `/admin`. So `forwardAuth` asks its server
+// about `/admin` too. The others get a warning, and `exposure` states what it assumes of them.
 import {
   type FilterList,
   filterPathsOf,
@@ -52,7 +52,7 @@ const isSameFilter = (one: RequestFilter, other: RequestFilter): boolean =>
     ? deepEqual(one.origin, other.origin)
     : deepEqual([one.config, one.servers], [other.config, other.servers]));
 
-const isDirect = (route: Route): boolean => pathChangeOf(route) === undefined;
+const keepsItsPath = (route: Route): boolean => pathChangeOf(route) === undefined;
 
 /** Some rules by their backends, each with the paths that it sends there. */
 type RulesByBackend = ReadonlyMap<string, readonly { readonly rule: HostRule; readonly paths: PathMatch }[]>;
@@ -68,7 +68,7 @@ const rulesByBackend = memoize(({ all }: HostRules) => {
         ),
       ({ at }) => at,
     );
-  return { direct: indexOf(isDirect), rewriting: indexOf((route) => !isDirect(route)) };
+  return { direct: indexOf(keepsItsPath), rewriting: indexOf((route) => !keepsItsPath(route)) };
 });
 
 /** The other rules whose paths, at the same backend, a rule's rewrite can reach. */
@@ -96,7 +96,7 @@ function replacementOf(route: Route, change: PathChange, { ignoresCase }: Virtua
 
 /** Whether a filter checks a request that is rewritten to the paths of `other` as if the client had sent it there. */
 export const checksRewrittenPath = (filter: RequestFilter, other: Route): boolean =>
-  isFilterOf(forwardAuth, filter) && isDirect(other);
+  isFilterOf(forwardAuth, filter) && keepsItsPath(other);
 
 /** A script has no regular expressions. */
 const withoutRegex = (path: PathMatch): PathMatch => ({ ...path, value: literalPrefixOf(path) });
@@ -135,16 +135,16 @@ const originalNameOf = ({ name }: Route): string => name.replace(/ .*/, "");
 
 /** Tells each `forwardAuth` of a host about the rewrites that lead to another rule with that filter. */
 export function withAskedRewrites(host: VirtualHost): VirtualHost {
-  const asking = (route: Route) => filtersOn(host, route).filter((each) => isFilterOf(forwardAuth, each));
-  if (!host.routes.some((route) => pathChangeOf(route) && asking(route).length > 0)) return host;
+  const forwardAuthsOn = (route: Route) => filtersOn(host, route).filter((each) => isFilterOf(forwardAuth, each));
+  if (!host.routes.some((route) => pathChangeOf(route) && forwardAuthsOn(route).length > 0)) return host;
   const rules = hostRulesOf(host);
   const found = rules.all.map((own) =>
-    (pathChangeOf(own.route) ? asking(own.route) : []).flatMap((filter) => {
+    (pathChangeOf(own.route) ? forwardAuthsOn(own.route) : []).flatMap((filter) => {
       const rewrite = askedRewriteOf(own, filter, rules);
       return rewrite ? { filter, name: originalNameOf(own.route), rewrite } : [];
     }),
   );
-  function informed<F extends RequestFilter>(filter: F, among: (typeof found)[number]): F {
+  function withRewrites<F extends RequestFilter>(filter: F, among: (typeof found)[number]): F {
     const own = among.filter((each) => isSameFilter(each.filter, filter));
     if (own.length === 0 || !isFilterOf(forwardAuth, filter)) return filter;
     const rewrites = Object.fromEntries(own.map(({ name, rewrite }) => [name, rewrite]));
@@ -152,10 +152,10 @@ export function withAskedRewrites(host: VirtualHost): VirtualHost {
   }
   const routes = host.routes.map((route, index) => {
     const own = found[index] ?? [];
-    return own.length > 0 ? mapRouteFilters(route, (list) => list.map((each) => informed(each, own))) : route;
+    return own.length > 0 ? mapRouteFilters(route, (list) => list.map((each) => withRewrites(each, own))) : route;
   });
   const all = found.flat();
-  return { ...host, routes, ...(host.filters && { filters: host.filters.map((each) => informed(each, all)) }) };
+  return { ...host, routes, ...(host.filters && { filters: host.filters.map((each) => withRewrites(each, all)) }) };
 }
 
 /** A rewrite to the paths of `other`, and the filters of the rewriting rule that do not see its result. */
@@ -183,7 +183,7 @@ function isShadowed(own: HostRule, other: HostRule, { near }: HostRules): boolea
  * result is then the filters that may decide by the path, and otherwise undefined.
  */
 export function guardsOfUnroutedPaths(host: VirtualHost, route: Route): FilterList | undefined {
-  if (isDirect(route) || route.action.kind !== "forward") return undefined;
+  if (keepsItsPath(route) || route.action.kind !== "forward") return undefined;
   const deciding = filtersOn(host, route).filter(mayDecideByPath);
   if (deciding.length === 0 && host.rerouting === undefined) return undefined;
   const rules = rulesOfHost(host);
@@ -193,7 +193,7 @@ export function guardsOfUnroutedPaths(host: VirtualHost, route: Route): FilterLi
 }
 
 export function uncheckedRewritesOf(host: VirtualHost, route: Route): readonly UncheckedRewrite[] {
-  if (isDirect(route)) return [];
+  if (keepsItsPath(route)) return [];
   const deciding = filtersOn(host, route).filter(mayDecideByPath);
   // `rerouting` shows that the host has TrafficExtensions, which are not among its filters.
   if (deciding.length === 0 && host.rerouting === undefined) return [];
@@ -204,9 +204,11 @@ export function uncheckedRewritesOf(host: VirtualHost, route: Route): readonly U
     .flatMap((targets) => reachedBy(own, targets))
     .filter((other) => !isShadowed(own, other, rules))
     .map(({ route: other }) => {
-      const its = filtersOn(host, other);
-      const isShared = (filter: RequestFilter) => its.some((each) => isSameFilter(each, filter));
-      const hasOwnServer = its.some((each) => asksServer(each) && !deciding.some((one) => isSameFilter(one, each)));
+      const otherFilters = filtersOn(host, other);
+      const isShared = (filter: RequestFilter) => otherFilters.some((each) => isSameFilter(each, filter));
+      const hasOwnServer = otherFilters.some(
+        (each) => asksServer(each) && !deciding.some((one) => isSameFilter(one, each)),
+      );
       return {
         other,
         shared: deciding.filter((each) => isShared(each) && !checksRewrittenPath(each, other)),

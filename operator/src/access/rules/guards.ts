@@ -1,4 +1,5 @@
-// The guards of a host's routes, and which of them one route lacks that another has.
+// Lists and compares the guards of a host's routes: the filters that may refuse a request, such as authentication,
+// RBAC, and rate or body limits. A guard is lost if a request bypasses it by matching a route that lacks it.
 import {
   type FilterException,
   filtersOfRoute,
@@ -73,40 +74,40 @@ const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
       ),
   );
 
-const open: RouteGuards = { possible: [], certain: [], isGuarded: false };
+const unguarded: RouteGuards = { possible: [], certain: [], isGuarded: false };
 
 /** A route may return only errors because its guard is invalid. A `directResponse` also blocks clients. */
-const closed: RouteGuards = {
+const failsClosed: RouteGuards = {
   possible: [{ id: "closed", except: [], choosesClients: true }],
   certain: undefined,
   isGuarded: true,
 };
 
-/** Returns a function for the guards of a host's route, without the listener's guards that apply to all its routes. */
-export function createGuards({ routes, filters: ofListener = [] }: VirtualHost): (route: Route) => RouteGuards {
-  const filters = ofListener.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
+/** Returns a function for a route's guards, without the listener's guards that apply to all its routes. */
+export function createGuards({ routes, filters: listenerFilters = [] }: VirtualHost): (route: Route) => RouteGuards {
+  const filters = listenerFilters.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
   const withEachOverride = [
     ...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension))),
   ];
   const context = { filters, besides: () => [], circumstancesOf: () => guardContextOf(undefined, {}) };
   return (route) => {
-    if (isClosed(route.action)) return closed;
-    if (filters.length + withEachOverride.length === 0 && !mayHaveGuards(route)) return open;
+    if (isClosed(route.action)) return failsClosed;
+    if (filters.length + withEachOverride.length === 0 && !mayHaveGuards(route)) return unguarded;
     // Each configuration of a module counts as a guard, since it may be the stricter one.
-    const ofModules = withEachOverride.map((name): Guard => {
+    const moduleGuards = withEachOverride.map((name): Guard => {
       const override = route.overrides?.find(({ extension }) => extension === name);
       return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
     });
     const verdicts = backendVerdictsOf(route, context);
     const perBackend = verdicts.map(({ passed }) => [
-      ...ofModules,
+      ...moduleGuards,
       ...passed.flatMap(({ filter, effect }) =>
         filter ? guardOf(filter, effect !== "changes", route.match.path) : [],
       ),
     ]);
     const all = perBackend.flat();
     return {
-      possible: all.filter((guard) => !isOpenOn(route, guard)),
+      possible: all.filter((guard) => !exemptsRoute(route, guard)),
       certain: all.filter((guard) => perBackend.every((guards) => enforces(guards, guard))),
       isGuarded: verdicts.every(({ access }) => access === "guarded"),
     };
@@ -114,7 +115,7 @@ export function createGuards({ routes, filters: ofListener = [] }: VirtualHost):
 }
 
 /** Whether a guard exempts all paths of a route, for all clients. */
-const isOpenOn = ({ match }: Route, { except }: Guard): boolean =>
+const exemptsRoute = ({ match }: Route, { except }: Guard): boolean =>
   except.some(({ path, ...rest }) => path && Object.keys(rest).length === 0 && coversPaths(path, match.path));
 
 /** A script refuses a request by a response of its own, by an error, or by replacing the status. */
@@ -150,6 +151,6 @@ export const isLenient = (guard: Guard, route: Route): boolean =>
 export const isIgnoredOn = ({ origin }: Route, { unless = [] }: FilterException): boolean =>
   unless.some(({ rule }) => isSameRule(rule, origin));
 
-/** A quick test for whether a route may have guards, which spares most hosts the full comparison. */
+/** A quick test that spares most hosts the full comparison. */
 export const mayHaveGuards = (route: Route): boolean =>
   isClosed(route.action) || route.overrides !== undefined || filtersOfRoute(route).length > 0;

@@ -1,4 +1,4 @@
-// How the paths of two matches relate, as far as their text shows without a search.
+// Compares the path matches of routes (prefix, exact or regex) by their text: whether they cover or overlap each other.
 import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../../core/ir/index.ts";
 import { deepEqual, literalPrefix } from "../../core/lib/index.ts";
 import { acceptsValue, conditionOfPath } from "../../core/conditions/index.ts";
@@ -44,10 +44,7 @@ export function mayStartWith(match: PathMatch, text: string): boolean {
 export const commonPathPrefix = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;
 
-/**
- * Returns a function that finds the items whose paths may overlap a given item's, case-insensitively, without comparing
- * all pairs.
- */
+/** Returns a lookup of the items whose paths may overlap an item's, in any case, without comparing all pairs. */
 export function indexByStart<T extends { readonly start: string; readonly index: number }>(all: readonly T[]) {
   const byStart = Map.groupBy(all, ({ start }) => start.toLowerCase());
   const overlaps = new Map<string, string[]>();

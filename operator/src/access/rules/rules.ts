@@ -1,5 +1,5 @@
-// The rules of a host with their guards and backends. A backend may interpret a request in several ways. The request
-// must pass the guards of each interpretation, and no others. `bypassesGuards` says whether an interpretation matters:
+// Indexes a virtual host's rules with their backends and guards (auth filters and limits). `bypassesGuards` says
+// whether a request that Envoy gives to the `matched` rule could reach what the `guarded` rule protects:
 // docs/reference/protections.md
 import {
   destinationsOf,

@@ -1,5 +1,5 @@
-// The assumptions on which a guard relies, and which Envoy cannot verify. See
-// docs/reference/commands/exposure.md#conditions
+// The assumptions on which a guard (an auth filter or IP allow list) relies and which Envoy cannot verify, such as that
+// no client can forge its address. See docs/reference/commands/exposure.md#conditions
 import type { AddressRange, ClientSettings, Proxy, WarningRule } from "../../core/ir/index.ts";
 import { parseIpRange } from "../../core/lib/index.ts";
 
@@ -154,7 +154,7 @@ const publicIssuers = new Set([
   "www.linkedin.com/oauth",
 ]);
 
-const fewAccounts: Assumption = {
+const trustedAccounts: Assumption = {
   text: "the issuer, where anybody can register, gives tokens for this application only to your users",
   warning: {
     rule: "public-issuer",
@@ -174,7 +174,7 @@ const oneApplication: Assumption = {
 
 /** What a guard relies on if it admits the tokens of an issuer. */
 export const assumptionsOfTokens = (issuer: string, hasAudiences: boolean): readonly Assumption[] => [
-  ...(publicIssuers.has(issuer.replaceAll(/^https:\/\/|\/$/g, "")) ? [fewAccounts] : []),
+  ...(publicIssuers.has(issuer.replaceAll(/^https:\/\/|\/$/g, "")) ? [trustedAccounts] : []),
   ...(hasAudiences ? [] : [oneApplication]),
 ];
 

@@ -1,5 +1,5 @@
-// Decides whether a single filter blocks unauthenticated clients, and under which assumptions. `verdict.ts`
-// combines these effects.
+// Classifies a single filter: whether it is a guard, which blocks unauthenticated clients, for which requests, and
+// under which assumptions. `verdict.ts` combines these effects for a route.
 import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -133,24 +133,24 @@ function builtConfigOf<Desc extends DescMessage>(filter: RequestFilter, schema: 
 }
 
 /** The authentication filters that cannot be configured to allow a request without credentials. */
-const strictLogins = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
+const strictAuth = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
 const known = new WeakMap<object, Map<string, GuardEffects>>();
 
 /** The effects of a filter on the requests that its exceptions do not cover. */
-export function guardEffectsOf(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
+export function guardEffectsOf(filter: RequestFilter, context: GuardContext): GuardEffects {
   const { config, except = [] } = filter;
   // All uses of an HTTPFilter share its configuration.
   const shared = typeof config === "object" && config !== null ? config : filter;
   const [variants, id] = [
     known.get(shared) ?? new Map<string, GuardEffects>(),
-    JSON.stringify([filter.filter, circumstances]),
+    JSON.stringify([filter.filter, context]),
   ];
-  const own = variants.get(id) ?? effectsOfConfig(filter, circumstances);
+  const own = variants.get(id) ?? effectsOfConfig(filter, context);
   known.set(shared, variants.set(id, own));
   const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWideRange(range));
   if (ranges.length === 0) return own;
-  const premises = assumptionsOfAddresses("request", ranges, circumstances.network);
+  const premises = assumptionsOfAddresses("request", ranges, context.network);
   return { ...own, cases: own.cases.map((each) => withAssumptions(premises, each)) };
 }
 
@@ -158,27 +158,29 @@ export function guardEffectsOf(filter: RequestFilter, circumstances: GuardContex
 export const plainEffectsOf = (filter: RequestFilter): GuardEffects =>
   guardEffectsOf({ ...filter, except: [] }, guardContextOf(undefined, {}));
 
-function effectsOfConfig(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
+function effectsOfConfig(filter: RequestFilter, context: GuardContext): GuardEffects {
   const type = shortNameOf(filter.filter);
   if (isFilterOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
   if (isFilterOf(oidc, filter))
     return {
       cases: forAllRequests(guardsIf(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true)))),
     };
-  if (strictLogins.has(type)) return { cases: only("guards") };
+  if (strictAuth.has(type)) return { cases: only("guards") };
   if (!isReadable(filter)) return { cases: only(traitsOf(filter).isGuard ? "unknown" : "changes") };
   try {
-    if (type === "rbac") return effectsOfRbac(filter, circumstances);
-    if (type === "jwt")
-      return { cases: casesOfJwt(builtConfigOf(filter, JwtAuthenticationSchema), circumstances.isSecret) };
+    if (type === "rbac") return effectsOfRbac(filter, context);
+    if (type === "jwt") return { cases: casesOfJwt(builtConfigOf(filter, JwtAuthenticationSchema), context.isSecret) };
   } catch (error) {
     if (!(error instanceof CannotSay)) throw error;
     return { cases: only("unknown") };
   }
-  const asked = type === "ext_authz" ? builtConfigOf(filter, ExtAuthzSchema) : undefined;
-  if (asked && !(asked.failureModeAllow || asked.shadowMode || asked.filterEnabled || asked.filterEnabledMetadata))
+  const extAuthz = type === "ext_authz" ? builtConfigOf(filter, ExtAuthzSchema) : undefined;
+  if (
+    extAuthz &&
+    !(extAuthz.failureModeAllow || extAuthz.shadowMode || extAuthz.filterEnabled || extAuthz.filterEnabledMetadata)
+  )
     return { cases: only("guards") };
-  return { cases: forAllRequests(judgeByTraits(filter, circumstances)) };
+  return { cases: forAllRequests(judgeByTraits(filter, context)) };
 }
 
 function judgeByTraits(filter: RequestFilter, { isDeclared }: GuardContext): Judgement {
@@ -194,7 +196,7 @@ function failsOpen(filter: RequestFilter): boolean {
   return processor !== undefined && (processor.failureModeAllow || processor.observabilityMode);
 }
 
-function effectsOfRbac(filter: RequestFilter, circumstances: GuardContext): GuardEffects {
+function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffects {
   const { rules, matcher } = builtConfigOf(filter, RBACSchema) ?? {};
   const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
   if (matcher !== undefined) return { cases: only("unknown") };
@@ -205,7 +207,7 @@ function effectsOfRbac(filter: RequestFilter, circumstances: GuardContext): Guar
     forged: readonly AddressSource[] = [],
   ): readonly EffectCase[] => {
     const conditionIn = (form: RBAC) => {
-      const passes = allowedRequests(form, client, { ...circumstances, forged });
+      const passes = allowedRequests(form, client, { ...context, forged });
       return effect === "refuses" ? not(passes) : passes;
     };
     const [when, shown] = [conditionIn(rules), conditionIn(written)];
@@ -216,14 +218,14 @@ function effectsOfRbac(filter: RequestFilter, circumstances: GuardContext): Guar
   };
   // The requests that are blocked only because of the client's address. In each case, the client also forges the
   // address sources of the earlier cases.
-  const doubted = admittedAddresses(written)
+  const forgeable = admittedAddresses(written)
     .map(({ source, ranges }) => ({
       source,
-      premises: assumptionsOfAddresses(source, ranges, circumstances.network),
+      premises: assumptionsOfAddresses(source, ranges, context.network),
     }))
     .filter(({ premises }) => premises.length > 0);
-  const byAddress = doubted.flatMap(({ premises }, index) => {
-    const forged = doubted.slice(0, index + 1).map(({ source }) => source);
+  const byAddress = forgeable.flatMap(({ premises }, index) => {
+    const forged = forgeable.slice(0, index + 1).map(({ source }) => source);
     return casesOf("clever stranger", "guards", forged).map((each) => withAssumptions(premises, each));
   });
   const cases = [
@@ -234,18 +236,18 @@ function effectsOfRbac(filter: RequestFilter, circumstances: GuardContext): Guar
     ...byAddress,
     ...only("guards"),
   ];
-  const isExact = !circumstances.isSecret && decidesByAddress(rules);
+  const isExact = !context.isSecret && decidesByAddress(rules);
   return {
     cases,
     status: 403,
-    admits: { when: allowedRequests(rules, "sender", circumstances), isExact },
+    admits: { when: allowedRequests(rules, "sender", context), isExact },
     methodTests: methodTestsOf(rules),
   };
 }
 
 function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly EffectCase[] {
   if (config === undefined || config.filterStateRules !== undefined) return only("unknown");
-  const ofRules = config.rules.map(({ match, requirementType: type }): EffectCase => {
+  const ruleCases = config.rules.map(({ match, requirementType: type }): EffectCase => {
     const when = match ? conditionOfMatch(match) : never;
     if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
     const requirement = type.case === "requirementName" ? config.requirementMap[type.value] : type.value;
@@ -256,7 +258,7 @@ function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): r
     };
   });
   const exempt = config.bypassCorsPreflight ? preflight : never;
-  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ofRules, ...only("skipped")];
+  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ruleCases, ...only("skipped")];
 }
 
 function needsToken(requirement: JwtRequirement | undefined): boolean {

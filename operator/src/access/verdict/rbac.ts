@@ -61,14 +61,14 @@ function allowedRequestsFrom(
   options: EvaluationOptions,
 ): RequestCondition {
   const { isSecret, isByPath } = options;
-  /** `helps` is the truth value that the node must have for the request to pass. */
-  function evaluate(node: RbacNode, helps: boolean): RequestCondition {
+  /** `passValue` is the truth value that the node must have for the request to pass. */
+  function evaluate(node: RbacNode, passValue: boolean): RequestCondition {
     const parts = childrenOf(node);
     if (node.case === "any") return always;
-    if (node.case === "notRule") return not(evaluate(node.value.rule, !helps));
-    if (node.case === "notId") return not(evaluate(node.value.identifier, !helps));
+    if (node.case === "notRule") return not(evaluate(node.value.rule, !passValue));
+    if (node.case === "notId") return not(evaluate(node.value.identifier, !passValue));
     if (parts !== undefined) {
-      const operands = parts.map((part) => evaluate(part, helps));
+      const operands = parts.map((part) => evaluate(part, passValue));
       return node.case?.startsWith("and") ? all(operands) : (asSegments(operands) ?? any(operands));
     }
     if (!isSecret && node.case === "urlPath") return conditionOfString("path", node.value.rule.value);
@@ -76,7 +76,7 @@ function allowedRequestsFrom(
       return conditionOfHeader(node.value);
     const sent = client === "sender" && !isSecret ? conditionOfSender(node) : undefined;
     if (sent !== undefined) return sent;
-    return (isInWholeFamily(node, family) ?? assume(node, client, helps, options)) ? always : never;
+    return (isInWholeFamily(node, family) ?? assume(node, client, passValue, options)) ? always : never;
   }
   if (action === RBAC_Action.LOG) return always;
   const allows = action === RBAC_Action.ALLOW;
@@ -112,18 +112,18 @@ function isInWholeFamily(node: RbacNode, family: 4 | 6 | undefined): boolean | u
 function assume(
   node: RbacNode,
   client: ClientKind,
-  helps: boolean,
+  passValue: boolean,
   { isSecret, forged = [] }: EvaluationOptions,
 ): boolean {
-  if (client === "everyone") return !helps;
-  if (client === "someone" || client === "sender") return helps;
-  if (forged.some((source) => source === sourceIn(node))) return helps;
+  if (client === "everyone") return !passValue;
+  if (client === "someone" || client === "sender") return passValue;
+  if (forged.some((source) => source === sourceIn(node))) return passValue;
   const range = rangeIn(node);
-  if (range !== undefined) return isWideRange(range) ? helps : false;
+  if (range !== undefined) return isWideRange(range) ? passValue : false;
   if (isCredential(node, isSecret)) return false;
-  if (client === "clever stranger") return helps;
+  if (client === "clever stranger") return passValue;
   const isHeader = node.case === "header" && !/^(:|host$|x-forwarded-)/i.test(node.value.name);
-  return (isHeader ? matchesHeader(node.value, []) : undefined) ?? !helps;
+  return (isHeader ? matchesHeader(node.value, []) : undefined) ?? !passValue;
 }
 
 /** Where the node takes the client's address from, if it is about that address, or about its country or network. */
@@ -169,10 +169,10 @@ export function methodTestsOf({ policies }: RbacRules): readonly MethodTest[] {
 
 /** The ranges by which the rules admit clients, for each source that they use. The easiest to forge comes first. */
 export function admittedAddresses({ action, policies }: RBAC) {
-  function helping(node: RbacNode, helps: boolean): readonly RbacNode[] {
-    if (node.case === "notRule") return helping(node.value.rule, !helps);
-    if (node.case === "notId") return helping(node.value.identifier, !helps);
-    return childrenOf(node)?.flatMap((part) => helping(part, helps)) ?? (helps ? [node] : []);
+  function helping(node: RbacNode, passValue: boolean): readonly RbacNode[] {
+    if (node.case === "notRule") return helping(node.value.rule, !passValue);
+    if (node.case === "notId") return helping(node.value.identifier, !passValue);
+    return childrenOf(node)?.flatMap((part) => helping(part, passValue)) ?? (passValue ? [node] : []);
   }
   const nodes = nodesOf(policies).flatMap((node) => helping(node, action === RBAC_Action.ALLOW));
   return (["request", "connection", "socket"] as const).flatMap((source) => {

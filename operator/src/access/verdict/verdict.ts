@@ -1,4 +1,5 @@
-// Who gets through a rule: docs/reference/commands/exposure.md#open-or-guarded
+// Decides whether an unauthenticated client reaches a route's backends, from the effects of its filters. A guard is a
+// filter that blocks such clients. See docs/reference/commands/exposure.md#open-or-guarded
 import {
   exceptedRouteKey,
   type FilterException,
@@ -17,7 +18,6 @@ import { anyPathTest, holdsForMatch, preflight, testsIn } from "../../core/condi
 import { type Assumption, formatRange, isWideRange } from "./assumptions.ts";
 import { type GuardContext, guardEffectsOf, type Judgement, plainEffectsOf, withAssumptions } from "./effects.ts";
 
-/** Whether an unauthenticated client reaches a backend. */
 export type ClientAccess = "guarded" | "unknown" | "open";
 
 export type AccessVerdict<J extends Judgement> = {
@@ -127,15 +127,15 @@ export const backendVerdictsOf = (route: Route, context: VerdictContext): readon
 export function weakestEffect(
   filter: RequestFilter,
   { match }: Pick<Route, "match">,
-  circumstances: GuardContext | undefined,
+  guardContext: GuardContext | undefined,
 ): Judgement {
   let weakest: Judgement = { effect: "guards" };
-  for (const each of circumstances ? guardEffectsOf(filter, circumstances).cases : []) {
-    const isMet = each.shown !== preflight && holdsForMatch(each.shown, match);
-    if (isMet === false) continue;
+  for (const each of guardContext ? guardEffectsOf(filter, guardContext).cases : []) {
+    const applies = each.shown !== preflight && holdsForMatch(each.shown, match);
+    if (applies === false) continue;
     if (each.effect !== "guards" && each.effect !== "refuses") return each;
     weakest = withAssumptions(each.premises ?? [], weakest);
-    if (isMet) break;
+    if (applies) break;
   }
   return weakest;
 }

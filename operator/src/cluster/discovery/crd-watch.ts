@@ -1,3 +1,4 @@
+// Watches CRDs, so that API discovery finds new kinds at once, and checks that the Gateway API's release is supported.
 import { compareReleases, supportedReleases } from "@gatewright/crd-types";
 import { type Clock, isFields, type Logger } from "../../core/lib/index.ts";
 import {
@@ -29,10 +30,7 @@ export type CrdWatchOptions = {
   readonly onVersions: () => void;
 };
 
-/**
- * Watches the metadata of CustomResourceDefinitions and calls `onChange` after they change, so that new kinds are found
- * before the next regular probe. Without permission to read them, only the regular probes remain.
- */
+/** Only their metadata is read. Without the permission for that, only discovery's regular polling remains. */
 export function watchCrds(options: CrdWatchOptions): {
   readonly start: () => void;
   /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
@@ -44,7 +42,7 @@ export function watchCrds(options: CrdWatchOptions): {
   let cancel: (() => void)[] = [];
   const changed = new Set<string>();
 
-  function soon(names: readonly string[]): void {
+  function scheduleChange(names: readonly string[]): void {
     stop();
     for (const name of names) changed.add(name);
     cancel = options.delaysMs.map((delayMs, index, { length }) =>
@@ -76,7 +74,7 @@ export function watchCrds(options: CrdWatchOptions): {
           const names = events
             .map(({ key }) => key)
             .filter((key) => options.groups.has(key.slice(key.indexOf(".") + 1)));
-          if (isListed && names.length > 0) soon(names);
+          if (isListed && names.length > 0) scheduleChange(names);
         },
         onState: () => {
           const wasListed = isListed;
@@ -112,19 +110,19 @@ type BundleVersions = {
 };
 
 function createBundleVersions(): BundleVersions {
-  /** Unsupported versions, by the name of the CRD. */
-  const others = new Map<string, string>();
+  /** The versions by the name of their CRD. */
+  const unsupported = new Map<string, string>();
   let problem: string | undefined;
   return {
     take: (events) => {
       for (const event of events) {
         if (!isOfGatewayApi(event.key)) continue;
         const version = event.kind === "present" ? (versionOf(event.object) ?? "none") : undefined;
-        if (version === undefined || isSupported(version)) others.delete(event.key);
-        else others.set(event.key, version);
+        if (version === undefined || isSupported(version)) unsupported.delete(event.key);
+        else unsupported.set(event.key, version);
       }
       const before = problem;
-      problem = others.size === 0 ? undefined : describeUnsupported(others);
+      problem = unsupported.size === 0 ? undefined : describeUnsupported(unsupported);
       return problem !== before;
     },
     problem: () => problem,
@@ -139,8 +137,8 @@ function versionOf({ metadata }: RawObject): string | undefined {
 
 const maxNames = 3;
 
-function describeUnsupported(others: ReadonlyMap<string, string>): string {
-  const byVersion = Map.groupBy([...others.keys()].toSorted(), (name) => others.get(name) ?? "");
+function describeUnsupported(unsupported: ReadonlyMap<string, string>): string {
+  const byVersion = Map.groupBy([...unsupported.keys()].toSorted(), (name) => unsupported.get(name) ?? "");
   const found = [...byVersion].map(([version, names]) => {
     const more = names.length > maxNames ? ` and ${names.length - maxNames} more` : "";
     return `${version} (${names.slice(0, maxNames).join(", ")}${more})`;

@@ -1,3 +1,5 @@
+// Polls the API server's discovery documents to find out which kinds it serves, in the newest version that we can read.
+// One such poll is called a probe.
 import { type KindName, kinds } from "@gatewright/crd-types";
 import {
   type ApiServer,
@@ -26,7 +28,7 @@ export type DiscoveryOptions = {
   /** The kinds to look for. */
   readonly kinds: readonly KindName[];
   readonly logger: Logger;
-  /** How often to probe, that is, to read the server's discovery documents. It has 10 % jitter. Default: 30,000. */
+  /** How often to probe, with 10 % jitter. Default: 30,000. */
   readonly intervalMs?: number;
   readonly clock?: Clock;
   /** A source of random numbers in [0, 1). */
@@ -65,9 +67,8 @@ const afterMissMs = [1_000, 4_000];
 const afterChangeMs = [200, 1_000, 5_000];
 
 /**
- * Finds out which kinds the API server serves, in the newest version that we can read. A *probe* fetches the server's
- * discovery documents once. A starting or partly unavailable server must not make kinds disappear, so a kind counts as
- * removed only after several probes have missed it and the server confirms that it is gone.
+ * A starting or partly unavailable server must not make kinds disappear, so a kind counts as removed only after several
+ * probes have missed it and the server confirms that it is gone.
  */
 export function createDiscovery(options: DiscoveryOptions): Discovery {
   const { api, logger, intervalMs = 30_000, clock = systemClock, random = Math.random } = options;
@@ -79,7 +80,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   const fieldDetector = createFieldDetector(api, options.kinds);
   let served: ReadonlyMap<KindName, ServedKind> = new Map();
   let probing: Promise<void> | undefined;
-  let following: Promise<void> | undefined;
+  let nextProbe: Promise<void> | undefined;
   let lastProbe: number | undefined;
   let problem: string | undefined;
   let cancelNext: (() => void) | undefined;
@@ -98,11 +99,11 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       });
       return probing;
     }
-    following ??= probing.then(() => {
-      following = undefined;
+    nextProbe ??= probing.then(() => {
+      nextProbe = undefined;
       return probe();
     });
-    return following;
+    return nextProbe;
   }
 
   async function readDiscovery(): Promise<void> {
@@ -114,7 +115,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       lastProbe = Date.now();
       problem = undefined;
       backoff.reset();
-      take(found, hasOtherFields);
+      applyResult(found, hasOtherFields);
     } catch (error) {
       if (!(error instanceof ApiUnreachableError)) throw error;
       fail(error.message);
@@ -201,7 +202,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     return isSuccess(response) ? 200 : response.status;
   }
 
-  function take(found: ReadonlyMap<KindName, ServedKind>, hasOtherFields: boolean): void {
+  function applyResult(found: ReadonlyMap<KindName, ServedKind>, hasOtherFields: boolean): void {
     const before = served;
     served = found;
     const isFirstProbe = started !== undefined;
@@ -228,7 +229,6 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     else logger.info({ before: before.version, now: now.version }, `reading ${name} in another version`);
   }
 
-  /** Schedules the next probe. */
   function schedule(): void {
     cancelNext?.();
     if (closing.signal.aborted) return;
@@ -237,9 +237,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
 
   /** The delay before the next probe. It is shorter while a served kind has been missed and may have been removed. */
   function delayMs(): number {
-    const doubts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
-    const doubt = afterMissMs[Math.max(0, ...doubts) - 1];
-    return Math.min(intervalMs, doubt ?? intervalMs) * (0.9 + 0.2 * random());
+    const missCounts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
+    const retryMs = afterMissMs[Math.max(0, ...missCounts) - 1];
+    return Math.min(intervalMs, retryMs ?? intervalMs) * (0.9 + 0.2 * random());
   }
 
   const definitions = watchCrds({

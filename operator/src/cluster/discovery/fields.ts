@@ -1,11 +1,10 @@
+// Detects which optional fields, such as experimental ones, the cluster's installed CRDs lack.
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import { isFields, listOf } from "../../core/lib/index.ts";
 import { type OptionalField, type OptionalFieldPath, optionalFields } from "../../core/store/index.ts";
 
-/**
- * Finds out which optional fields the installed CRDs lack. CRDs are large, so they are read again only after a change.
- */
+/** CRDs are large, so they are read again only after a change. */
 export type FieldDetector = {
   /** Reads changed CRDs. Resolves to whether the result has changed. Rejects if a request fails. */
   readonly look: (signal: AbortSignal) => Promise<boolean>;
@@ -19,8 +18,8 @@ type Presence = "there" | "absent" | "unknown";
 const isOptionalField = (name: string): name is OptionalField => name in optionalFields;
 
 /**
- * Finds out which optional fields the cluster's CRDs have. A field counts as absent until its CRD has been read, and
- * also if we may not read the CRD. That is the safe side, because the API server drops the values of unknown fields.
+ * A field counts as absent until its CRD has been read, and also if we may not read the CRD. That is the safe side,
+ * because the API server drops the values of unknown fields.
  */
 export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]): FieldDetector {
   const names = Object.keys(optionalFields)
@@ -28,7 +27,7 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
     .filter((name) => ofKinds.includes(optionalFields[name].kind));
   let absent: ReadonlySet<OptionalField> = new Set(names);
   let invalidations = 1;
-  let settled = 0;
+  let lastRead = 0;
 
   async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Presence> {
     const { group, plural, version } = kinds[kind];
@@ -46,7 +45,7 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
 
   return {
     look: async (signal) => {
-      if (settled === invalidations) return false;
+      if (lastRead === invalidations) return false;
       const seen = invalidations;
       const found = new Map<OptionalField, Presence>();
       for (const [kind, ofKind] of Map.groupBy(names, (name) => optionalFields[name].kind)) {
@@ -57,7 +56,7 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
       const next = names.filter(
         (name) => found.get(name) === "absent" || (found.get(name) === "unknown" && absent.has(name)),
       );
-      if (![...found.values()].includes("unknown")) settled = seen;
+      if (![...found.values()].includes("unknown")) lastRead = seen;
       const hasChanged = next.length !== absent.size || next.some((name) => !absent.has(name));
       absent = new Set(next);
       return hasChanged;
@@ -69,23 +68,20 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
   };
 }
 
-/**
- * Whether a version in a CustomResourceDefinition has a field. `path` has only field names, and no steps for the items
- * of lists.
- */
+/** `path` has only field names, and no steps for the items of lists. */
 function hasField(definition: unknown, version: string, { path, value }: OptionalFieldPath): boolean {
-  const versions = at(definition, ["spec", "versions"]);
+  const versions = valueAt(definition, ["spec", "versions"]);
   const found: unknown = Array.isArray(versions)
     ? versions.find((each: unknown) => isFields(each) && each["name"] === version)
     : undefined;
   const steps = path.flatMap((step) => ["properties", step]);
-  let schema = at(found, ["schema", "openAPIV3Schema"]);
+  let schema = valueAt(found, ["schema", "openAPIV3Schema"]);
   for (const step of steps) {
     if (step === "properties" && isFields(schema) && "items" in schema) schema = schema["items"];
-    schema = at(schema, [step]);
+    schema = valueAt(schema, [step]);
   }
-  return value === undefined ? schema !== undefined : listOf(at(schema, ["enum"])).includes(value);
+  return value === undefined ? schema !== undefined : listOf(valueAt(schema, ["enum"])).includes(value);
 }
 
-const at = (value: unknown, path: readonly string[]): unknown =>
+const valueAt = (value: unknown, path: readonly string[]): unknown =>
   path.reduce<unknown>((each, step) => (isFields(each) ? each[step] : undefined), value);

@@ -1,8 +1,7 @@
+// Reads the API server's discovery documents (`/api` and `/apis`), which list the kinds that it serves.
 import { isFields } from "../../core/lib/index.ts";
-import type { ApiResponse, ApiServer } from "../kubernetes/index.ts";
-import { apiFailure, isSuccess } from "../kubernetes/index.ts";
+import { apiFailure, type ApiResponse, type ApiServer, isSuccess } from "../kubernetes/index.ts";
 
-/** The content of the discovery documents. */
 export type DiscoveredKinds = {
   /** Maps `group/version/kind` to the plural. */
   readonly plurals: ReadonlyMap<string, string>;
@@ -27,7 +26,7 @@ const aggregated = [
 
 type MutableDiscovery = { readonly plurals: Map<string, string>; readonly stale: Set<string> };
 
-/** Reads the discovery documents. Without aggregated discovery, reads only those of the wanted versions. */
+/** Without aggregated discovery, it reads only the documents of the wanted versions. */
 export async function readDiscoveryDocuments(
   api: ApiServer,
   wanted: readonly GroupVersion[],

@@ -1,5 +1,5 @@
-// Finds out on which nodes the mesh works, from the pods of its two DaemonSets:
-// commands/capture-test/run-capture-test.ts
+// Derives the mesh's health on each node from the pods of two DaemonSets: the node's proxy, and the capture test, which
+// is ready while its traffic is intercepted (commands/capture-test/run-capture-test.ts).
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { compareText, type Fields } from "../../core/lib/index.ts";
 

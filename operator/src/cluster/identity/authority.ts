@@ -1,3 +1,4 @@
+// Creates the operator's certificate authority (CA), and issues X.509 certificates from it for mTLS.
 import "reflect-metadata";
 import { createPrivateKey, KeyObject, randomBytes, webcrypto, X509Certificate as NodeCertificate } from "node:crypto";
 import {
@@ -31,10 +32,7 @@ export type CertificateSubject = {
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
 
-/**
- * How far a certificate's start of validity is backdated to allow for clock skew: an hour for each day of its lifetime,
- * but at least 5 minutes and at most 6 hours.
- */
+/** Allows for clock skew: an hour for each day of a certificate's lifetime, from 5 minutes to 6 hours. */
 export const backdatingMs = (durationMs: number): number => Math.min(Math.max(durationMs / 24, 300_000), 6 * 3_600_000);
 
 export const validityFrom = (now: number, durationMs: number): ValidityPeriod => ({
@@ -43,11 +41,11 @@ export const validityFrom = (now: number, durationMs: number): ValidityPeriod =>
 });
 
 /**
- * The period during which a certificate needs no renewal: `share` of its lifetime. A certificate that expires together
- * with `authority` is never due, since a new one would last no longer.
+ * The period during which a certificate needs no renewal: `fraction` of its lifetime. A certificate that expires
+ * together with `authority` is never due, since a new one would last no longer.
  */
-export function renewalPeriodOf(pem: string, share: number, authority: string): TimePeriod {
-  const period = validityPeriodOf(pem, share);
+export function renewalPeriodOf(pem: string, fraction: number, authority: string): TimePeriod {
+  const period = validityPeriodOf(pem, fraction);
   return validityPeriodOf(pem).untilMs < validityPeriodOf(authority).untilMs
     ? period
     : { ...period, untilMs: Infinity };

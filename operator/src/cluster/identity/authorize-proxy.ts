@@ -1,7 +1,7 @@
+// Authorizes an Envoy's xDS connection by its client certificate.
 import { type ConfigurationKey, configurationOfNodeCluster } from "../../core/ir/index.ts";
 import { isProxyCertificate } from "./proxy-identity.ts";
 
-/** An Envoy that connects, with its certificate. */
 export type ConnectingProxy = {
   readonly nodeCluster: string;
   readonly peer: { readonly certificate: { readonly subjectaltname?: string | undefined } | undefined };

@@ -1,3 +1,4 @@
+// The operator's PKI for mTLS on xDS: its CA, and the certificates of the xDS server, the Envoys and the replicas.
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { isDue, type TimePeriod, validityPeriodOf } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, renewalPeriodOf, validityFrom } from "./authority.ts";
@@ -32,16 +33,13 @@ export type OperatorIdentity = TrustUpkeep & {
 const serverCertificateMs = 7 * 86_400_000;
 const renewalFraction = 2 / 3;
 
-/**
- * The operator's CA, which all replicas share and renew through a Secret, and the certificates that it issues for this
- * replica and for proxies. Throws if the Secret cannot be read, created or used, since no proxy could connect.
- */
+/** All replicas share the CA through a Secret. Throws if that cannot be read, created or used. */
 export async function createIdentity(options: OperatorIdentityOptions): Promise<OperatorIdentity> {
   const { serverNames, now = Date.now } = options;
   const listeners = new Set<() => void>();
   const reloadable = createReloadableCredentials();
   let serverRenewalPeriod: TimePeriod;
-  let asReplica: KeyPair | undefined;
+  let replicaPair: KeyPair | undefined;
   const { current, ...upkeep } = await openStoredTrust(options, {
     purpose: "operator and proxies",
     onChange: async () => {
@@ -66,7 +64,7 @@ export async function createIdentity(options: OperatorIdentityOptions): Promise<
     bundle: () => current().bundle,
     proxySecretData: (key, existing) => proxySecretData(key, current(), existing, now()),
     certifyProxy: (subject, durationMs) => certifyProxy(subject, current(), now(), durationMs),
-    replicaCertificate: async () => (asReplica = await replicaCertificate(current(), asReplica, now())),
+    replicaCertificate: async () => (replicaPair = await replicaCertificate(current(), replicaPair, now())),
     renew: async (mayWrite) => {
       // This comes first, because it needs no API server.
       if (isDue(serverRenewalPeriod, now())) await issueServerCertificate();
@@ -86,10 +84,7 @@ const replicaCertificateMs = 86_400_000;
 export const isReplicaCertificate = (subjectAltName: string | undefined): boolean =>
   subjectAltName === `URI:${replicaUri}`;
 
-/**
- * The client certificate of a replica: `existing` if a trusted CA has issued it and less than half of its lifetime is
- * over, otherwise a new one.
- */
+/** Keeps `existing` if a trusted CA has issued it and less than half of its lifetime is over. */
 async function replicaCertificate(trust: CaTrust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
   if (
     existing &&

@@ -1,3 +1,5 @@
+// Issues and renews the SPIFFE client certificates with which Envoys authenticate to the xDS server. All Envoys of one
+// configuration, that of a Gateway or of the mesh's nodes, have the same ID.
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import { isDue, type TimePeriod } from "../../core/lib/index.ts";
@@ -8,7 +10,6 @@ const proxyCertificateMs = 30 * 86_400_000;
 
 const renewalFraction = 2 / 3;
 
-/** The SPIFFE ID of the proxies with this configuration. */
 export const proxyUri = (configuration: ConfigurationKey): string =>
   configuration === nodesConfiguration
     ? "spiffe://gatewright.dev/nodes"
@@ -18,10 +19,7 @@ export const proxyUri = (configuration: ConfigurationKey): string =>
 export const isProxyCertificate = (configuration: ConfigurationKey, subjectAltName: string | undefined): boolean =>
   subjectAltName === `URI:${proxyUri(configuration)}`;
 
-/**
- * `data` for a proxy's Secret. It keeps the certificate in `existing` if that is valid and not due for renewal, and
- * otherwise has a new one.
- */
+/** `data` for a proxy's Secret. It keeps the certificate in `existing` while that is valid and not due. */
 export async function proxySecretData(
   key: ConfigurationKey,
   trust: CaTrust,

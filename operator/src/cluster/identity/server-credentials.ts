@@ -1,3 +1,4 @@
+// Holds the xDS server's TLS certificate and client CAs, which are replaced at a rotation without a restart.
 import type { KeyPair } from "./authority.ts";
 
 export type ServerMaterial = KeyPair & {
@@ -5,13 +6,9 @@ export type ServerMaterial = KeyPair & {
   readonly authorities: string;
 };
 
-/** The server's certificate and its trusted CAs, which can change while it runs. */
 export type ServerCredentials = {
   readonly material: () => ServerMaterial;
-  /**
-   * Calls `listener` when the certificate or the CAs have changed, which affects only new connections. Returns a
-   * function that unsubscribes.
-   */
+  /** Calls `listener` after a change, which affects only new connections. Returns a function that unsubscribes. */
   readonly onChange: (listener: () => void) => () => void;
 };
 

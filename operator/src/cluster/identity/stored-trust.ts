@@ -1,3 +1,5 @@
+// Keeps a CA and its trust bundle (the `trust`) in a Secret that all replicas share: creates it, renews it, and
+// restores it from memory if the Secret is deleted or damaged.
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 import { isValidAt, lifetimeElapsed, type Logger, validityPeriodOf } from "../../core/lib/index.ts";
 import {
@@ -15,7 +17,6 @@ export type StoredTrustOptions = {
   /** The API server through which the Secret is first read or created. Default: `api`. */
   readonly apiAtStart?: ApiServer;
   readonly logger: Logger;
-  /** The namespace of the CA's Secret. */
   readonly namespace: string;
   /** The name of the CA's Secret. A Secret that an admin created is used but never changed. */
   readonly secretName: string;
@@ -80,10 +81,7 @@ const managedBy = { "app.kubernetes.io/managed-by": "gatewright" };
 const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
   metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
 
-/**
- * Opens a CA that all replicas share and renew through a Secret. `purpose` completes the words "the CA for" in log
- * messages. Throws if the Secret cannot be read, created or used.
- */
+/** `purpose` completes "the CA for" in log messages. Throws if the Secret cannot be read, created or used. */
 export async function openStoredTrust(
   options: StoredTrustOptions,
   { purpose, onChange }: { readonly purpose: string; readonly onChange: () => Promise<void> | void },
@@ -93,7 +91,7 @@ export async function openStoredTrust(
   let { trust, version, isOurs } = await load().then(withValidAuthority);
   let damage: SecretDamage | undefined;
   let warned: string | undefined;
-  warnOfDates();
+  warnOfExpiry();
 
   function pathOf(name?: string): string {
     return resourcePath({
@@ -188,7 +186,7 @@ export async function openStoredTrust(
     );
   }
 
-  async function storeAgain({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
+  async function restoreSecret({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
     const response =
       secret === undefined
         ? await api.request({ method: "POST", path: pathOf(), body: secretOf(trust) })
@@ -226,7 +224,7 @@ export async function openStoredTrust(
   }
 
   /** Logs each problem with the validity period of an admin's CA once. */
-  function warnOfDates(): void {
+  function warnOfExpiry(): void {
     if (isOurs) return;
     const { certificate } = trust.authority;
     const ending =
@@ -251,7 +249,7 @@ export async function openStoredTrust(
       if (read.version !== version) await adopt(read);
     },
     damage: () => damage,
-    mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await storeAgain(damage) : undefined),
+    mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await restoreSecret(damage) : undefined),
     renew: async (mayWrite) => {
       // A Secret that we refused earlier can become the better one just because time has passed.
       const read = damage?.secret && readUpdate(damage.secret);
@@ -260,7 +258,7 @@ export async function openStoredTrust(
         await adopt(read);
       }
       if (mayWrite && isOurs && damage === undefined) await renewAuthority();
-      warnOfDates();
+      warnOfExpiry();
     },
   };
 }

@@ -1,3 +1,4 @@
+// Creates, rotates and stores in a Secret the CA for mTLS between the operator and its Envoys.
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import {
   isIssuedBy,
@@ -21,10 +22,7 @@ export type CaTrust = {
 
 const authorityMs = 365 * 86_400_000;
 
-/**
- * Shares of the signing CA's lifetime. At `announceAt` the next CA is created and becomes trusted; at `takeOverAt` that
- * CA starts to sign.
- */
+/** Fractions of the CA's lifetime at which the next CA becomes trusted, and at which it starts to sign. */
 const announceAt = 2 / 3;
 export const takeOverAt = 5 / 6;
 /** Even a CA that is announced late is trusted for this long before it signs, so that each pod and replica knows it. */
@@ -41,8 +39,7 @@ export async function renewTrust(trust: CaTrust, now: number, durationMs = autho
   const next = trust.next && isValidAt(trust.next.certificate, now) ? trust.next : undefined;
   const create = () => createAuthority(validityFrom(now, durationMs));
   if (!isValidAt(authority.certificate, now)) {
-    // The cause is an old backup, a long pause or a wrong clock. Since our own clock may be the wrong one, all CAs stay
-    // trusted.
+    // After an old backup, a long pause or a wrong clock. Our clock may be the wrong one, so all CAs stay trusted.
     const successor = next ?? (await create());
     const bundle = [...new Set([successor.certificate, ...splitCertificates(trust.bundle)])].join("");
     return { authority: successor, bundle };

@@ -1,5 +1,5 @@
-// Node verifies a chain only in a handshake. That also finds what no comparison of signatures would: name constraints,
-// extended key usages, unknown critical extensions and weak keys.
+// Tests whether a CA works for mTLS, by a TLS handshake in memory. Unlike a check of signatures, that also finds name
+// constraints, extended key usages, unknown critical extensions and weak keys.
 import { once } from "node:events";
 import { duplexPair } from "node:stream";
 import { connect, createServer, type TLSSocket } from "node:tls";
@@ -7,10 +7,7 @@ import { messageOf, trustAnchorsOf } from "../../core/lib/index.ts";
 import { type CertificateSubject, issueCertificate, validityFrom } from "./authority.ts";
 import type { CaTrust } from "./trust.ts";
 
-/**
- * Signs certificates for a server and a client, and lets them verify each other in memory. Returns why that fails, if it
- * does.
- */
+/** Issues a server's and a client's certificate. Returns why they fail to verify each other, if they do. */
 export async function testCaHandshake(
   trust: CaTrust,
   server: CertificateSubject,

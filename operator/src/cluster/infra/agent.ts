@@ -1,3 +1,4 @@
+// Builds the container of the agent: a sidecar that passes xDS on to Envoy, and downloads modules for it.
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ownFolders, ownPorts } from "../../core/ir/index.ts";
 
@@ -15,10 +16,7 @@ export const agentSocket = `${agentMount.mountPath}/xds.sock`;
 
 const metricsPort = ownPorts.agentMetrics;
 
-/**
- * The container of the agent. It needs no probes: Envoy keeps serving without it, and does not become ready before the
- * agent has passed on a configuration.
- */
+/** It needs no probes: Envoy keeps serving without it, and is not ready before it has passed on a configuration. */
 export const agentContainer = (
   { image, adsName, adsHost, adsPort }: AgentSettings,
   servesMetrics: boolean,

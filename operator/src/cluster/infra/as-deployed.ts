@@ -1,14 +1,12 @@
+// Checks that nobody has changed which programs an Envoy's pod runs, by comparing it with the spec that we deploy.
 import type { Proxy } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
 import { patchedPod } from "./patches.ts";
 import { type PodSettings, podSpec } from "./pod.ts";
 
-/**
- * Whether a pod runs nothing but what the operator deploys for this proxy, apart from the image and environment of its Envoy. Where it runs,
- * and with how much CPU and memory, does not matter.
- */
+/** Ignores the image and environment of the pod's Envoy, its scheduling and its resources. */
 export function isAsDeployed(spec: unknown, proxy: Proxy, settings: PodSettings): boolean {
-  const [desired, actual] = [programsOf(patchedPod(podSpec(proxy, settings), proxy)), programsOf(spec)];
+  const [desired, actual] = [executionFields(patchedPod(podSpec(proxy, settings), proxy)), executionFields(spec)];
   return desired.length === actual.length && desired.every((each, at) => matches(each, actual[at]));
 }
 
@@ -16,7 +14,7 @@ export function isAsDeployed(spec: unknown, proxy: Proxy, settings: PodSettings)
  * The parts of a pod's spec that decide which programs run and which files they read. All containers count, since any
  * of them may be able to signal Envoy.
  */
-function programsOf(spec: unknown): readonly unknown[] {
+function executionFields(spec: unknown): readonly unknown[] {
   const { initContainers, containers, ephemeralContainers, volumes } = fieldsOf(spec);
   const all = [initContainers, containers, ephemeralContainers].flatMap(listOf).map(fieldsOf);
   return [
@@ -30,10 +28,7 @@ function programsOf(spec: unknown): readonly unknown[] {
   ];
 }
 
-/**
- * Fields of volumes and environment variables that are not compared, because the API server fills them in or rewrites
- * their quantities.
- */
+/** Fields that are not compared, because the API server fills them in or rewrites their quantities. */
 const rewritten = new Set(["apiVersion", "defaultMode", "divisor", "expirationSeconds", "pullPolicy", "sizeLimit"]);
 
 /** Compares a part of the desired spec with the stored one, from which the API server has left out empty values. */

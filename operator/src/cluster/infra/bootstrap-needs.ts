@@ -1,3 +1,4 @@
+// The ports, paths and limits on which an Envoy's pod and its bootstrap configuration must agree.
 import { createHash } from "node:crypto";
 import {
   type ConfigurationKey,
@@ -43,10 +44,7 @@ export type BootstrapNeeds = {
 /** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
 export const proxyFolders = { configFolder: ownFolders.config, secretFolder: ownFolders.identity } as const;
 
-/**
- * A LimitRange or an autoscaler can give a pod a different memory limit than we request. So the pod passes its real
- * limit to Envoy, under this runtime key.
- */
+/** The runtime key by which the pod tells Envoy its real memory limit, which a LimitRange may have changed. */
 export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes", heapShare } as const;
 
 export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {

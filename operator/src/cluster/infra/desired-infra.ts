@@ -1,3 +1,4 @@
+// Builds with cdk8s the Kubernetes objects that run a Gateway's Envoys: workload, Services, ConfigMap and others.
 import {
   ConfigMap,
   DaemonSet,
@@ -128,10 +129,7 @@ const daemonSetSpec = (proxy: Proxy, settings: InfraSettings): DaemonSetSpec => 
   updateStrategy: strategyOf(proxy),
 });
 
-/**
- * The part of the spec that a Deployment and a DaemonSet share. Both kinds have the same selector, so the Service has
- * the pods of both while one replaces the other.
- */
+/** Both kinds of workload have the same selector, so the Service has the pods of both during a switch. */
 function commonSpec(proxy: Proxy, settings: InfraSettings) {
   const { minReadySeconds = 0 } = proxy.deployment;
   return {

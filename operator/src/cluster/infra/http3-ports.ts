@@ -11,19 +11,21 @@ import { awsUdpProblem, http3RefusedAnnotation } from "../../core/lib/index.ts";
 export function withSafeHttp3(proxy: Proxy, main: Service | undefined): Proxy {
   const { ports, deployment } = proxy;
   const { type = "LoadBalancer", udp, annotations } = deployment.service ?? {};
-  const own = ports.filter(({ isForHttp3 }) => isForHttp3);
-  if (own.length === 0 || udp !== undefined || (main?.spec?.type ?? type) !== "LoadBalancer") return proxy;
+  const http3Ports = ports.filter(({ isForHttp3 }) => isForHttp3);
+  if (http3Ports.length === 0 || udp !== undefined || (main?.spec?.type ?? type) !== "LoadBalancer") return proxy;
   const works = isWorking(main);
-  const hasThem = main?.spec?.ports?.some(
-    (each) => each.protocol === "UDP" && own.some(({ port }) => port === each.port),
+  const hasUdpPorts = main?.spec?.ports?.some(
+    (each) => each.protocol === "UDP" && http3Ports.some(({ port }) => port === each.port),
   );
-  const isRefused = main?.metadata.annotations?.[http3RefusedAnnotation] !== undefined || (hasThem === true && !works);
+  const isRefused =
+    main?.metadata.annotations?.[http3RefusedAnnotation] !== undefined || (hasUdpPorts === true && !works);
   const isServable = ({ port }: ProxyPort) => main === undefined || awsUdpProblem(main, port) === undefined;
-  if (works && !isRefused) return { ...proxy, ports: ports.filter((each) => !own.includes(each) || isServable(each)) };
+  if (works && !isRefused)
+    return { ...proxy, ports: ports.filter((each) => !http3Ports.includes(each) || isServable(each)) };
   const service = { ...deployment.service, annotations: { ...annotations, [http3RefusedAnnotation]: "true" } };
   return {
     ...proxy,
-    ports: ports.filter((each) => !own.includes(each)),
+    ports: ports.filter((each) => !http3Ports.includes(each)),
     ...(isRefused && { deployment: { ...deployment, service } }),
   };
 }

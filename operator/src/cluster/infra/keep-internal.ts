@@ -1,3 +1,4 @@
+// Keeps a cluster-internal Gateway from getting a load balancer when a change of CRDs drops its `routability`.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../../core/ir/index.ts";
 
@@ -6,11 +7,7 @@ const internalAnnotation = "gatewright.dev/internal-generation";
 /** Marks the same Services after the CRD has dropped `routability`, until the Gateway has the field again. */
 const droppedAnnotation = "gatewright.dev/routability-dropped";
 
-/**
- * Keeps an internal Gateway internal unless a user exposes it. Installing a CRD of the standard channel drops
- * `routability` from the addresses of existing Gateways, which would then get load balancers. `service` is the current
- * main Service.
- */
+/** The standard channel's CRD drops the field from existing Gateways. `service` is the current main Service. */
 export async function keepInternal(
   proxy: Proxy,
   service: Pick<Service, "metadata"> | undefined,

@@ -1,3 +1,4 @@
+// The labels, annotations and owner references of the objects that the operator creates for a Gateway.
 import type { Proxy } from "../../core/ir/index.ts";
 import { controllerAnnotation, ownLabels } from "../../core/lib/index.ts";
 import { infraName, toLabelValue } from "./names.ts";
@@ -13,8 +14,11 @@ export const selectorLabels = ({ name }: Proxy): Record<string, string> => ({
 });
 
 /** The labels from the MeshConfig, those from the Gateway, and ours. Later ones take precedence. */
-export const proxyLabels = (proxy: Proxy, stated: Readonly<Record<string, string>> = {}): Record<string, string> => ({
-  ...stated,
+export const proxyLabels = (
+  proxy: Proxy,
+  configured: Readonly<Record<string, string>> = {},
+): Record<string, string> => ({
+  ...configured,
   ...proxy.labels,
   [ownLabels.name]: "gatewright-proxy",
   [ownLabels.gatewayClass]: toLabelValue(proxy.className),

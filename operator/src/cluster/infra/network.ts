@@ -1,8 +1,9 @@
-// Envoy binds with `SO_REUSEPORT`, so two Gateways on a node would share a port without an error. Each pod therefore
-// declares its ports as `hostPort`, which the scheduler keeps apart, and in the host's network an Envoy gets only the
-// ports that its pod has declared. The management port has no authentication and can drain Envoy, so there it is on a
-// loopback address of its own, where Prometheus cannot reach it. An update must stop a node's old pod first, and a
-// switch between Deployment and DaemonSet can wait for ports until the user deletes the old workload.
+// Chooses the network of a Gateway's Envoys: that of their pods, host ports, or the host's network.
+//
+// Envoy binds with `SO_REUSEPORT`, so two Gateways on a node would silently share a port. Each pod therefore declares
+// its ports as `hostPort`, for the scheduler, and in the host's network Envoy gets only those. The management port has
+// no authentication, so there it is on loopback, out of Prometheus's reach. An update must stop a node's old pod first,
+// and a switch of the workload's kind can wait for ports until the user deletes the old one.
 import { createHash } from "node:crypto";
 import type { Proxy } from "../../core/ir/index.ts";
 

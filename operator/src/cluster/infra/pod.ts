@@ -1,3 +1,4 @@
+// Builds the pod template of a Gateway's Envoys: containers, probes, volumes, resources and scheduling.
 import { createHash } from "node:crypto";
 import type {
   Container,
@@ -17,10 +18,7 @@ import { infraName } from "./names.ts";
 import { proxyNetwork } from "./network.ts";
 import { imageUser, needsRoot, securityContextsOf, unprivilegedContext } from "./security.ts";
 
-/**
- * Envoy's default image, which has no shell and runs as a non-root user. Its registry is spelled out, because CRI-O
- * rejects names without one.
- */
+/** Has no shell and runs as non-root. The registry is spelled out, because CRI-O rejects names without one. */
 export const defaultImage = `docker.io/envoyproxy/envoy:distroless-v${testedEnvoy}` as const;
 
 /** The default requests of Envoy, enough for 1,000 routes and 5,000 connections: docs/reference/proxies.md. */
@@ -32,10 +30,7 @@ const minDrainSeconds = 30;
 /** Time for Envoy to exit after draining. */
 const graceSeconds = 10;
 
-/**
- * The template of Envoy's pods. Any change of it replaces all pods, so it depends on the listeners only where they need
- * ports of nodes.
- */
+/** Any change replaces all pods, so the template depends on listeners only where they need host ports. */
 export const podTemplate = (proxy: Proxy, settings: InfraSettings): PodTemplateSpec => ({
   metadata: {
     labels: proxyLabels(proxy, { ...settings.commonLabels, ...proxy.deployment.podLabels }),

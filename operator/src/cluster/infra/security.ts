@@ -1,3 +1,4 @@
+// The security contexts of an Envoy's pod, which is unprivileged unless it binds a low port in the host's network.
 import type { PodSecurityContext, SecurityContext } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../../core/ir/index.ts";
 import { proxyNetwork } from "./network.ts";
@@ -25,10 +26,7 @@ export const unprivilegedContext = (isRoot: boolean) => ({
   capabilities: { drop: ["ALL"] },
 });
 
-/**
- * The security contexts of the pod and its containers. OpenShift rejects pods that name a user, so the pod names one
- * only if neither the image nor the platform provides it (`providesUser`).
- */
+/** OpenShift rejects pods that name a user, so the pod names one only if neither image nor platform provides it. */
 export function securityContextsOf(proxy: Proxy, providesUser: boolean): SecurityContexts {
   const isRoot = needsRoot(proxy);
   const user = isRoot ? 0 : providesUser ? undefined : imageUser;

@@ -1,3 +1,4 @@
+// Plans the Kubernetes Services that expose a Gateway's Envoys on the addresses that the Gateway requests.
 import { isIP } from "node:net";
 import type { ServiceSpec } from "@gatewright/crd-types/core/v1";
 import { type Proxy, type ProxyPort, type RequestedAddress, requestKey } from "../../core/ir/index.ts";
@@ -5,10 +6,7 @@ import { selectorLabels } from "./metadata.ts";
 import { infraName, suffixedInfraName } from "./names.ts";
 import { isExposed, proxyNetwork } from "./network.ts";
 
-/**
- * The port that a Service gets if its Gateway has no port; nothing listens on it. A Service needs a port, and deleting
- * the Service instead would release its address.
- */
+/** An unused port for a Gateway without any. A Service needs one, and deleting it would release its address. */
 const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
 
 export type DesiredService = {
@@ -44,10 +42,10 @@ export function proxyServices(
   proxy: Proxy,
   { standing = () => undefined, clusterFamily = "IPv4" }: ServiceContext = {},
 ): readonly DesiredService[] {
-  const own = standing(infraName(proxy));
-  const first = own?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
+  const main = standing(infraName(proxy));
+  const first = main?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
   const plan = planServices(proxy, {
-    isServed: ({ value }) => own?.type === "LoadBalancer" && value === (own.loadBalancerIP ?? ""),
+    isServed: ({ value }) => main?.type === "LoadBalancer" && value === (main.loadBalancerIP ?? ""),
     canServe: ({ value }) =>
       (value === "" || familyOf(value) === first) &&
       standing(suffixedInfraName(proxy, nameSuffixFor("balancer", value, 1))) === undefined,
@@ -90,19 +88,19 @@ const splitsUdp = ({ deployment, ports }: Proxy): boolean => deployment.service?
 function servicesFor(proxy: Proxy, planned: PlannedAddress): readonly DesiredService[] {
   const { what, type, request } = planned;
   const { annotations, udp } = proxy.deployment.service ?? {};
-  const usual = (ports: readonly ProxyPort[], changes: Partial<PlannedAddress> = {}): DesiredService => ({
+  const defaults = (ports: readonly ProxyPort[], changes: Partial<PlannedAddress> = {}): DesiredService => ({
     name: what === undefined ? infraName(proxy) : suffixedInfraName(proxy, what),
     spec: serviceSpec(proxy, { ...planned, ...changes }, ports),
     ...(annotations && { annotations }),
     ...(request !== undefined && { request }),
   });
-  if (type !== "LoadBalancer" || !splitsUdp(proxy)) return [usual(proxy.ports)];
+  if (type !== "LoadBalancer" || !splitsUdp(proxy)) return [defaults(proxy.ports)];
   const tcpPorts = proxy.ports.filter((port) => !isUdp(port));
   return [
     // Load balancers cost money, so there is none for TCP if the Gateway has no TCP port.
-    tcpPorts.length > 0 ? usual(tcpPorts) : usual(proxy.ports, { type: "ClusterIP", value: "" }),
+    tcpPorts.length > 0 ? defaults(tcpPorts) : defaults(proxy.ports, { type: "ClusterIP", value: "" }),
     {
-      ...usual(proxy.ports.filter(isUdp)),
+      ...defaults(proxy.ports.filter(isUdp)),
       name: suffixedInfraName(proxy, what === undefined ? "udp" : `${what}-udp`),
       ...(udp?.annotations && { annotations: udp.annotations }),
     },
@@ -116,7 +114,6 @@ export const addressServices = (proxy: Proxy, context?: ServiceContext): Readonl
   );
 
 type ServicePlan = {
-  /** The type of the main Service. */
   readonly type: ServiceType;
   /** The address that the main Service requests. */
   readonly served?: RequestedAddress;
@@ -138,7 +135,7 @@ type MainServiceAddresses = {
   readonly canServe: (request: RequestedAddress) => boolean;
 };
 
-function planServices(proxy: Proxy, own: MainServiceAddresses): ServicePlan {
+function planServices(proxy: Proxy, main: MainServiceAddresses): ServicePlan {
   const { addresses, deployment } = proxy;
   const usualType = deployment.service?.type ?? "LoadBalancer";
   const type = isExposed(proxy) ? usualType : "ClusterIP";
@@ -146,26 +143,26 @@ function planServices(proxy: Proxy, own: MainServiceAddresses): ServicePlan {
     ({ type: kind, value }) => kind === "IPAddress" && (value === "" || isIP(value) !== 0),
   );
   const hasNodeAddresses = type === "NodePort" || (type === "ClusterIP" && proxyNetwork(proxy) !== "Pod");
-  const usual = hasNodeAddresses ? [] : possible.filter(hasDefaultRoutability);
-  const inner = possible.filter((request) => !hasDefaultRoutability(request));
+  const defaults = hasNodeAddresses ? [] : possible.filter(hasDefaultRoutability);
+  const internal = possible.filter((request) => !hasDefaultRoutability(request));
   if (type !== "LoadBalancer")
     return {
       type,
-      further: planExtraServices("cluster", "ClusterIP", [...usual, ...inner], anyOf([...usual, ...inner])),
+      further: planExtraServices("cluster", "ClusterIP", [...defaults, ...internal], anyOf([...defaults, ...internal])),
     };
   // Chooses the request that the main Service serves. It keeps the address that it has, or else takes a request for any
   // address. If only static addresses are requested, it takes the first that it can, which saves a load balancer.
-  const possibly = usual.filter(own.canServe);
-  const served = usual.find(own.isServed) ?? possibly.find(({ value }) => value === "") ?? possibly[0];
-  const isBalanced = served !== undefined || usual.length === 0 || addresses?.some(isHostname);
+  const servable = defaults.filter(main.canServe);
+  const served = defaults.find(main.isServed) ?? servable.find(({ value }) => value === "") ?? servable[0];
+  const isBalanced = served !== undefined || defaults.length === 0 || addresses?.some(isHostname);
   return {
     type: isBalanced ? type : "ClusterIP",
     ...(served && { served }),
     further: [
-      ...planExtraServices("balancer", "LoadBalancer", usual, served),
+      ...planExtraServices("balancer", "LoadBalancer", defaults, served),
       // The main Service's own cluster IP satisfies one request for any internal address, unless that Service lacks the
       // UDP ports.
-      ...planExtraServices("cluster", "ClusterIP", inner, splitsUdp(proxy) ? undefined : anyOf(inner)),
+      ...planExtraServices("cluster", "ClusterIP", internal, splitsUdp(proxy) ? undefined : anyOf(internal)),
     ],
   };
 }

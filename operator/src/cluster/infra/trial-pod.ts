@@ -1,3 +1,4 @@
+// Builds the pod for a trial: a test in which an Envoy without traffic loads a new dynamic module.
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
 import { ownFolders, type ProxyDeployment, type Toleration } from "../../core/ir/index.ts";
 import type { AgentSettings } from "./agent.ts";
@@ -19,7 +20,7 @@ export type TrialPod = {
 
 export const trialFiles = { module: "/module/module.so", bootstrap: "/config/envoy.json" } as const;
 
-/** The pod of a trial downloads a module, loads it in Envoy, and ends. Envoy's container has no credentials. */
+/** The pod downloads the module, loads it in Envoy, and ends. Envoy's container has no credentials. */
 export function trialPodSpec({ secretName, sha256, architecture, operator, envoy, assignsUsers }: TrialPod): PodSpec {
   const { image = defaultImage, imagePullSecrets = [], env = {}, tolerations = [], args } = envoy;
   const container = (name: string, mounts: Readonly<Record<string, string>>): Container => ({
@@ -47,8 +48,7 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     terminationGracePeriodSeconds: 0,
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    // Lets the kubelet report the true signal of a crash, as in `podSpec`. This does not expose the download
-    // container's files to Envoy, because that container has ended before Envoy starts.
+    // Lets the kubelet report the true signal of a crash. The download container has ended before Envoy starts.
     shareProcessNamespace: true,
     nodeSelector: { "kubernetes.io/arch": architecture },
     tolerations,

@@ -1,6 +1,6 @@
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
 
-/** How an attempt to list or to watch has ended. */
+/** How a list or watch request to the API server has ended. The list-watch loop decides by it what to do next. */
 export type AttemptOutcome =
   | { readonly kind: "listed" }
   /** The list is older than what we have seen, and is to be repeated. */

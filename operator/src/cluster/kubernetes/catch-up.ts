@@ -1,5 +1,5 @@
-// A watch never says that it is up to date, and Kubernetes promises no bookmarks. Only a list without a resourceVersion
-// shows all that was stored before it. So we compare such a list with what we know.
+// Waits until a Kubernetes watch has delivered all that was stored before the call. A watch never says that it is up to
+// date, so we compare a fresh list with what we know, or wait for our own write to a marker (a dummy object).
 import { type Clock, sleep, sumOf } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
@@ -59,7 +59,7 @@ export type CatchUp = {
 /** Up to this number of objects, one list of all costs no more than a list for each scope, or a write. */
 export const fewObjects = 100;
 const maxScopes = 20;
-/** With more objects, we wait for a bookmark instead. That takes a second or two, but costs the same for any number. */
+/** With more objects we wait for a bookmark, which takes a second or two, but costs the same for any number. */
 const maxCompared = 500;
 /** How long a healthy watch may take to deliver what the list has shown. */
 const watchLagMs = 50;
@@ -81,7 +81,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   let isSeparateEtcd = false;
 
   /** Waits until a condition holds, an attempt fails, or the action that `start` begins is over. */
-  function until(isDone: () => boolean, start?: (over: () => void) => () => void): Promise<ReadError | undefined> {
+  function until(isDone: () => boolean, start?: (onEnd: () => void) => () => void): Promise<ReadError | undefined> {
     if (closed.aborted || isDone()) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const end = (failure?: ReadError) => {
@@ -95,9 +95,9 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
     });
   }
 
-  const secondWatch = (seconds: number) => (over: () => void) => {
+  const secondWatch = (seconds: number) => (onEnd: () => void) => {
     const stopping = new AbortController();
-    void target.openSecondWatch(seconds, stopping.signal).then(over);
+    void target.openSecondWatch(seconds, stopping.signal).then(onEnd);
     return () => stopping.abort();
   };
 
@@ -130,7 +130,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
     const mark = before === undefined ? undefined : await target.mark();
     if (mark === undefined || isOlderVersion(before, mark.version) !== true) return false;
     const hasArrived = () => position() !== undefined && isOlderVersion(known.get(mark.key), mark.version) === false;
-    await until(hasArrived, (over) => clock.after(markerTimeoutMs, over));
+    await until(hasArrived, (onEnd) => clock.after(markerTimeoutMs, onEnd));
     return hasArrived();
   }
 
@@ -148,9 +148,9 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   async function listCurrent(
     scope: CatchUpScope | undefined,
     limit: number,
-    wanted: CatchUpOptions,
+    options: CatchUpOptions,
   ): Promise<Listed | ReadError> {
-    const own = target.newest();
+    const newestSeen = target.newest();
     for (let attempt = 0; ; attempt++) {
       const listed = await list(scope, limit);
       if (listed.kind !== "listed") return listed;
@@ -158,24 +158,24 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
       const delayMs = staleListDelaysMs[attempt];
       if (
         delayMs !== undefined &&
-        [own, wanted.notBefore, isSeparateEtcd ? undefined : wanted.likelyNotBefore].some(isBehind)
+        [newestSeen, options.notBefore, isSeparateEtcd ? undefined : options.likelyNotBefore].some(isBehind)
       ) {
         await sleep(delayMs, closed, clock);
         continue;
       }
       // The list-watch may have noticed the restore of etcd meanwhile, through a full list.
-      if (isBehind(own) && !isOlderVersion(target.newest(), own)) target.onRewind();
-      if (isBehind(own) || isBehind(wanted.notBefore))
+      if (isBehind(newestSeen) && !isOlderVersion(target.newest(), newestSeen)) target.onRewind();
+      if (isBehind(newestSeen) || isBehind(options.notBefore))
         return { kind: "refused", message: "the API server's list is older than changes that it has sent" };
-      isSeparateEtcd = isBehind(wanted.likelyNotBefore) ?? isSeparateEtcd;
+      isSeparateEtcd = isBehind(options.likelyNotBefore) ?? isSeparateEtcd;
       return listed;
     }
   }
 
-  async function confirm(scope: CatchUpScope | undefined, wanted: CatchUpOptions): Promise<ReadError | undefined> {
+  async function confirm(scope: CatchUpScope | undefined, options: CatchUpOptions): Promise<ReadError | undefined> {
     const isMany = countIn(scope) > maxCompared;
-    if (isMany && isOlderVersion(position(), wanted.enough) === false) return undefined;
-    const current = await listCurrent(scope, isMany ? 1 : maxCompared, wanted);
+    if (isMany && isOlderVersion(position(), options.enough) === false) return undefined;
+    const current = await listCurrent(scope, isMany ? 1 : maxCompared, options);
     if (current.kind !== "listed") return current;
     const { page, version } = current;
     target.onListed(version);
@@ -184,7 +184,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
     // Comparing objects is stricter than comparing the position: it also fails if etcd was restored and we have not
     // noticed yet.
     const isDone = page.isLast ? compare(listed, version, scope) : hasPassed;
-    if (page.isLast) await until(isDone, (over) => clock.after(watchLagMs, over));
+    if (page.isLast) await until(isDone, (onEnd) => clock.after(watchLagMs, onEnd));
     return await waitForWatch(isDone, hasPassed);
   }
 
@@ -206,14 +206,14 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   }
 
   return {
-    run: async (wanted = {}) => {
-      const { scopes } = wanted;
+    run: async (options = {}) => {
+      const { scopes } = options;
       const isWhole = scopes === undefined || known.size <= fewObjects || scopes.length > maxScopes;
       const parts = isWhole ? [undefined] : scopes;
       const compared = sumOf(parts, countIn);
-      if (compared > fewObjects && wanted.enough === undefined && (await confirmByMark())) return undefined;
+      if (compared > fewObjects && options.enough === undefined && (await confirmByMark())) return undefined;
       try {
-        const failures = await Promise.all(parts.map((scope) => confirm(scope, wanted)));
+        const failures = await Promise.all(parts.map((scope) => confirm(scope, options)));
         return failures.find((failure) => failure !== undefined);
       } catch (error) {
         if (!(error instanceof ApiUnreachableError)) throw error;

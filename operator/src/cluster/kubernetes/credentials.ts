@@ -1,3 +1,4 @@
+// Caches the credentials for the API server, and reloads them when they are old or have been rejected.
 import type { Agent } from "node:http";
 import { messageOf } from "../../core/lib/index.ts";
 import { ApiUnreachableError } from "./api-server.ts";
@@ -26,10 +27,7 @@ export type CredentialSource = {
   readonly current: (refused?: RequestCredentials) => Promise<RequestCredentials>;
 };
 
-/**
- * How long credentials are cached. Tokens and certificates are rotated in their files while we run, long before the old
- * ones expire.
- */
+/** How long credentials are cached. Their files are rotated long before the old ones expire. */
 const maxAgeMs = 10_000;
 /** Rejected credentials are not reloaded more often than this, since that may run a plugin. */
 const minReloadIntervalMs = 2_000;

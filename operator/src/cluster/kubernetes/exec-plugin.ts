@@ -1,3 +1,4 @@
+// Runs a kubeconfig's `exec` credential plugin, as kubectl does, to get a token or a client certificate.
 import { type ChildProcess, spawn } from "node:child_process";
 import type { RequestOptions } from "node:https";
 import { Readable } from "node:stream";
@@ -40,7 +41,7 @@ export function createExecPlugin(
     const hasFailed = child !== undefined && child.exitCode !== 0;
     const fault = hasFailed ? undefined : outputProblem(auth["tokenCache"]["user"], apiVersion);
     if (!hasFailed && fault === undefined) return;
-    // Clears client-node's cache of the plugin's output, so that the next request runs the plugin again.
+    // Clears client-node's cache, so that the next request runs the plugin again.
     auth.setPolicy();
     if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${fault}`);
     const words = [`the plugin ${command} ${failureOf(child, error)}`, installHint.trim()];
@@ -66,10 +67,7 @@ function start(
   return Object.assign(child, { stderr: child.stderr ?? Readable.from([]) });
 }
 
-/**
- * Says why a plugin failed. client-node throws Node's error if the plugin did not start, and otherwise one that holds
- * the plugin's error output.
- */
+/** client-node throws Node's error if the plugin did not start, and otherwise one with the plugin's stderr. */
 function failureOf(child: ChildProcess | undefined, error: unknown): string {
   const { code } = fieldsOf(error);
   if (typeof code === "string") return `${code === "ENOENT" ? "was not found" : "failed"} (${code})`;

@@ -1,3 +1,4 @@
+// The HTTP client for the Kubernetes API server: requests, watch streams, timeouts and renewal of credentials.
 import http, { type ClientRequest, type IncomingMessage } from "node:http";
 import https from "node:https";
 import { setImmediate } from "node:timers/promises";
@@ -162,10 +163,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   };
 }
 
-/**
- * Gives the agent a ready secure context. Otherwise the agent parses the certificates for each connection, and copies
- * them into a key for each request.
- */
+/** Without a ready secure context, the agent parses the certificates for each connection. */
 const withContext = ({ ca, cert, key, ...others }: TlsSettings): https.AgentOptions => ({
   ...others,
   secureContext: createSecureContext({ ca, cert, key }),
@@ -331,9 +329,6 @@ function toUnreachableError(address: string, error: unknown): ApiUnreachableErro
 const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
-/**
- * The detail to add to our explanation: the error's code. For a certificate with other names it is Node's message,
- * which lists those names. Node's other messages would only repeat our explanation.
- */
+/** The error's code; for a certificate with other names, Node's message, which lists those names. */
 const detail = (code: string | undefined, error: unknown): string =>
   code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : (code ?? "");

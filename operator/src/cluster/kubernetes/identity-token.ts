@@ -1,3 +1,4 @@
+// Gets and refreshes the ID token of a kubeconfig's `oidc` auth-provider.
 import { readFile } from "node:fs/promises";
 import http from "node:http";
 import https from "node:https";
@@ -12,7 +13,6 @@ const marginSeconds = 10;
 const timeoutMs = 30_000;
 
 /**
- * kubectl's auth-provider `oidc`, by client-node: it uses the token of the kubeconfig, and refreshes it when it has expired.
  * New tokens stay in memory; the kubeconfig is not changed.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#option-1-oidc-authenticator
  */

@@ -1,4 +1,5 @@
-// client-node turns a cluster and a user into headers, TLS settings and an agent for the proxy. This corrects where it departs from kubectl.
+// Turns a kubeconfig's cluster and user into headers, TLS settings and a proxy agent, with @kubernetes/client-node.
+// Corrects that library where it departs from kubectl.
 import { Agent } from "node:http";
 import type { RequestOptions } from "node:https";
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
@@ -43,14 +44,14 @@ export function createKubeconfigCredentials(
     const { caFile, caData, ...rest } = cluster;
     const current = { ...rest, caData: isPlain ? "" : await readPem(caFile, caData) };
     // Like kubectl, send no credentials without TLS, and run no plugin. client-node allows HTTP only with `skipTLSVerify`.
-    const own = isPlain ? { name: user.name } : await readOwn(user);
+    const staticUser = isPlain ? { name: user.name } : await readStaticUser(user);
     config.loadFromClusterAndUser(
       { ...current, skipTLSVerify: isPlain || cluster.skipTLSVerify, ...(proxyUrl && { proxyUrl }) },
-      own,
+      staticUser,
     );
     config.addAuthenticator({
       // A user's own credentials win over those of plugins.
-      isAuthProvider: () => !isPlain && !(own.token || own.username || own.certData),
+      isAuthProvider: () => !isPlain && !(staticUser.token || staticUser.username || staticUser.certData),
       applyAuthentication: (_, request: RequestOptions) => authenticate(request, current),
     });
     const request: RequestOptions = { timeout: idleMs };
@@ -68,7 +69,7 @@ export function createKubeconfigCredentials(
 }
 
 /** The kubeconfig's user without its plugins, and with the content of its files read in. */
-async function readOwn({
+async function readStaticUser({
   name,
   certFile,
   certData,

@@ -1,8 +1,8 @@
-// client-node reads kubeconfigs, but loading it takes 0.3 s and 90 MB, so an operator in a pod never does. The files
-// beside this one correct it where it differs from kubectl, and as-kubectl.test.ts compares the two. It prints secrets
-// in parse errors, fails if two files define one name, ignores `HTTPS_PROXY`, `tokenFile` and most of impersonation,
-// sends tokens over plain HTTP, gives plugins no `KUBERNETES_EXEC_INFO`, and refreshes an OIDC token without the client
-// secret.
+// Merges kubeconfigs and selects a context with @kubernetes/client-node. Loading that takes 0.3 s and 90 MB, so an
+// operator in a pod never does. The files beside this one correct it where it differs from kubectl, and
+// as-kubectl.test.ts compares the two. It prints secrets in parse errors, fails if two files define one name, ignores
+// `HTTPS_PROXY`, `tokenFile` and most of impersonation, sends tokens over plain HTTP, gives plugins no
+// `KUBERNETES_EXEC_INFO`, and refreshes an OIDC token without the client secret.
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, Context } from "@kubernetes/client-node/dist/config_types.js";
 import { ClusterError } from "./cluster-error.ts";

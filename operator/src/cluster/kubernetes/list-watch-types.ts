@@ -1,3 +1,4 @@
+// The types of a list-watch, our informer: it lists the objects of one Kubernetes kind, and then watches them.
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUp } from "./catch-up.ts";
@@ -25,10 +26,7 @@ export type ListWatchOptions = {
   readonly logger: Logger;
   /** Do not warn if the kind cannot be read, because nothing depends on it. */
   readonly isOptional?: boolean;
-  /**
-   * Gets the changes in order, and owns the objects. Not called after `close`. An event of a list may stand for
-   * several changes, and one of a watch for exactly one.
-   */
+  /** Gets the changes in order, and owns the objects. Not called after `close`. Only a list merges changes. */
   readonly onEvents: (events: readonly ObjectEvent[], origin?: "watch") => void;
   /** Called when `isListed` or `trouble` of the state has changed. */
   readonly onState?: () => void;

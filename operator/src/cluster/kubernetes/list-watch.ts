@@ -1,8 +1,8 @@
-// We do not use the `Watch` and the informer of @kubernetes/client-node 2.0. `Watch` swallows the exceptions of its
-// callback, and ends a watch after 30 s of silence, although bookmarks come once a minute. The informer does not
-// paginate, and keeps a second copy of every object. Streaming lists (`sendInitialEvents`) would not spare us
-// pagination, since not every server has them. Each watch has its own HTTP/1.1 connection: on a shared HTTP/2
-// connection, one lost packet would delay all watches, and one break would end them all.
+// Our informer: lists and watches one Kubernetes kind. We use neither `Watch` nor the informer of client-node 2.0.
+// `Watch` swallows the exceptions of its callback, and ends a watch after 30 s of silence, although bookmarks come once
+// a minute. The informer does not paginate, and keeps a second copy of every object. Streaming lists
+// (`sendInitialEvents`) would not spare us pagination, since not every server has them. Each watch has its own HTTP/1.1
+// connection: on a shared HTTP/2 connection, one lost packet would delay all watches, and one break would end them all.
 import { setImmediate } from "node:timers/promises";
 import { createBackoff, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
@@ -100,7 +100,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     closed: closing.signal,
     position: () => position,
     newest: () => newest,
-    onListed: see,
+    onListed: noteVersion,
     listMetadata,
     mark: () => mark(path),
     sendsBookmarks: () => sendsBookmarks,
@@ -108,7 +108,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     listAgain: () => (position === undefined ? wake?.() : startOver()),
     onRewind: () => {
       lateLists = staleListDelaysMs.length;
-      forget();
+      invalidateVersions();
       startOver();
       options.onRewind?.();
     },
@@ -149,7 +149,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       lastPageMs = now();
       if (isOlderVersion(resourceVersion(), floor)) {
         // Do this even if the next list is new enough: a restored etcd may have passed our version by then.
-        forget();
+        invalidateVersions();
         const waitMs = staleListDelaysMs[lateLists++];
         if (waitMs !== undefined) return { kind: "late", delayMs: waitMs };
         logger.info(
@@ -159,7 +159,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         newest = undefined;
       }
       [floor, lateLists] = [undefined, 0];
-      see(resourceVersion());
+      noteVersion(resourceVersion());
       // Request the next page now, so that the server prepares it while we process this one. A failure of that request
       // is thrown only after this page is finished.
       const next = page.isLast ? undefined : nextPage();
@@ -196,7 +196,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       lastLineMs = now();
       const event = parseWatchEvent(line, parse);
       hadBookmark ||= event.kind === "bookmark" && event.resourceVersion !== position;
-      take(event, ahead);
+      handleEvent(event, ahead);
     };
     const response = await api.stream(watchRequest(from, seconds, signal), onLine, failures.settled);
     if (!isSuccess(response)) return outcomeOfResponse(response);
@@ -217,7 +217,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         throw new WatchInterruption({ kind: "ended" });
       const event = parseWatchEvent(line, parse);
       hadBookmark ||= event.kind === "bookmark";
-      take(event, position);
+      handleEvent(event, position);
       ahead = position;
     };
     if (position === undefined) return;
@@ -245,7 +245,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   }
 
   /** Processes an event of a watch, unless the other watch has already `reached` that version and delivered it. */
-  function take(event: WatchEvent, reached: string | undefined): void {
+  function handleEvent(event: WatchEvent, reached: string | undefined): void {
     if (event.kind === "unreadable") throw new WatchInterruption(event);
     if (event.kind === "error") throw new WatchInterruption(outcomeOfResponse(event.response));
     lastSign = Date.now();
@@ -253,7 +253,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     const version = event.kind === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion;
     sendsBookmarks ||= event.kind === "bookmark";
     if (isOlderVersion(reached, version) === false) return;
-    see(version);
+    noteVersion(version);
     if (event.kind !== "bookmark")
       emit(event.kind === "present" ? presentEvent(event.object) : goneEvent(keyOfRaw(event.object)), "watch");
     // The consumer may have asked for a new list.
@@ -261,12 +261,12 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     catchUp.notify();
   }
 
-  function see(version: string | undefined): void {
+  function noteVersion(version: string | undefined): void {
     newest = newestVersionOf([newest, version]);
   }
 
   /** After a restore of etcd, a resourceVersion may stand for other content, so the next list reports every object. */
-  function forget(): void {
+  function invalidateVersions(): void {
     for (const key of known.keys()) known.set(key, "");
   }
 
@@ -290,7 +290,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     } catch (error) {
       // The callback may have processed part of the events, so everything is reported again, deletions included.
       for (const { key } of events) known.set(key, "");
-      forget();
+      invalidateVersions();
       throw new WatchInterruption({ kind: "failed", error });
     }
   }

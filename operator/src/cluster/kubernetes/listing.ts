@@ -1,3 +1,4 @@
+// Reads a Kubernetes list page by page, with `limit` and `continue`.
 import { isFields } from "../../core/lib/index.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import { isRawObject, keyOfRaw, type RawObject, resourceVersionOf } from "./raw-object.ts";
@@ -25,7 +26,6 @@ export function createPageSize(): PageSize {
   };
 }
 
-/** Reads one list, page by page. */
 export type PagedList = {
   /** The query for the next page. A page that failed can be requested again. */
   readonly query: () => NonNullable<ApiRequest["query"]>;

@@ -1,5 +1,5 @@
-// A watch delivers writes in order. So once it delivers a write of our own, it has delivered all earlier writes of that
-// kind, however many objects the kind has.
+// Writes to a marker, a dummy Kubernetes object, to learn that a watch has caught up. A watch delivers writes in order,
+// so once it delivers ours, it has delivered all earlier writes of that kind.
 import { randomUUID } from "node:crypto";
 import { isSuccess } from "./api-failure.ts";
 import { type ApiServer, ApiUnreachableError } from "./api-server.ts";

@@ -1,3 +1,4 @@
+// Runs a list-watch for each kind and namespace, for an operator that may read only selected namespaces.
 import { type Clock, fieldOf, type Logger, namespaceOf, systemClock } from "../../core/lib/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUpOptions } from "./catch-up.ts";
@@ -49,10 +50,7 @@ export type SelectedNamespacesOptions = {
   readonly clock?: Clock;
 };
 
-/**
- * How long the start waits for a namespace that we may not read. A starting API server forbids everything until it has
- * read its roles. After this time, the start goes on without the namespace.
- */
+/** How long the start waits for a forbidden namespace. A starting API server forbids everything for a moment. */
 const forbiddenGraceMs = 5_000;
 export const lingerMs = 60_000;
 
@@ -72,7 +70,7 @@ type NamespaceState = { phase: "listing" | "forbidden" | "watched"; cancelGrace?
  * namespace grants.
  */
 export function createSelectedNamespaces(options: SelectedNamespacesOptions): WatchedNamespaces {
-  const { api, logger, own, names, label, clock = systemClock } = options;
+  const { api, logger, own: ownNamespace, names, label, clock = systemClock } = options;
   const kinds = new Set<KindWatches>();
   const members = new Map<string, NamespaceState>();
   const lingering = new Map<string, () => void>();
@@ -80,7 +78,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
   const has = (namespace: string) => members.get(namespace)?.phase === "watched";
 
   const isChosen = (name: string, { metadata }: RawObject): boolean =>
-    name === own ||
+    name === ownNamespace ||
     names.includes(name) ||
     (label !== undefined && fieldOf(fieldOf(metadata, "labels"), label.name) === label.value);
 
@@ -89,10 +87,10 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     members.set(namespace, { phase: "listing" });
     lingering.get(namespace)?.();
     lingering.delete(namespace);
-    for (const kind of kinds) open(kind, namespace);
+    for (const kind of kinds) startWatch(kind, namespace);
   }
 
-  function open(kind: KindWatches, namespace: string): void {
+  function startWatch(kind: KindWatches, namespace: string): void {
     if (kind.watches.has(namespace)) return;
     const { path, name, marker } = kind.options;
     const watch = createListWatch({
@@ -100,24 +98,26 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
       path: namespacedPath(namespace, path),
       name: `${name} in namespace ${namespace}`,
       marker: marker?.metadata.namespace === namespace ? marker : undefined,
-      // Until the namespace is watched, failures are logged at level debug, because `review` warns once for all kinds.
+      // Until the namespace is watched, failures are logged at level debug, because `updatePhase` warns once for all
+      // kinds.
       logger: {
         child: (fields) => logger.child(fields),
         debug: (fields, message) => logger.debug(fields, message),
         info: (fields, message) => logger[has(namespace) ? "info" : "debug"](fields, message),
-        warn: (fields, message) => logger[has(namespace) || namespace === own ? "warn" : "debug"](fields, message),
+        warn: (fields, message) =>
+          logger[has(namespace) || namespace === ownNamespace ? "warn" : "debug"](fields, message),
         error: (fields, message) => logger.error(fields, message),
       },
       onState: () => {
-        review(namespace, watch);
+        updatePhase(namespace, watch);
         notifyState(kind);
       },
     });
     kind.watches.set(namespace, watch);
   }
 
-  /** Decides whether a namespace is watched, after the state of one of its watches has changed. */
-  function review(namespace: string, changed: ListWatch): void {
+  /** Decides whether a namespace counts as watched, after the state of one of its watches has changed. */
+  function updatePhase(namespace: string, changed: ListWatch): void {
     const member = members.get(namespace);
     if (member === undefined || member.phase === "watched") return;
     const unread = [...kinds].flatMap(({ watches, options: { isDispensable = false } }) => {
@@ -127,22 +127,22 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     if (unread.length === 0) {
       member.cancelGrace?.();
       logger.info({ namespace }, "watching a namespace");
-      return enter(namespace, member, "watched");
+      return setPhase(namespace, member, "watched");
     }
     // One kind could be listed. A RoleBinding grants the rights for all kinds at once, so the others retry now.
     if (changed.state().isListed) for (const watch of unread) watch.retry();
     const failure = () => unread.map((watch) => watch.state().trouble).find((each) => each?.kind === "forbidden");
-    if (namespace === own || failure() === undefined) return;
+    if (namespace === ownNamespace || failure() === undefined) return;
     member.cancelGrace ??= clock.after(forbiddenGraceMs, () => {
       logger.warn(
         { namespace, failure: failure()?.message },
         `namespace ${namespace} is not watched until a RoleBinding there gives the operator its permissions`,
       );
-      enter(namespace, member, "forbidden");
+      setPhase(namespace, member, "forbidden");
     });
   }
 
-  function enter(namespace: string, member: NamespaceState, phase: NamespaceState["phase"]): void {
+  function setPhase(namespace: string, member: NamespaceState, phase: NamespaceState["phase"]): void {
     member.phase = phase;
     if (phase === "watched") for (const listener of listeners) listener(namespace);
     for (const kind of kinds) notifyState(kind);
@@ -152,10 +152,10 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     const wasWatched = has(namespace);
     members.get(namespace)?.cancelGrace?.();
     if (!members.delete(namespace)) return;
-    for (const kind of kinds) if (!kind.options.lingers) shut(kind, namespace);
+    for (const kind of kinds) if (!kind.options.lingers) stopWatch(kind, namespace);
     const cancel = clock.after(lingerMs, () => {
       lingering.delete(namespace);
-      for (const kind of kinds) shut(kind, namespace);
+      for (const kind of kinds) stopWatch(kind, namespace);
     });
     lingering.set(namespace, cancel);
     if (!wasWatched) return;
@@ -163,7 +163,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     for (const listener of listeners) listener(namespace);
   }
 
-  function shut({ watches, options: { onEvents } }: KindWatches, namespace: string): void {
+  function stopWatch({ watches, options: { onEvents } }: KindWatches, namespace: string): void {
     const keys = [...(watches.get(namespace)?.keys() ?? [])];
     watches.get(namespace)?.close();
     watches.delete(namespace);
@@ -171,7 +171,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
   }
 
   function stateOf(kind: KindWatches): ListWatchState {
-    const chosen = choice.state();
+    const chosen = namespaceWatch.state();
     const counted = [...members].filter(([, { phase }]) => phase !== "forbidden");
     const states = counted.flatMap(([namespace]) => kind.watches.get(namespace)?.state() ?? []);
     kind.isListed ||=
@@ -195,7 +195,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
       const within = wanted.scopes?.filter((scope) => scope.namespace === namespace);
       if (!has(namespace) || within?.length === 0) return undefined;
       const failure = await watch.catchUp({ ...wanted, scopes: within });
-      return failure?.kind === "forbidden" && namespace !== own ? undefined : failure;
+      return failure?.kind === "forbidden" && namespace !== ownNamespace ? undefined : failure;
     });
     return (await Promise.all(failures)).find((failure) => failure !== undefined);
   }
@@ -208,7 +208,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     kind.options.onState?.();
   }
 
-  const choice = createListWatch({
+  const namespaceWatch = createListWatch({
     api,
     logger,
     clock,
@@ -232,7 +232,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     watch: (given) => {
       const kind: KindWatches = { options: given, watches: new Map(), isListed: false, lastReported: "" };
       kinds.add(kind);
-      for (const namespace of members.keys()) open(kind, namespace);
+      for (const namespace of members.keys()) startWatch(kind, namespace);
       return {
         state: () => stateOf(kind),
         keys: () => kind.watches.values().flatMap((watch) => [...watch.keys()]),
@@ -246,7 +246,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
         },
         catchUp: (wanted) => catchUp(kind, wanted),
         refresh: (withinMs) => {
-          for (const watch of [choice, ...kind.watches.values()]) watch.refresh(withinMs);
+          for (const watch of [namespaceWatch, ...kind.watches.values()]) watch.refresh(withinMs);
         },
         close: () => {
           kinds.delete(kind);
@@ -256,7 +256,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     },
     onChange: (listener) => void listeners.add(listener),
     close: () => {
-      choice.close();
+      namespaceWatch.close();
       for (const { cancelGrace } of members.values()) cancelGrace?.();
       for (const cancel of lingering.values()) cancel();
     },

@@ -1,3 +1,4 @@
+// Tracks and logs why a list-watch cannot read its kind from the API server.
 import { type Logger, silentLogger } from "../../core/lib/index.ts";
 import type { ApiResponse } from "./api-server.ts";
 

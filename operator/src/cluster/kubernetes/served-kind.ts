@@ -7,7 +7,7 @@ export type ServedKind = {
   readonly plural: string;
 };
 
-/** Which of the kinds that we need the API server serves. */
+/** The result of API discovery: which of the kinds that we need the API server serves. */
 export type ServedKinds = {
   readonly served: () => ReadonlyMap<KindName, ServedKind>;
   /** Returns a function that unsubscribes. */

@@ -1,4 +1,4 @@
-// Validates a kubeconfig as Go reads a struct: null and unknown fields are dropped, and nothing is converted.
+// Parsers for the fields of a kubeconfig. As in Go, null and unknown fields are dropped, and nothing is converted.
 import { resolve } from "node:path";
 import { isFields } from "../../core/lib/index.ts";
 

@@ -1,7 +1,7 @@
-// Chooses the timeouts of watches. A dead connection looks the same as a kind without changes. The only sign of life
-// that Kubernetes promises is the end of a watch, so watches are short. But restarting them is half of an idle
-// operator's work. So where bookmarks keep coming, they serve as the sign of life, and watches are long. An idle kind
-// gets bookmarks only if etcd sends progress notifications, as kubeadm configures it.
+// Chooses `timeoutSeconds` of Kubernetes watches. A dead connection looks the same as a kind without changes. The only
+// sign of life that Kubernetes promises is the end of a watch, so watches are short. But restarting them is half of an
+// idle operator's work. So where bookmarks keep coming, they serve as the sign of life, and watches are long. An idle
+// kind gets bookmarks only if etcd sends progress notifications, as kubeadm configures it.
 export type WatchTimeouts = {
   /**
    * How long the next watch should last. Only a kind with few objects gets a long watch, since a missing bookmark costs
@@ -25,19 +25,16 @@ export const longSeconds = 240;
 /** How often the API server sends a bookmark, if it does. */
 export const bookmarkSeconds = 60;
 /** This many watches in a row must have received a bookmark. */
-export const trialWatches = 2;
+export const bookmarksNeeded = 2;
 /** A watch that is cut off sooner than this was hit by an accident, and not by a proxy's timeout. */
 const minLimitMs = 7_000;
 const sameLimitMs = 1_000;
 /**
  * How long we remember that a watch was cut off. After that, a longer watch may be cut off again, which costs a list.
  */
-const holdMs = { once: 10 * 60_000, repeated: 24 * 3_600_000 };
+const rememberMs = { once: 10 * 60_000, repeated: 24 * 3_600_000 };
 
-/**
- * Chooses the timeouts of one kind's watches. After a watch is cut off, later ones end before a proxy could cut them
- * off again.
- */
+/** After a proxy has cut a watch off, later ones end before it could do so again. */
 export function createWatchTimeouts(now: () => number): WatchTimeouts {
   let last: { readonly limitMs: number; readonly untilMs: number; readonly isRepeated: boolean } | undefined;
   let withBookmarks = 0;
@@ -45,7 +42,7 @@ export function createWatchTimeouts(now: () => number): WatchTimeouts {
     nextSeconds: (isSmall) => {
       if (last !== undefined && now() < last.untilMs)
         return Math.min(shortSeconds, Math.floor((0.75 * last.limitMs) / 1_000));
-      return isSmall && withBookmarks >= trialWatches ? longSeconds : shortSeconds;
+      return isSmall && withBookmarks >= bookmarksNeeded ? longSeconds : shortSeconds;
     },
     ended: (hadBookmark) => void (withBookmarks = hadBookmark ? withBookmarks + 1 : 0),
     cut: (ageMs, idleMs) => {
@@ -54,7 +51,7 @@ export function createWatchTimeouts(now: () => number): WatchTimeouts {
       const limitMs = idleMs >= minLimitMs ? idleMs : ageMs;
       if (limitMs < minLimitMs) return undefined;
       const isRepeated = last !== undefined && Math.abs(last.limitMs - limitMs) < sameLimitMs;
-      last = { limitMs, untilMs: now() + (isRepeated ? holdMs.repeated : holdMs.once), isRepeated };
+      last = { limitMs, untilMs: now() + (isRepeated ? rememberMs.repeated : rememberMs.once), isRepeated };
       return isRepeated ? limitMs : undefined;
     },
     excuse: () => {

@@ -1,3 +1,4 @@
+// Leader election among the operator's replicas, through a Kubernetes Lease.
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
 import {
   apiFailure,
@@ -47,8 +48,8 @@ export type LeaderElectionOptions = {
 };
 
 /**
- * Elects the replica that writes to the cluster: the holder of a Lease, by the rules of client-go. Clocks of different
- * machines are never compared: the Lease expires when this replica has seen no change for its duration.
+ * Follows the rules of client-go. Clocks of different machines are never compared: the Lease expires when this replica
+ * has seen no change for its duration.
  */
 export type LeaderElection = {
   readonly start: () => void;
@@ -98,7 +99,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     );
   const path = { group: "coordination.k8s.io", version: "v1", plural: "leases", namespace };
   let { name } = options;
-  let lead = options.logger.child({ lease: `${namespace}/${name}` });
+  let log = options.logger.child({ lease: `${namespace}/${name}` });
   const listeners = new Set<(leads: boolean) => void>();
   /** The Lease in the last response. */
   let known: Lease | undefined;
@@ -124,11 +125,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     attempt = tryToLead()
       .catch(unreachable)
       .then(handleAttempt)
-      .catch((error: unknown) => lead.error({ err: error }, "leader election failed; this is a bug"))
+      .catch((error: unknown) => log.error({ err: error }, "leader election failed; this is a bug"))
       .finally(() => {
         attempt = undefined;
         if (isStopped) return;
-        // A slow response has already used up part of the time until the deadline, so it shortens the delay.
+        // A slow response has used up part of the time until the deadline, so it shortens the delay.
         const leaderMs = Math.max(0, Math.ceil(startedMs + retryPeriodMs - monotonicMs()));
         const delayMs = isLeader() ? leaderMs : retryPeriodMs * (1 + random() * jitterFactor);
         cancelRetry = clock.after(delayMs, run);
@@ -140,10 +141,10 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       failures++;
       // Log a failure once until it changes or ends.
       if (loggedFailure !== result.scope)
-        lead.warn({ err: result.message }, "the Lease cannot be acquired or renewed; retrying");
+        log.warn({ err: result.message }, "the Lease cannot be acquired or renewed; retrying");
       loggedFailure = result.scope;
     } else {
-      if (loggedFailure !== "") lead.info({}, "the Lease is accessible again");
+      if (loggedFailure !== "") log.info({}, "the Lease is accessible again");
       loggedFailure = "";
     }
     // Count from when we sent the renewal. Other replicas count from when they see it, which is later, so we stop
@@ -156,14 +157,14 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   }
 
   function logHolder(holder: string): void {
-    if (holder !== loggedHolder) lead.info({ holder }, `${holder} leads`);
+    if (holder !== loggedHolder) log.info({ holder }, `${holder} leads`);
     loggedHolder = holder;
   }
 
   function logCompetingOperator(lease: Lease): void {
     const holder = `${lease.metadata.namespace}/${leaseHolder(lease)}`;
     if (holder !== loggedHolder)
-      lead.warn(
+      log.warn(
         { holder, controllerName },
         `an operator in namespace ${lease.metadata.namespace} has the same controller name, ${controllerName}, and is the leader: this operator writes nothing until that one terminates. To run both, give each its own --controller-name`,
       );
@@ -179,16 +180,15 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     reportedLeading = leads;
     loggedHolder = leads ? identity : "";
     if (leads) acquired++;
-    if (leads) lead.info({ identity }, "this replica is the leader and writes from now on");
-    else if (isStopped) lead.info({ identity }, "this replica is no longer the leader: it is shutting down");
-    else if (isAside) lead.info({ identity }, "this replica is no longer the leader: it may miss changes");
-    else
-      lead.warn({ identity }, "this replica is no longer the leader: its Lease was not renewed in time or was taken");
+    if (leads) log.info({ identity }, "this replica is the leader and writes from now on");
+    else if (isStopped) log.info({ identity }, "this replica is no longer the leader: it is shutting down");
+    else if (isAside) log.info({ identity }, "this replica is no longer the leader: it may miss changes");
+    else log.warn({ identity }, "this replica is no longer the leader: its Lease was not renewed in time or was taken");
     for (const listener of listeners) {
       try {
         listener(leads);
       } catch (error) {
-        lead.error({ err: error }, "failed to handle a change of leadership; this is a bug");
+        log.error({ err: error }, "failed to handle a change of leadership; this is a bug");
       }
     }
   }
@@ -200,18 +200,19 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       return { kind: "missed" };
     }
     if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
-    const to = others?.namesake();
+    const competitor = others?.namesake();
     // Yield to another operator that leads for the same controller name. If both lead, the older Lease wins.
-    if (to === undefined || (isLeader() && known !== undefined && isOlderLease(known, to))) return await takeOrRenew();
+    if (competitor === undefined || (isLeader() && known !== undefined && isOlderLease(known, competitor)))
+      return await takeOrRenew();
     leadsUntilMs = -Infinity;
     await release();
-    return { kind: "yielded", to };
+    return { kind: "yielded", to: competitor };
   }
 
   async function takeOrRenew(): Promise<LeaseAttempt> {
     // The leader renews without reading first. If the Lease has changed, it is read below.
     if (known !== undefined && isLeader()) {
-      const renewed = await put(known, acquiredLeaseSpec(known.spec, claim()));
+      const renewed = await updateLease(known, acquiredLeaseSpec(known.spec, claim()));
       if (renewed.kind !== "missed") return renewed;
     }
     const response = await send({ method: "GET", path: leasePath() });
@@ -220,14 +221,14 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     const lease = observeLease(response);
     if (name === options.name && isLeaseOfAnother(lease, controllerName)) {
       name = hashedLeaseName(name, controllerName);
-      lead = options.logger.child({ lease: `${namespace}/${name}` });
+      log = options.logger.child({ lease: `${namespace}/${name}` });
       known = undefined;
       return await takeOrRenew();
     }
     const holder = leaseHolder(lease);
     const lastsMs = (lease.spec?.leaseDurationSeconds ?? leaseDurationMs / 1_000) * 1_000;
     const isHeld = holder !== "" && holder !== identity && monotonicMs() < observed.atMs + lastsMs;
-    return isHeld ? { kind: "taken", holder } : await put(lease, acquiredLeaseSpec(lease.spec ?? {}, claim()));
+    return isHeld ? { kind: "taken", holder } : await updateLease(lease, acquiredLeaseSpec(lease.spec ?? {}, claim()));
   }
 
   async function create(): Promise<LeaseAttempt> {
@@ -247,7 +248,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     return { kind: "held", sentMs };
   }
 
-  async function put(lease: Lease, spec: Lease["spec"]): Promise<LeaseAttempt> {
+  async function updateLease(lease: Lease, spec: Lease["spec"]): Promise<LeaseAttempt> {
     const sentMs = monotonicMs();
     const response = await send({
       method: "PUT",
@@ -288,9 +289,9 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
 
   async function release(): Promise<void> {
     for (let tries = 0; tries < 2 && known !== undefined && leaseHolder(known) === identity; tries++) {
-      const result = await put(known, releasedLeaseSpec(known.spec, options.now())).catch(unreachable);
+      const result = await updateLease(known, releasedLeaseSpec(known.spec, options.now())).catch(unreachable);
       if (result.kind === "failed")
-        lead.warn({ err: result.message }, "the Lease could not be released: other replicas wait until it expires");
+        log.warn({ err: result.message }, "the Lease could not be released: other replicas wait until it expires");
       if (result.kind !== "missed") return;
       // The Lease has changed: a renewal whose response was lost, or a new holder.
       const response = await send({ method: "GET", path: leasePath() }).catch(() => undefined);

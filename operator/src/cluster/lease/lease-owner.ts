@@ -1,3 +1,4 @@
+// Records on a leader election's Lease which operator owns it, so that several operators can share a cluster.
 import { createHash } from "node:crypto";
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
 import { controllerAnnotation } from "../../core/lib/index.ts";
@@ -33,10 +34,7 @@ export const watchedNamespacesOf = ({ metadata }: Lease): readonly string[] | un
 export const isLeaseOf = ({ metadata }: Lease, controllerName: string): boolean =>
   metadata.annotations?.[controllerAnnotation] === controllerName;
 
-/**
- * Whether a Lease belongs to another controller. One without the annotation was written by release 0.1, and belongs to
- * the operator in its namespace.
- */
+/** A Lease without the annotation is from release 0.1, and belongs to the operator in its namespace. */
 export const isLeaseOfAnother = (lease: Lease, controllerName: string): boolean =>
   lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isLeaseOf(lease, controllerName);
 
@@ -44,10 +42,7 @@ export const isLeaseOfAnother = (lease: Lease, controllerName: string): boolean 
 export const hashedLeaseName = (name: string, controllerName: string): string =>
   `${name}-${createHash("sha256").update(controllerName).digest("hex").slice(0, 8)}`;
 
-/**
- * Whether one Lease is older than another: by the API server's `creationTimestamp`, which has a resolution of seconds,
- * and then by uid.
- */
+/** Compares `creationTimestamp`, which has a resolution of seconds, and then the uid. */
 export function isOlderLease({ metadata: one }: Lease, { metadata: other }: Lease): boolean {
   const ageOf = ({ creationTimestamp = "", uid = "" }: Lease["metadata"]) => `${creationTimestamp} ${uid}`;
   return ageOf(one) < ageOf(other);

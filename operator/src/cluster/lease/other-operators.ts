@@ -1,3 +1,4 @@
+// Finds the other Gatewright operators of a cluster by watching their Leases, so that no two write the same status.
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
 import {
   type ApiServer,
@@ -24,7 +25,6 @@ export type OtherOperatorsOptions = {
   readonly watch?: (options: ListWatchOptions) => Pick<ListWatch, "state" | "close">;
 };
 
-/** The other operators of the cluster, known by their Leases. */
 export type OtherOperators = {
   /** Whether the Leases have been listed, or listing them failed although the API server is reachable. */
   readonly isKnown: () => boolean;
@@ -57,18 +57,15 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
   const others = new Map<string, ObservedLease>();
   const listeners = new Set<() => void>();
-  let own: Lease | undefined;
+  let ownLease: Lease | undefined;
   let lastNotified = "";
   let hasWarned = false;
 
-  /**
-   * Records another operator's Lease. A Lease's age counts from when this process sees it change, because the clocks of
-   * different machines are not compared.
-   */
+  /** A Lease's age counts from when this process sees it change, because clocks of machines are not compared. */
   function observeLease(key: string, object: RawObject): void {
     if (!isLease(object)) return;
     if (object.metadata.namespace === namespace && isLeaseOf(object, controllerName)) {
-      own = object;
+      ownLease = object;
       return;
     }
     const text = JSON.stringify(object.spec ?? {});
@@ -78,11 +75,16 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
   /** For each running operator whose Lease is older than ours, the namespaces that it watches; undefined for all. */
   const olderOperators = () =>
     [...others.values()]
-      .filter(({ lease, atMs }) => monotonicMs() < atMs + absenceMs && (own === undefined || !isOlderLease(own, lease)))
+      .filter(
+        ({ lease, atMs }) =>
+          monotonicMs() < atMs + absenceMs && (ownLease === undefined || !isOlderLease(ownLease, lease)),
+      )
       .map(({ lease }) => watchedNamespacesOf(lease));
 
-  const isFirst = (where?: string): boolean =>
-    olderOperators().every((watched) => watched !== undefined && (where === undefined || !watched.includes(where)));
+  const isFirst = (inNamespace?: string): boolean =>
+    olderOperators().every(
+      (watched) => watched !== undefined && (inNamespace === undefined || !watched.includes(inNamespace)),
+    );
 
   const homes = (): readonly string[] =>
     [...others.values()].flatMap(({ lease: { metadata } }) =>
@@ -139,7 +141,7 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
           leaseHolder(lease) !== "" &&
           monotonicMs() < atMs + (lease.spec?.leaseDurationSeconds ?? 15) * 1_000,
       )?.lease,
-    isHome: (where) => homes().includes(where),
+    isHome: (inNamespace) => homes().includes(inNamespace),
     homes,
     isFirst,
     onChange: (listener) => void listeners.add(listener),

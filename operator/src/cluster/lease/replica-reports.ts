@@ -1,3 +1,4 @@
+// Lets the operator's replicas exchange reports, which are opaque texts here, through one Lease for each replica.
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
 import { controllerAnnotation, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { apiFailure, type ApiRequest, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
@@ -14,7 +15,7 @@ export type ReplicaReportsOptions = {
 };
 
 /** Stores this replica's report, and returns the stored reports of all replicas by their names. */
-export type ExchangeReports = (own: string) => Promise<ReadonlyMap<string, string>>;
+export type ExchangeReports = (ownReport: string) => Promise<ReadonlyMap<string, string>>;
 
 /**
  * These Leases lack our label `managed-by`, because operators treat each Lease with that label as another operator's.
@@ -23,8 +24,8 @@ const label = "gatewright.dev/replica";
 const reportAnnotation = "gatewright.dev/report";
 
 /**
- * Lets replicas exchange reports every few seconds, through one Lease for each replica. Nothing watches these Leases,
- * so a report causes no work in the reconcile loop. They are listed each time, because a watch can go silent unnoticed.
+ * Nothing watches these Leases, so a report causes no reconciling. They are listed each time, because a watch can go
+ * silent unnoticed.
  */
 export function createReportExchange(options: ReplicaReportsOptions): ExchangeReports {
   const { api, namespace, replica, podUid, controllerName } = options;
@@ -51,7 +52,7 @@ export function createReportExchange(options: ReplicaReportsOptions): ExchangeRe
     spec: { holderIdentity: replica },
   });
 
-  return async (own) => {
+  return async (ownReport) => {
     const list = await send({ method: "GET", path, query: { labelSelector: label } });
     const reports = new Map<string, string>();
     let version: string | undefined;
@@ -62,10 +63,10 @@ export function createReportExchange(options: ReplicaReportsOptions): ExchangeRe
       else if (annotation(controllerAnnotation) === controllerName && annotation(reportAnnotation) !== "")
         reports.set(textOf(fieldOf(fieldOf(lease, "spec"), "holderIdentity")), annotation(reportAnnotation));
     }
-    const body = leaseWith(own, version);
+    const body = leaseWith(ownReport, version);
     await send(
       version === undefined ? { method: "POST", path, body } : { method: "PUT", path: `${path}/${name}`, body },
     );
-    return reports.set(replica, own);
+    return reports.set(replica, ownReport);
   };
 }

@@ -1,3 +1,4 @@
+// Merges the status that we want into an object's stored status, and keeps what other controllers have written.
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { ownConditions } from "./own-conditions.ts";
@@ -25,8 +26,6 @@ const sharedLists: ReadonlyMap<string, { readonly key: string; readonly max: num
 const maxConditions = 8;
 
 /**
- * Merges the desired status into the stored one.
- *
  * Conditions keep `lastTransitionTime` while their status is the same. Unknown fields, entries of other controllers and
  * conditions of other types stay as they are. Everything keeps its position, or two controllers would reorder the lists
  * forever. If others have filled a list, our last entries are omitted. `now` is an RFC 3339 time.

@@ -1,10 +1,10 @@
-// Tests from a pod whether its node enforces mTLS.
+// Tests from a pod whether its node enforces the mesh's mTLS, by trying plaintext connections to protected ports.
 //
 // The test needs a pod: a bridge or a network plugin can deliver a pod's packets without passing netfilter, and
 // `gatewright node`, which runs in the host's network, would not take that path. The pod dials only the targets in its
 // node's report, so a caller cannot choose them. Each replica of the operator polls for the results, since a pushed
 // report would reach only one replica, and readiness is a single bit for all policies. Reports are plain HTTP: a forged
-// one can falsify a status or speed up a step of enrolment, but cannot open a port. The test samples one pod for each
+// one can falsify a status or speed up a port's move to mTLS, but cannot open a port. The test samples one pod for each
 // port.
 import { connect } from "node:net";
 import {

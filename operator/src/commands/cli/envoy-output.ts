@@ -1,3 +1,4 @@
+// Builds the Envoy configuration that `gatewright translate` prints, by default without private keys.
 import { type ConfigurationKey, configurationOf, type GatewayKey } from "../../core/ir/index.ts";
 import {
   buildBootstrap,
@@ -18,7 +19,6 @@ export type EnvoyOutputOptions = {
   readonly showSecrets: boolean;
 };
 
-/** Envoy's configuration for a Gateway. */
 export function renderEnvoyConfig(xds: XdsTables, { gateway, kind, showSecrets }: EnvoyOutputOptions): Json {
   const configuration = configurationOf(gateway);
   if (kind !== undefined) return dumpResources(xds, configuration, kind, showSecrets);
@@ -42,14 +42,14 @@ const isObject = (json: Json | undefined): json is JsonObject =>
   typeof json === "object" && json !== null && !Array.isArray(json);
 
 const staticSecrets = (whole: JsonObject): readonly JsonObject[] =>
-  list(members(whole["static_resources"])["secrets"]).filter(isObject);
+  asArray(asObject(whole["static_resources"])["secrets"]).filter(isObject);
 
 /**
  * Removes the secrets, with their private keys, and makes the configuration request them over ADS, as a running Gateway
  * does. Placeholders would not do, because Envoy rejects an invalid key.
  */
 function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): JsonObject {
-  const { secrets, ...resources } = members(whole["static_resources"]);
+  const { secrets, ...resources } = asObject(whole["static_resources"]);
   if (secrets === undefined) return whole;
   const live = buildBootstrap({
     nodeId: configuration,
@@ -57,9 +57,9 @@ function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): Jso
     ads: { path: "/run/gatewright/ads.sock" },
     admin: { path: "/run/gatewright/admin.sock" },
   });
-  const { ads_config: adsConfig } = members(live["dynamic_resources"]);
-  const [ads = {}] = list(members(live["static_resources"])["clusters"]);
-  const clusters = [...list(resources["clusters"]), ads];
+  const { ads_config: adsConfig } = asObject(live["dynamic_resources"]);
+  const [ads = {}] = asArray(asObject(live["static_resources"])["clusters"]);
+  const clusters = [...asArray(resources["clusters"]), ads];
   return {
     ...(live["node"] === undefined ? {} : { node: live["node"] }),
     ...(adsConfig === undefined ? {} : { dynamic_resources: { ads_config: adsConfig } }),
@@ -68,8 +68,8 @@ function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): Jso
   };
 }
 
-const members = (json: Json | undefined): JsonObject => (isObject(json) ? json : {});
-const list = (json: Json | undefined): readonly Json[] => (Array.isArray(json) ? json : []);
+const asObject = (json: Json | undefined): JsonObject => (isObject(json) ? json : {});
+const asArray = (json: Json | undefined): readonly Json[] => (Array.isArray(json) ? json : []);
 
 const adsSource: Json = { ads: {}, resource_api_version: "V3", initial_fetch_timeout: "0s" };
 

@@ -5,7 +5,7 @@ import type { Explainer, ExplainSourceOptions } from "./explainers.ts";
 import type { Io } from "./io.ts";
 import { productVersion } from "./version.ts";
 
-/** For `explain --live`: asks the operator, which knows what Envoys have rejected and which modules have loaded. */
+/** For `explain --live`: asks the operator. `lost` in an explanation lists the routes that do not get the request. */
 export async function explainLive(options: ExplainSourceOptions, io: Io): Promise<Explainer> {
   const client = await connectToDashboard({
     ...options,
@@ -21,18 +21,18 @@ export async function explainLive(options: ExplainSourceOptions, io: Io): Promis
   function withEnvoys(explanation: Explanation, isMesh: boolean): Explanation {
     const gateways =
       explanation.kind === "request" ? [explanation.gateway] : explanation.served.map(({ gateway }) => gateway);
-    const own = envoys.filter(({ object }) =>
+    const relevant = envoys.filter(({ object }) =>
       isMesh ? object.kind === "Nodes" : gateways.includes(`${object.namespace}/${object.name}`),
     );
     // The operator's explanation already leaves out objects that an Envoy has rejected. So it can be wrong only for
     // Envoys that have an outdated configuration, or that rejected a resource which the operator could not trace to an
     // object.
-    const stale = own.filter(
+    const stale = relevant.filter(
       ({ state, rejected }) => state === "behind" || state === "disconnected" || rejected.some(({ object }) => !object),
     );
     const notes = new Set([
       ...explanation.notes,
-      ...own.flatMap(({ rejected }) =>
+      ...relevant.flatMap(({ rejected }) =>
         rejected.map(({ what, message }) => `Envoy rejected ${what}${message && `: ${message}`}`),
       ),
       ...stale.map(

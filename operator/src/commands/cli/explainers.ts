@@ -1,4 +1,5 @@
-// The sources of configuration that `explain` can ask.
+// Loads and translates files or a cluster's objects, so that `gatewright explain` can ask questions about them.
+// `maxLost` limits how many routes an answer lists that do not get the request.
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import { createLogger, deepEqual } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
@@ -52,14 +53,14 @@ export async function explainFiles(
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
-  const open = (defaults: DefaultsName | undefined) =>
+  const translateWith = (defaults: DefaultsName | undefined) =>
     translate(
       manifests.changes.map(withClusterIP),
       { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
       { ...options, defaults },
       io,
     );
-  const explainer = await open(options.defaults);
+  const explainer = await translateWith(options.defaults);
   const notes = [
     ...explainer.notes,
     ...errors.slice(0, maxNamed).map((error) => `Left out as invalid: ${error}`),
@@ -73,7 +74,7 @@ export async function explainFiles(
     ask: async (question, maxLost) => {
       const explanation = await explainer.ask(question, maxLost);
       if (notes.includes(assumedDefaults)) return explanation;
-      latest ??= await open(latestDefaults);
+      latest ??= await translateWith(latestDefaults);
       if (!deepEqual(explanation, await latest.ask(question, maxLost))) notes.push(assumedDefaults);
       return explanation;
     },
@@ -105,14 +106,14 @@ export async function explainCluster(options: ExplainSourceOptions, io: Io): Pro
         ? `you lack the right to list gateways.gateway.networking.k8s.io in namespace ${options.namespace ?? namespace}; name the Gateway's namespace with -n, get the ClusterRole gatewright-routes-view, or ask the operator with --live`
         : `namespace ${options.namespace ?? namespace} has no Gateway, and you may not list those of all namespaces; name the Gateway's namespace with -n, or ask the operator with --live`,
     );
-  const standIns = await standInsFor(snapshot, options.controllerName, options.operatorNamespace);
-  const explainer = await translate([...changes, ...standIns], { isUnread }, options, io);
+  const placeholders = await standInsFor(snapshot, options.controllerName, options.operatorNamespace);
+  const explainer = await translate([...changes, ...placeholders], { isUnread }, options, io);
   const notes = [
     ...explainer.notes,
     `Read from ${api.address} with your rights and translated here; --live asks the operator.`,
   ];
   if (forbidden.length === 0) return { ...explainer, notes };
-  const names = [...new Set(standIns.map(({ kind, key }) => `${kind} ${key}`))];
+  const names = [...new Set(placeholders.map(({ kind, key }) => `${kind} ${key}`))];
   if (names.length > 0)
     notes.push(
       `Assumed to exist and be valid: ${names.slice(0, maxNamed).join(", ")}${names.length > maxNamed ? ` and ${names.length - maxNamed} more` : ""}.`,
@@ -176,10 +177,7 @@ async function translate(
   };
 }
 
-/**
- * Reports each module as ready without fetching it. For a module that is not ready, translation would apply its
- * extension's `failStrategy`.
- */
+/** Reports each module as ready without fetching it. Otherwise its extension's `failStrategy` would apply. */
 function createAssumedModules(): ModuleStore & { readonly isUsed: () => boolean } {
   let wanted: ReadonlyMap<string, WantedModule> = new Map();
   return {

@@ -1,3 +1,4 @@
+// Loads the manifests that a command's arguments name, and adds a default GatewayClass.
 import {
   createFileLocator,
   type DisplayedProblem,
@@ -27,10 +28,7 @@ export type LoadedManifests =
   | {
       readonly kind: "read";
       readonly changes: readonly Change[];
-      /**
-       * Whether the files lack a Gatewright GatewayClass. `changes` has one in any case, because a default class is
-       * added.
-       */
+      /** Whether the files lack a Gatewright GatewayClass. `changes` has the default one in any case. */
       readonly lacksClass: boolean;
       readonly problems: readonly DisplayedProblem[];
       readonly place: RowContext["place"];

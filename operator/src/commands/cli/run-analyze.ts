@@ -1,3 +1,4 @@
+// Runs `gatewright analyze`, which checks whether dynamic modules are compatible with a version of Envoy.
 import { type DeclaredModule, declaredModules } from "../../gatewayapi/index.ts";
 import { createGraph, printable, printableLines } from "../../core/lib/index.ts";
 import {
@@ -63,15 +64,13 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   return compatible === results.length && problems.length === 0 ? exitCodes.ok : exitCodes.problems;
 }
 
-/**
- * Checks a module against a version of Envoy. The first of its variants that proves compatible or incompatible decides.
- */
+/** The first of the module's variants that proves compatible or incompatible decides. */
 async function analyze(
   { owner: module, variants }: DeclaredModule,
   envoyVersion: string,
   probe: ModuleProbe,
 ): Promise<AnalyzeResult> {
-  let obstacle: Pick<AnalyzeResult, "reason" | "message"> | undefined;
+  let firstFailure: Pick<AnalyzeResult, "reason" | "message"> | undefined;
   for (const variant of variants) {
     const failure =
       "reason" in variant
@@ -80,9 +79,9 @@ async function analyze(
     if (failure === undefined) return { module, verdict: "compatible" };
     const { reason, message } = failure;
     if (reason === "IncompatibleVersion") return { module, verdict: "incompatible", reason, message };
-    obstacle ??= { reason, message };
+    firstFailure ??= { reason, message };
   }
-  return { module, verdict: "unknown", ...obstacle };
+  return { module, verdict: "unknown", ...firstFailure };
 }
 
 const formatResult = ({ module, verdict, message }: AnalyzeResult): string =>

@@ -1,3 +1,4 @@
+// Runs `gatewright check`, which validates manifests offline, and optionally with a real Envoy or a dry run.
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import {
   type Channel,
@@ -78,10 +79,7 @@ async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io
   return await checkWithEnvoy(inputs, options, (config) => validateConfig(envoy.path, config));
 }
 
-/**
- * Whether the latest defaults could change the result. Anything that they reject gets a warning under older defaults,
- * so files without warnings need no second run.
- */
+/** Whether the latest defaults could change the result. All that they reject gets a warning under older ones. */
 function dependsOnDefaults(
   inputs: readonly Input[],
   options: CheckOptions,

@@ -1,3 +1,4 @@
+// Runs `gatewright explain` for one request or object, for a line of the access log, or for a file of test cases.
 import { readFile, stat } from "node:fs/promises";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
@@ -53,7 +54,7 @@ type ExplainRun = {
 };
 
 export async function runExplain(args: readonly string[], options: ExplainCommandOptions, io: Io): Promise<ExitCode> {
-  let now: Explainer | undefined;
+  let current: Explainer | undefined;
   let before: Explainer | undefined;
   try {
     checkUsage(options);
@@ -61,13 +62,13 @@ export async function runExplain(args: readonly string[], options: ExplainComman
     if (logged !== undefined) return await runLogged(logged, args.slice(1), options, io);
     const question = options.requests === undefined ? parseQuestionArgument(args[0] ?? "", options) : undefined;
     const namespace = question?.kind === "object" ? question.namespace : undefined;
-    now = await openExplainer(
+    current = await openExplainer(
       question === undefined ? args : args.slice(1),
       { ...options, question, ...(namespace && { namespace }) },
       io,
     );
     before = options.before && (await explainFiles(options.before, { ...options, question }, io));
-    const run = { options, io, now, before };
+    const run = { options, io, now: current, before };
     if (question === undefined) return await runFile(options.requests ?? "", run);
     if (question.kind === "request" && (options.expect ?? before))
       return await runCases([{ kind: "case", questions: [question], expect: [] }], [], run);
@@ -78,7 +79,7 @@ export async function runExplain(args: readonly string[], options: ExplainComman
     io.err(`error: ${printable(error.message)}\n`);
     return exitCodes.failed;
   } finally {
-    await now?.close();
+    await current?.close();
     await before?.close();
   }
 }
@@ -132,7 +133,7 @@ async function openExplainer(paths: readonly string[], options: ExplainCommandOp
   return isCluster ? explainCluster(options, io) : explainFiles(paths, options, io);
 }
 
-const maxLostOf = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
+const maxRoutesListed = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
 
 /** The parsed line, if the user's question is a line of an access log. */
 function parseLogArgument([question = ""]: readonly string[]): LoggedRequest | undefined {
@@ -154,23 +155,26 @@ async function runLogged(
 ): Promise<ExitCode> {
   if (options.expect ?? options.before ?? options.send ?? options.requests)
     throw new ExplainError("to test the requests of an access log, pass only its file, with --requests");
-  const now = paths.length > 0 || namesCluster(options) ? await openExplainer(paths, options, io) : undefined;
-  const explanation = explainLogged(logged, now && (await replayLogged(logged, now, options).finally(now.close)));
+  const current = paths.length > 0 || namesCluster(options) ? await openExplainer(paths, options, io) : undefined;
+  const explanation = explainLogged(
+    logged,
+    current && (await explainLogRequest(logged, current, options).finally(current.close)),
+  );
   io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
   return explanation.certainty === "unknown" ? exitCodes.cannotSay : exitCodes.ok;
 }
 
-async function replayLogged(logged: LoggedRequest, now: Explainer, options: ExplainCommandOptions) {
-  const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: now.ports });
+async function explainLogRequest(logged: LoggedRequest, current: Explainer, options: ExplainCommandOptions) {
+  const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: current.ports });
   if (found === undefined) return undefined;
-  const ask = createExplainRequest(now, found);
-  const { explanation } = await runCase(found, (question) => ask(question, maxLostOf(options)), undefined);
-  return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...now.notes] };
+  const ask = createExplainRequest(current, found);
+  const { explanation } = await runCase(found, (question) => ask(question, maxRoutesListed(options)), undefined);
+  return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...current.notes] };
 }
 
-async function runOne(question: Question, { options, io, now }: ExplainRun): Promise<ExitCode> {
-  const explained = await now.ask(question, maxLostOf(options));
-  if (explained.kind === "invalid") throw new ExplainError([explained.message, ...now.notes].join(". "));
+async function runOne(question: Question, { options, io, now: current }: ExplainRun): Promise<ExitCode> {
+  const explained = await current.ask(question, maxRoutesListed(options));
+  if (explained.kind === "invalid") throw new ExplainError([explained.message, ...current.notes].join(". "));
   const sent =
     options.send && question.kind === "request" && explained.kind === "request"
       ? await compareWithSentRequest(question, explained, options)
@@ -178,7 +182,7 @@ async function runOne(question: Question, { options, io, now }: ExplainRun): Pro
   const explanation = {
     ...explained,
     steps: [...explained.steps, ...(sent ? [sent] : [])],
-    notes: [...explained.notes, ...now.notes],
+    notes: [...explained.notes, ...current.notes],
   };
   io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
   if (explained.certainty === "unknown") return exitCodes.cannotSay;
@@ -212,14 +216,14 @@ async function compareWithSentRequest(
 }
 
 async function runFile(file: string, run: ExplainRun): Promise<ExitCode> {
-  const { options, io, now, before } = run;
+  const { options, io, now: current, before } = run;
   const text = await readText(file, io).catch((error: unknown) => {
     throw new ExplainError(`cannot read ${file}: ${messageOf(error)}`);
   });
   const parsed = parseCases(text, {
     file: file === "-" ? "standard input" : file,
     defaults: defaultsOf(options),
-    ports: (before ?? now).ports,
+    ports: (before ?? current).ports,
   });
   if (parsed.kind === "invalid") throw new ExplainError(parsed.message);
   const notes = [
@@ -248,14 +252,14 @@ const createExplainRequest =
 async function runCases(
   cases: readonly ExplainCase[],
   fileNotes: readonly string[],
-  { options, io, now, before }: ExplainRun,
+  { options, io, now: current, before }: ExplainRun,
 ): Promise<ExitCode> {
   const results: CaseResult[] = [];
   const counts = { ok: 0, unexpected: 0, changed: 0, unknown: 0 };
   for (const each of cases) {
     const result = await runCase(
       { ...each, expect: [...each.expect, ...(options.expect ?? [])] },
-      createExplainRequest(now, each),
+      createExplainRequest(current, each),
       before && createExplainRequest(before, each),
     );
     counts[result.result]++;
@@ -263,7 +267,7 @@ async function runCases(
     if (options.output === "json") results.push(result);
     else io.out(formatCaseResult(result));
   }
-  const notes = [...fileNotes, ...now.notes, ...(before?.notes ?? [])];
+  const notes = [...fileNotes, ...current.notes, ...(before?.notes ?? [])];
   const totals = Object.entries(counts).flatMap(([name, count]) =>
     count === 0 ? [] : [`${count} ${before && name === "ok" ? "unchanged" : name}`],
   );

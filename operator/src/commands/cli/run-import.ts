@@ -1,3 +1,4 @@
+// Runs `gatewright import`, which converts from ingress-nginx or Envoy Gateway, and prints its report.
 import { collectInputs } from "../../inspect/check/index.ts";
 import {
   formatImportReport,
@@ -28,11 +29,11 @@ export type ImportCommandOptions = Omit<ImportRunOptions, "env" | "tell" | "prin
 
 export async function runImportCommand(
   paths: readonly string[],
-  stated: ImportCommandOptions,
+  given: ImportCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const { out, ...rest } = stated;
-  const options: ImportCommandOptions = out === "-" ? rest : stated;
+  const { out, ...rest } = given;
+  const options: ImportCommandOptions = out === "-" ? rest : given;
   try {
     const report = await run(paths, options, io);
     (options.out === undefined ? io.err : io.out)(formatImportReport(report, options.output, options.verbose));
@@ -47,27 +48,27 @@ export async function runImportCommand(
   }
 }
 
-async function run(paths: readonly string[], stated: ImportCommandOptions, io: Io): Promise<ImportReport> {
-  const { out, context, check, prove, log } = stated;
-  const options = { ...stated, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
+async function run(paths: readonly string[], given: ImportCommandOptions, io: Io): Promise<ImportReport> {
+  const { out, context, check, prove, log } = given;
+  const options = { ...given, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
   if (check && out === undefined) throw new ImportError("--check needs --out");
   if (context !== undefined && paths.length > 0) throw new ImportError("give files or --context, not both");
-  if (context !== undefined) return runImport(await fromCluster(stated, io), options);
+  if (context !== undefined) return runImport(await fromCluster(given, io), options);
   if (paths.length === 0 && prove && out !== undefined && log === undefined) return runKeptProbes(out, options);
   if (paths.length === 0) throw new ImportError("give files, folders, - or --context");
   const read = await collectInputs(paths, io.readStdin);
   if (read.kind === "unreadable") throw new ImportError(read.message);
   // Stop if a file cannot be read: otherwise hosts would lack rules and guards, and the output folder would lose files.
-  const lost = read.inputs.flatMap((input) => ("message" in input ? `${input.name}: ${input.message}` : []));
-  if (lost.length > 0) throw new ImportError([...lost, "nothing is imported"].join("\n"));
+  const unreadable = read.inputs.flatMap((input) => ("message" in input ? `${input.name}: ${input.message}` : []));
+  if (unreadable.length > 0) throw new ImportError([...unreadable, "nothing is imported"].join("\n"));
   return runImport(parseInputs(read.inputs), options);
 }
 
 async function fromCluster(options: ImportCommandOptions, io: Io): Promise<ImportInput> {
   const { api } = await connectForCommand(options, io);
   try {
-    const ofNginx = options.from === "envoy-gateway" ? undefined : await readCluster(api);
-    return ofNginx && (options.from !== undefined || hasIngress(ofNginx)) ? ofNginx : await readGateways(api);
+    const nginxInput = options.from === "envoy-gateway" ? undefined : await readCluster(api);
+    return nginxInput && (options.from !== undefined || hasIngress(nginxInput)) ? nginxInput : await readGateways(api);
   } finally {
     api.close();
   }

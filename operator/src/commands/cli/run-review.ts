@@ -1,3 +1,5 @@
+// Runs the two review commands: `gatewright diff`, which compares how two versions of manifests treat requests, and
+// `gatewright exposure`, which lists what is served and what protects it.
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
@@ -30,10 +32,7 @@ import {
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAccepted, readDocuments, readValues } from "./option-files.ts";
 
-/**
- * Runs a review. If the review had to assume the class's defaults, and the latest defaults give a different result,
- * adds a note that says so.
- */
+/** Adds a note if the review had to assume the class's defaults, and the latest ones give another result. */
 function reviewWithDefaultsNote<
   Versions extends readonly ReviewVersion[],
   Result extends { readonly notes: readonly string[] },
@@ -119,7 +118,7 @@ async function readBothSources(
   io: Io,
 ): Promise<readonly [ReviewSource, ReviewSource]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
-  // The first path is the old version. But if only the old version is named by an option, a single path is the new one.
+  // The first path is the old version, unless it is the only one and only --old is given.
   const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
   const [earlier, later] = [
     [...paths.slice(0, count), ...moreOld],

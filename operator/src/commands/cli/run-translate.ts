@@ -1,3 +1,4 @@
+// Runs `gatewright translate`, which prints the Envoy configuration of a Gateway from manifest files.
 import { isIP } from "node:net";
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Document, visit } from "yaml";
@@ -123,12 +124,12 @@ function chooseGateway(
     : { kind: "none", message: `several Gateways; select one with --gateway: ${list}` };
 }
 
-/** Says why an object that `isMeant` selects is not served. Undefined if no such object has an error. */
+/** Says why an object that `isSelected` selects is not served. Undefined if no such object has an error. */
 function rejectionAmong(
   problems: readonly DisplayedProblem[],
-  isMeant: (object: string) => boolean,
+  isSelected: (object: string) => boolean,
 ): string | undefined {
-  const found = problems.find(({ object = "", isWarning }) => !isWarning && isMeant(object));
+  const found = problems.find(({ object = "", isWarning }) => !isWarning && isSelected(object));
   return found && `${found.object} is invalid: ${found.message}`;
 }
 

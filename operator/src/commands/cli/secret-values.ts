@@ -1,3 +1,4 @@
+// Redacts the values of Secrets from the Envoy configuration that `gatewright translate` prints.
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { placeholderProvider } from "../../filters/index.ts";
 import { entryText } from "../../gatewayapi/index.ts";
@@ -6,7 +7,7 @@ import { entryText } from "../../gatewayapi/index.ts";
 const minPartLength = 6;
 const redacted = "[redacted]";
 
-/** The values of Secrets that HTTPFilters and TrafficExtensions put into Envoy's configuration as they are, each with a placeholder. */
+/** The values of Secrets that filters and extensions copy into the configuration, each with a placeholder. */
 function placeholdersIn({
   objects: { HTTPFilter, TrafficExtension, Secret },
 }: Store): readonly (readonly [string, string])[] {
@@ -46,7 +47,6 @@ function mayDeriveFrom(pattern: string, value: string): boolean {
   return value.length >= minPartLength && words.length > 0;
 }
 
-/** Replaces the values of Secrets in Envoy's configuration by placeholders, whichever filter and field has them. */
 export function withoutSecretValues(json: unknown, store: Store): unknown {
   const placeholders = placeholdersIn(store);
   const hide = (stated: string): string =>

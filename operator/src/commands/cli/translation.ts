@@ -1,3 +1,4 @@
+// Translates objects to Envoy's configuration once, without a cluster or an Envoy, for commands such as `explain`.
 import { assumedAddresses, type TranslationSettings } from "../../gatewayapi/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createReconciler, type Reconciler, type ReconcilerOptions } from "../../serve/reconcile/index.ts";
@@ -13,7 +14,7 @@ export type TranslationOptions = Pick<ReconcilerOptions, "modules" | "needsHost"
   readonly invalid?: ReadonlySet<string>;
 };
 
-/** Objects translated once. Nothing is served, and Gateways get the addresses that they ask for. */
+/** Gateways get the addresses that they ask for. */
 export type OfflineTranslation = Reconciler & {
   /** Gateways of ours, by key. */
   readonly gateways: readonly string[];

@@ -1,4 +1,4 @@
-// The output folder. An index records what the last import wrote, so that the next one can tell edits from its own output.
+// Updates the output folder of `gatewright import`. An index of hashes keeps it from overwriting the user's edits.
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -13,9 +13,7 @@ const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.(?:yaml|sh)$/;
 
 export type ImportIndex = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
 
-/**
- * Reads a file, whatever its encoding and line ends. Git on Windows changes line ends, which must not count as an edit.
- */
+/** Reads a file in any encoding. It normalizes line ends, since Git on Windows changes them without an edit. */
 export function readIfPresent(file: string): string | undefined {
   try {
     return existsSync(file) ? decodeLeniently(readFileSync(file)).replaceAll("\r\n", "\n") : undefined;

@@ -1,3 +1,6 @@
+// Converts the Ingresses of ingress-nginx to Gateway API manifests, for `gatewright import`. A guard is a setting that
+// authenticates or refuses requests, and the proof is the test run of `--prove`.
+//
 // The import models what nginx does, converts that model, and compares a real Envoy with it. Serving Ingresses instead
 // would tie us to a retired API and to nginx's behaviour for ever. The proof runs no nginx, because that needs the
 // special build of ingress-nginx, and would execute the snippets of annotations. So it cannot find a mistake of the
@@ -53,10 +56,7 @@ export type ImportedIngresses = {
   readonly notes: readonly Note[];
 };
 
-/**
- * Converts Ingresses to files of manifests, and notes for the report. The order of the objects does not affect the
- * result.
- */
+/** Returns the manifests and the report's notes. The order of the objects does not affect the result. */
 export function importObjects(objects: readonly SourceObject[], options: ImportOptions): ImportedIngresses {
   const notes = createImportNotes(options.decisions);
   const output = createImportOutput();

@@ -1,4 +1,5 @@
-// One run of the import: reads decisions, converts, writes, proves, and returns the report.
+// Runs `gatewright import`, which migrates from ingress-nginx or Envoy Gateway: reads the user's decisions, converts,
+// writes the manifests, tests them in a real Envoy (`--prove`), and returns the report.
 import { join } from "node:path";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
 import { resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
@@ -16,8 +17,7 @@ import {
   streamsHost,
 } from "./import.ts";
 import { type ImportInput, parseInputs, type UnreadableDocument } from "./input/objects.ts";
-import { formatProofPlan, parseProofPlan } from "./prove/plan.ts";
-import { planProof, type ProofPlan } from "./prove/plan.ts";
+import { formatProofPlan, parseProofPlan, planProof, type ProofPlan } from "./prove/plan.ts";
 import { parseDecisions, withQuestions } from "./report/decisions.ts";
 import { type Decisions, type Note, unusedDecisions } from "./report/notes.ts";
 import { hostStates, type ImportReport, objectStates, toReportEntries } from "./report/report.ts";
@@ -62,10 +62,7 @@ export async function runImport(sources: ImportInput, options: ImportRunOptions)
 
 export const hasIngress = ({ objects }: ImportInput): boolean => objects.some(({ kind }) => kind === "Ingress");
 
-/**
- * Converts with the user's answers, and adds the open questions to their file. `emptyInputMessage` is the error message
- * for an input with nothing to convert.
- */
+/** Converts with the user's answers, and adds the open questions to their file. */
 function withDecisions<T extends { readonly notes: readonly Note[] }>(
   { unreadable }: ImportInput,
   options: ImportRunOptions,
@@ -192,7 +189,7 @@ function convertIngresses(
   return imported;
 }
 
-/** Replays the probes that an earlier proof has kept, for CI when the Ingresses are gone. */
+/** Sends the test requests that an earlier `--prove` has saved, for CI when the Ingresses are gone. */
 export async function runKeptProbes(folder: string, options: ImportRunOptions): Promise<ImportReport> {
   const file = join(folder, probesFile);
   const text = readIfPresent(file);

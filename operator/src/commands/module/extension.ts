@@ -1,3 +1,4 @@
+// Builds the TrafficExtension (the object that runs a module) for `gatewright module test` and `module push`.
 import { basename } from "node:path";
 import { readObjects } from "../../cluster/source/index.ts";
 import { type Fields, fieldsOf } from "../../core/lib/index.ts";
@@ -14,18 +15,12 @@ export type ExtensionOptions = {
 
 export type ExtensionManifest = Fields & { readonly metadata: Fields; readonly spec: Fields };
 
-/**
- * Returns the module's TrafficExtension with this URL and hash filled in. Throws an `InputError` if the result is
- * invalid.
- */
+/** Returns the TrafficExtension with this URL and hash filled in. Throws an `InputError` if it is invalid. */
 export type CompleteExtension = (source: { readonly url: string; readonly sha256: string }) => ExtensionManifest;
 
 const kind = "TrafficExtension";
 
-/**
- * Reads the author's TrafficExtension. If there is none, the extension and its filter are named after the module's
- * file.
- */
+/** Without a file by the author, the extension and its filter are named after the module's file. */
 export async function readExtensionManifest(
   file: string,
   form: ModuleBuild["form"],

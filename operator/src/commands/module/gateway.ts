@@ -1,4 +1,4 @@
-// A Gateway on loopback that runs one extension, as standalone mode does, in front of a backend that echoes requests.
+// Runs a local Gateway with one TrafficExtension in front of an echo backend, for `gatewright module test`.
 import { once } from "node:events";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { text } from "node:stream/consumers";
@@ -64,7 +64,7 @@ export async function withTestGateway<T>(
 
   async function untilDecided(port: number): Promise<readonly string[]> {
     for (const deadline = Date.now() + maxWaitMs; Date.now() < deadline; await sleep(20, undefined)) {
-      // A trial that has timed out is repeated.
+      // Envoy's test load of the module is repeated after a timeout.
       const final = errors().filter(({ reason }) => reason !== "Pending" && reason !== "TimedOut");
       if (final.length > 0) return final.map(({ message }) => message);
       if ([...session.members().values()].some(({ restarts }) => restarts > 0)) return ["Envoy has exited"];

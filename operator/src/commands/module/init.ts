@@ -1,3 +1,5 @@
+// `gatewright module init` creates the project of a new module from a template.
+//
 // The templates declare Envoy's ABI themselves, and must follow its changes. They do not use Envoy's SDKs, whose
 // problems show up late or only in a cluster: the SDKs are fetched from Envoy's repository, the Rust SDK needs libclang
 // and links a library that Envoy's image lacks, and the Go SDK needs `GODEBUG=cgocheck=0`. The module's settings are a
@@ -9,7 +11,7 @@ import { InputError } from "./input-error.ts";
 /** Stands for the module's name in the templates. */
 const placeholder = "my-module";
 
-/** Writes a module that is named after its folder. Returns the name. */
+/** Returns the module's name, which is that of its folder. */
 export async function initModule(folder: string, language: string): Promise<string> {
   const name = basename(resolve(folder));
   if (!/^[a-z](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(name))

@@ -1,3 +1,4 @@
+// `gatewright module push` packs a dynamic module or wasm plugin as an OCI image, signs it, and pushes it.
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { stringify } from "yaml";
@@ -54,10 +55,7 @@ export async function pushModule(image: string, files: readonly string[], option
   return yaml;
 }
 
-/**
- * Replaces a file in one step, through a hidden file. Standalone mode ignores hidden files, so it sees the old content
- * or the new one, and never an empty file.
- */
+/** Replaces a file atomically, through a hidden file, which standalone mode ignores. */
 async function replaceFile(file: string, text: string): Promise<void> {
   const hidden = join(dirname(file), `.${basename(file)}.${process.pid}`);
   try {

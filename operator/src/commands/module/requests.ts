@@ -1,3 +1,4 @@
+// Reads and sends the test requests of `gatewright module test`, and checks their responses.
 import { request } from "node:http";
 import { text } from "node:stream/consumers";
 import { type Schema, unknownFields, validate } from "@gatewright/crd-types/schema";

@@ -11,17 +11,14 @@ export type YamlFile = {
   readonly reject: (problems: readonly { readonly path: Path; readonly message: string }[]) => void;
 };
 
-/**
- * Reads the file `stated`, or else the file `usualName` beside the module. Undefined if none is stated and the usual
- * one does not exist.
- */
+/** Reads the file `givenPath`, or else `usualName` beside the module, if that exists. */
 export async function findYamlFile(
-  stated: string | undefined,
+  givenPath: string | undefined,
   module: string,
   usualName: string,
 ): Promise<YamlFile | undefined> {
-  const file = stated ?? join(dirname(module), usualName);
-  if (stated === undefined && !existsSync(file)) return undefined;
+  const file = givenPath ?? join(dirname(module), usualName);
+  if (givenPath === undefined && !existsSync(file)) return undefined;
   const [document, second] = splitDocuments(await readFile(file, "utf8"));
   if (second !== undefined)
     throw new InputError(`${file}:${second.linesBefore + 1}: the file may have only one document`);

@@ -1,3 +1,5 @@
+// Keeps the nftables rules of a mesh node up to date, each change in one transaction. A capture redirects pods'
+// connections to a Service port to the node's Envoy. Captures that fail open expire unless they are renewed.
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { formatCaptureTest, type TestTarget } from "./capture-test.ts";
@@ -11,7 +13,6 @@ import { formatCaptures, formatClosedExpiry, formatPause, formatRemoval, formatT
 import type { RunProgram } from "./run-program.ts";
 import { upgradeHoldRemoval } from "./upgrade-hold.ts";
 
-/** Keeps the node's nftables rules up to date. Each change is written as one transaction. */
 export type CaptureKeeper = {
   /** Writes these captures. Resolves when the kernel has them, or newer ones. */
   readonly set: (captures: readonly Capture[]) => Promise<void>;
@@ -48,7 +49,7 @@ const uninstallTimeout = "10m";
  */
 const stayClosedTable = "inet gatewright_stay_closed";
 
-/** Creates the keeper of a node's rules. It calls `onChange` with the captures once the kernel has them. */
+/** Calls `onChange` with the captures once the kernel has them. */
 export function createCaptureKeeper(
   { point, run, logger, testTarget }: CaptureKeeperOptions,
   lapses: Pick<Lapses, "onWritten">,
@@ -76,8 +77,7 @@ export function createCaptureKeeper(
       const mtls = await enforcer.prepare();
       if (captures.length > 0 || tested !== undefined || mtls.isEnforced) await routeReplies(point, run);
       const startedMs = performance.now();
-      // Each write also declares the table and its chains, because somebody may have deleted it, or flushed all rules
-      // of the node.
+      // Each write declares the table and its chains again, because somebody may have flushed them.
       await applyRules(
         run,
         formatTable(point) +

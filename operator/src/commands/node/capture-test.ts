@@ -1,4 +1,5 @@
-// The node's part in `gatewright capture-test`: commands/capture-test/run-capture-test.ts
+// The node's part in `gatewright capture-test`, which checks that pods' connections are redirected to the node's Envoy:
+// finds the test's Service, and builds the nftables rules for it.
 import { lookup } from "node:dns/promises";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";

@@ -1,3 +1,5 @@
+// Reads from the listeners in Envoy's config dump which Service ports the mesh node must capture, that is, redirect to
+// its Envoy with nftables.
 import { callerFilter, capturedMetadata, consumerOf, filteredAction, passedOnChain } from "../../core/ir/index.ts";
 import { isFields } from "../../core/lib/index.ts";
 
@@ -36,10 +38,7 @@ export type Capture = {
 
 export const failsOpen = ({ isClosed }: Capture): boolean => !isClosed;
 
-/**
- * Reads what to capture from Envoy's `/config_dump?resource=dynamic_listeners`. Only active listeners count, because
- * one that is still warming up cannot take connections yet.
- */
+/** Takes `/config_dump?resource=dynamic_listeners`. Warming listeners accept nothing yet, and do not count. */
 export function readCaptures(dump: unknown): readonly Capture[] {
   return dumpList(dump, "configs").flatMap((entry) => capturesOf(dumpField(entry, "active_state", "listener")));
 }

@@ -1,3 +1,4 @@
+// Lists, deletes and unmarks the kernel's tracked TCP connections with the `conntrack` program, for the mesh.
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "./captures.ts";
 import type { RunProgram } from "./run-program.ts";
@@ -27,7 +28,7 @@ const line = /^tcp\s+6 (\d+) (ESTABLISHED|SYN_\w+) src=(\S+) dst=(\S+) sport=(\d
  */
 const unacknowledgedSeconds = 300;
 
-/** Parses the output of `conntrack -L`. `timeoutSeconds` is what each packet of an established connection resets its timer to. */
+/** Parses the output of `conntrack -L`. Each packet resets a connection's timer to `timeoutSeconds`. */
 export function parseConnections(text: string, timeoutSeconds: number): readonly TrackedConnection[] {
   return text.split("\n").flatMap((row) => {
     const [, left, state, source, destination, sourcePort, port, replyPort] = line.exec(row) ?? [];

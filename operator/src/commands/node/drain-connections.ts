@@ -1,3 +1,4 @@
+// Drains the Envoy of a mesh node before it stops, or hands over to the next pod's Envoy.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, callAdmin } from "../../serve/envoy/index.ts";
 import type { HandoverFlags } from "./handover-flags.ts";

@@ -1,5 +1,5 @@
-// Reads from the node's Envoy what the kernel has to enforce for mTLS. Since the data comes from Envoy, the kernel
-// never admits a pod that Envoy does not know yet.
+// Reads from the config dump of a mesh node's Envoy what nftables must enforce for mTLS, so that the kernel never
+// admits a pod that Envoy does not know yet. The receiver is the listener that terminates mTLS for the node's pods.
 import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
 import { callerText } from "../../xds/index.ts";
 import { dumpField, dumpList, hasCallerFilter, listenerSockets } from "./captures.ts";
@@ -14,9 +14,9 @@ export type EnforcedMtls = MeshNode & {
 
 export type Enforcement =
   | EnforcedMtls
-  /** No port is enrolled. */
+  /** No Service port uses mTLS. */
   | { readonly kind: "none" }
-  /** A port is enrolled, but Envoy does not have the node's pods yet. The rules stay as they are. */
+  /** A port uses mTLS, but Envoy does not have the node's pods yet. The rules stay as they are. */
   | { readonly kind: "unknown" };
 
 /**
@@ -56,9 +56,7 @@ const isWantedReceiver = (entry: unknown): boolean =>
 
 const identifiesPods = (listener: unknown): boolean => dumpList(listener, "filter_chains").some(hasCallerFilter);
 
-/**
- * The pods whose connections the kernel need not hold, because Envoy has their identity. Each is `address incarnation`.
- */
+/** The pods, as `address incarnation`, whose identity Envoy has, so the kernel need not delay their packets. */
 export const releasedPods = (enforced: EnforcedMtls | undefined): ReadonlySet<string> =>
   new Set(
     enforced?.pods
@@ -66,7 +64,7 @@ export const releasedPods = (enforced: EnforcedMtls | undefined): ReadonlySet<st
       .map(({ address, incarnation }) => `${address} ${incarnation}`),
   );
 
-/** The addresses of the pods with enrolled ports that have gone since `before`. */
+/** The addresses of the pods with mTLS ports that have gone since `before`. */
 export function deletedReceiverAddresses({ pods }: EnforcedMtls, before: EnforcedMtls | undefined): readonly string[] {
   const uids = new Map(pods.map(({ address, uid }) => [address, uid]));
   return (before?.pods ?? []).flatMap(({ address, uid, ports }) => (ports && uids.get(address) !== uid ? address : []));

@@ -1,3 +1,5 @@
+// Keeps the nftables rules and routes that enforce mTLS on a mesh node. They redirect mTLS connections for its pods to
+// the receiver (the node's Envoy), and refuse plain text. An enrolled port is a Service port with mTLS.
 import { networkInterfaces } from "node:os";
 import { type DialTarget, enrolledPortKey, meshPort, type NodeReport, silentReport } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
@@ -10,13 +12,10 @@ import { createReceiverRoutes } from "./receiver-routes.ts";
 import { marks } from "./ruleset.ts";
 import type { RunProgram } from "./run-program.ts";
 
-/** Adds the rules for mTLS to each transaction of the `CaptureKeeper`. They stay in effect while Envoy is missing. */
+/** Adds the rules to each transaction of the `CaptureKeeper`. They stay in effect while Envoy is missing. */
 export type Enforcer = {
   readonly set: (enforcement: Enforcement) => void;
-  /**
-   * Resolves to the mTLS commands for `nft -f`. Call `onWritten` once they are applied: it returns whether they are
-   * still current.
-   */
+  /** The commands for `nft -f`. Call `onWritten` once they are applied: it says if they are still current. */
   readonly prepare: () => Promise<{
     readonly commands: string;
     readonly isEnforced: boolean;
@@ -34,10 +33,7 @@ export type Enforcer = {
  */
 const deletedPodGraceMs = 15_000;
 
-/**
- * Creates the part of the rules that enforces mTLS. It calls `onPods` with the pods whose connections the kernel no
- * longer holds.
- */
+/** Calls `onPods` with the pods that Envoy knows, whose packets the kernel no longer drops. */
 export function createEnforcer(
   point: CapturePoint,
   run: RunProgram,

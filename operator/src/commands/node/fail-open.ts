@@ -1,9 +1,9 @@
-// The rules that let connections bypass an Envoy that is down. Envoy counts as down only if this process has stopped
-// renewing the rules, and a connection to the capture port has been refused. The first alone is not enough, since the
-// process may only be stalled.
+// The nftables rules that let pods reach Services directly while their mesh node's Envoy is down. Envoy counts as down
+// only if this process has stopped renewing the rules, and a connection to the capture port has been refused. The first
+// alone is not enough, since the process may only be stalled.
 //
 // Waiting for the rules to expire would refuse connections for 5 minutes after a kill. Relying on a refusal alone would
-// let a client provoke one, to switch the guards off. `tproxy` could see whether Envoy listens, but needs another
+// let a client provoke one, to switch the auth filters off. `tproxy` could see whether Envoy listens, but needs another
 // kernel module. The price is that the first connection after a kill is always refused.
 import { type Capture, failsOpen } from "./captures.ts";
 import { addSet, captureElement, type IpFamily, nftTable, openTimeout, replaceElements } from "./nft.ts";

@@ -1,6 +1,7 @@
-// The rules that hold the connections of new pods. A pod can connect before the kubelet has reported its address. Until
-// Envoy knows the pod's namespace, the kernel drops its SYN packets to ports with consumer routes, and TCP retransmits
-// them.
+// The nftables rules that hold (delay) the connections of new pods on a mesh node. Consumer routes apply only to the
+// clients of one namespace, so Envoy must know each client's pod. A pod can connect before the kubelet has reported its
+// address. Until Envoy knows the pod's namespace, the kernel drops its SYN packets to ports with consumer routes, and
+// TCP retransmits them.
 //
 // A node learns only of its own pods, so that a new pod updates one node, and all nodes share the rest of their
 // configuration. The hold can delay any new pod, which is why consumer routes need the administrator's permission.
@@ -96,10 +97,7 @@ function holdChain({ suffix, ip }: IpFamily): readonly string[] {
   ];
 }
 
-/**
- * A rule that notes the traits of the pod that has sent a packet. It skips the loopback interface, where Envoy sends
- * packets with the addresses of pods.
- */
+/** A rule that notes the traits of a packet's pod. It skips loopback, where Envoy uses the addresses of pods. */
 export const learnRule = ({ suffix, ip }: IpFamily): string =>
   `${ip} saddr @pods${suffix} iif != lo jump learn${suffix}`;
 
@@ -112,7 +110,7 @@ export const unknownPodMatches = ({ suffix, ip }: IpFamily): readonly string[] =
   ),
 ];
 
-/** The rules that hold new connections. They go at the start of the NAT chain that captures, which sees only the first packet of a connection. */
+/** These rules go at the start of the capturing NAT chain, which sees only a connection's first packet. */
 export const holdRules = (family: IpFamily): readonly string[] =>
   unknownPodMatches(family).map(
     (match) => `${family.ip} daddr . tcp dport @consumed${family.suffix} ${match} jump hold${family.suffix}`,

@@ -1,3 +1,4 @@
+// Prepares the client certificate with which a mesh node's Envoy connects to the operator's xDS server.
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "../../core/lib/index.ts";
@@ -8,20 +9,14 @@ export type NodeCredentialOptions = {
   readonly ads: SocketLocation;
   /** The certificate that all nodes share, and the operator's name. Omitted if xDS comes from a Unix socket. */
   readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName">;
-  /**
-   * The pod's token, with which the node gets its own certificate. Without it, Envoy has only the certificate that all
-   * nodes share.
-   */
+  /** The pod's token, with which the node gets its own certificate in place of the shared one. */
   readonly tokenFile?: string;
   /** The folder for this process's files and Envoy's admin socket. Only this user can access it. */
   readonly folder: string;
   readonly logger: Logger;
 };
 
-/**
- * Writes the files with which Envoy proves to the operator who it is. If the node gets a certificate of its own, the
- * result's `own` keeps renewing it until it is closed.
- */
+/** Writes Envoy's files. If the node gets its own certificate, the result's `own` renews it until it is closed. */
 export async function prepareIdentity({
   ads,
   identity: shared,

@@ -3,8 +3,8 @@ import { type Capture, failsOpen } from "./captures.ts";
 import { openTimeoutMs } from "./nft.ts";
 
 /**
- * Logs, counts and reports lapses: the periods in which connections bypass the routes and filters of a mesh that fails
- * open.
+ * Logs and counts lapses: periods in which a fail-open mesh node does not redirect (capture) connections to its Envoy,
+ * so that they bypass routes and filters.
  */
 export type Lapses = {
   /** Call it when the kernel has these captures, by a write that began at `startedMs`. */

@@ -1,3 +1,4 @@
+// Polls the listeners of a mesh node's Envoy, to learn which Service ports to redirect to it (the captures).
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, callAdmin } from "../../serve/envoy/index.ts";
 import { type Capture, readCaptures } from "./captures.ts";
@@ -19,10 +20,7 @@ const timeoutMs = 15_000;
  */
 const retryMs = 1_000;
 
-/**
- * Sends a request to Envoy's admin interface, and retries once if it does not respond. One timeout does not mean that
- * Envoy hangs: this process or the whole node may have stalled.
- */
+/** Calls Envoy's admin interface, and retries once: a timeout may only mean that this process or node stalled. */
 async function getWithRetry(admin: AdminAddress, path: string) {
   const ask = () => callAdmin(admin, "GET", path, timeoutMs);
   return (await ask()) ?? (await sleep(retryMs).then(ask));

@@ -1,4 +1,4 @@
-// Builds commands for `nft -f` that change our nftables table.
+// Builds and runs the `nft -f` commands for a mesh node's table. A capture redirects a Service port to its Envoy.
 import { type Capture, isIPv6 } from "./captures.ts";
 import type { RunProgram } from "./run-program.ts";
 

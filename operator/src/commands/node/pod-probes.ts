@@ -1,3 +1,5 @@
+// Sends a SYN to each pod of a mesh node. From the reply, nftables learns the pod's MAC address and interface, which
+// distinguish it from the next pod with the same IP address.
 import type { Capture } from "./captures.ts";
 import { addressOfPodKey, discardPort, knownPods } from "./hold-rules.ts";
 import { ipFamilies, isInFamily } from "./nft.ts";
@@ -14,10 +16,6 @@ const timeoutMs = 4_000;
 /** How often all pods are probed again. The kernel forgets a pod after some days without a packet. */
 const repeatMs = 3_600_000;
 
-/**
- * Makes each reported pod send a packet. From it, the kernel learns to distinguish this pod from the next one that gets
- * its address.
- */
 export function createPodProbes(): PodProbes {
   let known: ReadonlySet<string> = new Set();
   const repeating = setInterval(() => probe(known), repeatMs);

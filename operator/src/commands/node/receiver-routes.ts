@@ -1,6 +1,7 @@
-// Envoy calls a pod of its own node at the pod's address, and nftables redirects the connection to the receiver. But the
-// kernel looks up a route before nftables sees a packet. When the network plugin removes the route of a pod, a request
-// on an open connection would stay in the socket for ever. So these connections get routes that we control.
+// Keeps local IP routes for mTLS connections within one mesh node. Envoy calls a pod at the pod's address, and nftables
+// redirects the connection to the receiver, Envoy's mTLS listener. But the kernel looks up a route before nftables sees
+// a packet. When the network plugin removes the route of a pod, a request on an open connection would stay in the
+// socket for ever. So these connections get routes that we control.
 import { meshPort } from "../../core/ir/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";

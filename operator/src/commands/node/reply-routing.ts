@@ -1,3 +1,5 @@
+// Sets up policy routing for transparent proxying: the mesh's Envoy connects from its client's IP address, so the
+// backend's replies must be delivered to Envoy and not to that pod.
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
 import { nftScript } from "./nft.ts";
@@ -23,7 +25,7 @@ const rules = [
 const familiesOf = ({ addresses, transparentMark }: CapturePoint): readonly string[] =>
   transparentMark === undefined ? [] : addresses.map((address) => (isIPv6(address) ? "-6" : "-4"));
 
-/** Makes the kernel deliver marked replies locally, although they are addressed to a pod. Throws if it cannot. */
+/** Throws if the rules cannot be added. */
 export async function routeReplies(point: CapturePoint, run: RunProgram): Promise<void> {
   for (const family of familiesOf(point))
     await addRouting(run, family, [`route replace ${route}`, ...rules.map((rule) => `rule add ${rule}`)]);

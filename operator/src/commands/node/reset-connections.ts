@@ -1,3 +1,4 @@
+// Resets pods' open TCP connections to Services from their mesh node, so that they reconnect under new routes.
 import { isIPv6 } from "./captures.ts";
 import { deleteConnection, type TrackedConnection } from "./conntrack.ts";
 import { nftTable, replaceChain } from "./nft.ts";

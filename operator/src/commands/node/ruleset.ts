@@ -1,3 +1,5 @@
+// Builds the nftables table of a mesh node. It captures pods' connections to Service ports, that is, redirects them by
+// DNAT to the node's Envoy, and routes the backends' replies back to that Envoy.
 import type { CapturePoint } from "../../xds/index.ts";
 import type { Capture } from "./captures.ts";
 import { bypassWhileDownRule, detectRefusalRule, failOpenSets, flushDownSet, openElements } from "./fail-open.ts";
@@ -36,10 +38,7 @@ export const marks = {
    */
   arrived: 0x40,
   captured: 0x40,
-  /**
-   * Marks a connection that was captured for a consumer route. It shares its bit with `reply`: this one is only in
-   * conntrack marks, and `reply` only in firewall marks.
-   */
+  /** Marks a connection captured for a consumer route. Only conntrack has it, so it can share `reply`'s bit. */
   consumer: 0x20,
 } as const;
 
@@ -73,8 +72,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       jumpTo("newcomers"),
       ...receiving.map(learnRule),
     ]),
-    // Learns the traits (MAC address and interface) of pods that open no connection, from their replies to a client's
-    // SYN or to the node's probe.
+    // Learns the MAC address and interface of pods that open no connection, from their replies to a SYN.
     ...replaceChain("servers", "filter hook prerouting priority -106", [
       jumpTo("servers"),
       ...receiving.flatMap((family) =>

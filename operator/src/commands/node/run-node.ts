@@ -1,3 +1,4 @@
+// The entry point of `gatewright node`, which runs the mesh's Envoy and nftables rules on one Kubernetes node.
 import { isIP } from "node:net";
 import { resolveEnvoy } from "../../serve/envoy/index.ts";
 import { absoluteName, findClusterDomain, type Logger, messageOf } from "../../core/lib/index.ts";
@@ -42,7 +43,6 @@ export type NodeEnd = { readonly kind: "ended" } | { readonly kind: "failed"; re
 
 const failed = (message: string): NodeEnd => ({ kind: "failed", message });
 
-/** Handles requests to Services on this node until it is asked to end. */
 export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
   const { logger, ads, identityFolder, tokenFile, handoverSeconds } = options;
   const [first, ...others] = oneOfEachFamily(options.addresses);
@@ -95,10 +95,7 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
 const oneOfEachFamily = (addresses: readonly string[]): readonly string[] =>
   [4, 6].flatMap((family) => addresses.find((address) => isIP(address) === family) ?? []);
 
-/**
- * Says why `nft` cannot be used, if it cannot. Checking at the start reports that once, instead of with each write of
- * rules.
- */
+/** Says why `nft` cannot be used, so that this is reported once at the start, and not at each write. */
 async function findMissingProgram(): Promise<string | undefined> {
   try {
     const { code, err } = await runProgram("nft", ["list", "tables"]);

@@ -1,9 +1,12 @@
-// Serves a node, and hands it over during a rolling update. Both pods run for a while (`maxSurge`), and their Envoys
-// share the capture port. If the old pod stopped first, clients would wait for the drain and the image pull, and the
-// pod could not tell an update from an uninstall. The health port is the lock for writing captures, and a flag in
-// nftables tells the old process that it has a successor. The pod declares its ports only on its init container, or
-// else the scheduler would not admit a second pod. With failureMode `Closed`, captures expire after SIGTERM, so that an
-// uninstall leaves none behind; after a kill they never expire.
+// Runs `gatewright node`, and hands the node's traffic to the next DaemonSet pod during a rolling update. Captures are
+// the nftables entries that redirect Service ports to Envoy's capture port.
+//
+// Both pods run for a while (`maxSurge`), and their Envoys share the capture port. If the old pod stopped first,
+// clients would wait for the drain and the image pull, and the pod could not tell an update from an uninstall. The
+// health port is the lock for writing captures, and a flag in nftables tells the old process that it has a successor.
+// The pod declares its ports only on its init container, or else the scheduler would not admit a second pod. With
+// failureMode `Closed`, captures expire after SIGTERM, so that an uninstall leaves none behind; after a kill they never
+// expire.
 //
 // After a boot, the administrator's systemd unit holds the connections to all Services. A list of only the Services
 // with filters would need a `hostPath`, and would be missing on a new node and stale on an old one.
@@ -35,10 +38,7 @@ export type ServeOptions = NodeOptions & {
 
 const pollMs = 100;
 
-/**
- * Takes the node over from a running process, serves it, and hands it to the next one. If that fails, it resolves to
- * the reason.
- */
+/** Takes over from a running process, serves, and hands over to the next. Resolves to the reason of a failure. */
 export async function serveNode(options: ServeOptions): Promise<string | undefined> {
   const { point, folder, run, logger, drainMs, handoverMs, ending } = options;
   const flags = createHandoverFlags(point.port, run);

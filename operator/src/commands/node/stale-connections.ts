@@ -1,3 +1,5 @@
+// Resets the open connections on a mesh node that predate a change of their routes: those that bypass Envoy, and those
+// in an outdated filter chain. A capture is a Service port that is redirected to Envoy.
 import { networkInterfaces } from "node:os";
 import { bypassTimeouts, consumerOf } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
@@ -75,11 +77,7 @@ type ObservedConnection = {
 const connectionKey = ({ source, sourcePort, destination, port, replyPort }: TrackedConnection): string =>
   `${source} ${sourcePort} ${destination} ${port} ${replyPort}`;
 
-/**
- * Resets connections that were opened before their routes changed, since clients may keep them for days: those that
- * bypass Envoy, and those in a filter chain that is no longer theirs. It waits for a connection to be idle, so that
- * hardly any request is cut off.
- */
+/** Clients may keep such connections for days. Each is reset when it is idle, so hardly any request is cut off. */
 export function createStaleConnections(run: RunProgram, envoyPort: number, logger: Logger): StaleConnections {
   let current: ChainsByClient = new Map();
   /** The chains as of the last sweep. Connections that the sweep has not seen were opened under these. */

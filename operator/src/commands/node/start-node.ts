@@ -1,3 +1,5 @@
+// Starts a mesh node's Envoy, and keeps the captures (nftables redirects of Service ports to that Envoy) in step with
+// its listeners.
 import { join } from "node:path";
 import { defaultHeapBytes, nodeClusterOf, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import { callAdmin, createWatchdog, startEnvoyProcess } from "../../serve/envoy/index.ts";
@@ -28,10 +30,7 @@ export type RunningNode = {
   /** The statistics of this process, and those of Envoy while it runs, in Prometheus' text format. */
   readonly metrics: () => Promise<string>;
   readonly report: () => NodeReport;
-  /**
-   * Starts to write the node's rules. Until then, the old process writes them, and its Envoy and ours share the
-   * captured connections.
-   */
+  /** Starts to write the node's rules. Until then the old process does, and both Envoys share the connections. */
   readonly takeOver: () => void;
   /** Leaves the rules and new connections to another process, calls `onLeft`, and ends Envoy within `drainMs`. */
   readonly handOver: (drainMs: number, onLeft: () => Promise<unknown>) => Promise<void>;
@@ -45,10 +44,9 @@ export type RunningNode = {
  */
 const maxTcpDrainMs = 5_000;
 
-/** Runs an Envoy for requests to Services, and captures their connections while that Envoy can accept them. */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { point, folder, logger, run } = options;
-  const { identity, own } = await prepareIdentity(options);
+  const { identity, own: nodeIdentity } = await prepareIdentity(options);
   const stale = createStaleConnections(run, point.port, logger);
   const probes = { ofConsumers: createPodProbes(), ofMtls: createPodProbes() };
   const enforcer = createEnforcer(point, run, logger, probes.ofMtls.update);
@@ -73,10 +71,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     return release();
   }
 
-  /**
-   * Gives up the captures that fail open. Those that fail closed stay, so their connections are refused while Envoy is
-   * down.
-   */
+  /** Removes the captures that fail open. The others stay, and refuse connections while Envoy is down. */
   async function release(): Promise<void> {
     const kept = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
     if (kept !== undefined) await keeper?.set(kept);
@@ -115,17 +110,17 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   function stopFollowing(): void {
     isStopping = true;
     stopWatching();
-    own?.close();
+    nodeIdentity?.close();
     stale.close();
     for (const each of Object.values(probes)) each.close();
   }
 
   return {
-    problem: () => own?.problem() ?? problem ?? keeper?.problem() ?? lapses.problem(),
+    problem: () => nodeIdentity?.problem() ?? problem ?? keeper?.problem() ?? lapses.problem(),
     metrics: async () =>
       lapses.metrics() + ((await callAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
     report: () => {
-      const trouble = own?.problem() ?? problem ?? keeper?.problem();
+      const trouble = nodeIdentity?.problem() ?? problem ?? keeper?.problem();
       return { ...enforcer.report(), isSettled: stale.isSettled(), ...(trouble !== undefined && { problem: trouble }) };
     },
     takeOver: () => {

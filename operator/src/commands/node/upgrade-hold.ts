@@ -1,5 +1,5 @@
-// For an upgrade from a release that cannot hand over, and deletes its table with all captures when it ends. A second
-// table holds new connections to the captured ports until the new process captures them again.
+// Delays new connections to Services while a mesh node upgrades from a release that deletes its nftables table on exit.
+// A second table drops their SYNs until the new process redirects (captures) them to Envoy again.
 import { ipFamilies, listedElements, nftScript, nftTable } from "./nft.ts";
 
 const holdTable = `${nftTable}_upgrade`;

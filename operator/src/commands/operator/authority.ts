@@ -1,3 +1,4 @@
+// Loads, renews and restores the CA that signs the certificates for xDS between the operator and its Envoys.
 import {
   createIdentity,
   type ObservedSecret,
@@ -11,7 +12,6 @@ import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
 
-/** Reads or creates the CA of the operator and its proxies. */
 export async function loadOperatorIdentity(
   { logger, identitySecret }: Pick<OperatorOptions, "logger" | "identitySecret">,
   api: ApiServer,
@@ -89,8 +89,7 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
       const stored = await identity.mend(isLeader());
       if (stored !== undefined) report(stored, damage.message);
     } finally {
-      // Try again if the Secret still looks damaged. If another replica has restored it first, the next watch event
-      // shows that.
+      // Try again if it still looks damaged. If another replica was faster, the next watch event shows that.
       if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, repairNow);
     }
   }

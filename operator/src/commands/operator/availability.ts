@@ -1,3 +1,4 @@
+// Tracks which optional kinds and fields the operator can use: those whose CRD is installed and that RBAC allows.
 import type { Unavailability } from "../../gatewayapi/index.ts";
 import type { ServedKinds } from "../../cluster/kubernetes/index.ts";
 import { type Clock, deepEqual, systemClock } from "../../core/lib/index.ts";
@@ -31,7 +32,6 @@ export type Availability = {
  */
 const forbiddenGraceMs = 10_000;
 
-/** Tracks whether the cluster has these kinds and lets us read them. */
 export function createAvailability(options: AvailabilityOptions): Availability {
   const { clock = systemClock, now = Date.now } = options;
   let lastReported: ReadonlyMap<StoredKind | OptionalField, Unavailability> | undefined;
@@ -56,10 +56,7 @@ export function createAvailability(options: AvailabilityOptions): Availability {
     options.onChange(unavailable);
   }
 
-  /**
-   * Why a kind that the cluster serves is unavailable, or undefined if it is available. Until the kind's objects have
-   * been listed, the previous result is kept.
-   */
+  /** Why a served kind is unavailable, if it is. Until its objects are listed, the previous result stays. */
   function stateOf(kind: StoredKind, state: KindState | undefined): Unavailability | undefined {
     const before = lastReported === undefined ? ({ kind: "absent" } as const) : lastReported.get(kind);
     if (state === undefined) return before;

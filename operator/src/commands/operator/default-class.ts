@@ -1,3 +1,4 @@
+// Creates the installation's GatewayClass and its empty MeshConfig (the class's parameters) at the first start:
 // docs/adr/0116-a-class-keeps-its-settings.md
 import { kinds } from "@gatewright/crd-types";
 import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
@@ -53,10 +54,7 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
       logger.error({ gatewayClass: name, err: error }, "failed to create the GatewayClass; this is a bug"),
   });
 
-  /**
-   * A missing class is not new if its settings are saved, as in a cluster that is being restored, or if it has served
-   * Gateways before.
-   */
+  /** A missing class is not new if its settings are saved, as after a restore, or if it has served Gateways. */
   const isNew = (name: string): boolean =>
     classes.get(name)
       ? views.get(name)?.isNew === true
@@ -87,9 +85,9 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
       body,
     });
 
-  function write(name: string, existing: GatewayClass | undefined, names: boolean, refers: boolean) {
+  function write(name: string, existing: GatewayClass | undefined, names: boolean, setsRef: boolean) {
     const named = names && { annotations: { [defaultsAnnotation]: latestDefaults } };
-    const spec = { ...(refers && { parametersRef }) };
+    const spec = { ...(setsRef && { parametersRef }) };
     // With the resourceVersion, the patch fails rather than overwrite what somebody has just set.
     if (existing)
       return patch(name, { metadata: { resourceVersion: existing.metadata.resourceVersion, ...named }, spec });
@@ -99,15 +97,12 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     return api.request({ method: "POST", path: resourcePath(kinds.GatewayClass), body });
   }
 
-  /**
-   * Releases the field ownership of what we wrote. Otherwise a server-side apply of different values would get a
-   * conflict.
-   */
-  async function disown(name: string, written: unknown, names: boolean, refers: boolean, tries = 5): Promise<void> {
+  /** Gives up field ownership of what we wrote, or a server-side apply of other values would conflict. */
+  async function disown(name: string, written: unknown, names: boolean, setsRef: boolean, tries = 5): Promise<void> {
     const { resourceVersion, managedFields: entries } = fieldsOf(fieldOf(written, "metadata"));
     const owned = [
       ...(names ? [["f:metadata", "f:annotations", `f:${defaultsAnnotation}`]] : []),
-      ...(refers ? [["f:spec", "f:parametersRef"]] : []),
+      ...(setsRef ? [["f:spec", "f:parametersRef"]] : []),
     ];
     const managedFields = listOf(entries).map((entry) =>
       owned.reduce((rest, path) => without(rest, ["fieldsV1", ...path]), entry),
@@ -118,7 +113,7 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     // The leader writes the status of the class at the same time.
     const path = resourcePath({ ...kinds.GatewayClass, name });
     const read = kind === "conflict" && tries > 1 && (await classifyResponse(api.request({ method: "GET", path })));
-    if (read && read.kind === "done") await disown(name, read.object, names, refers, tries - 1);
+    if (read && read.kind === "done") await disown(name, read.object, names, setsRef, tries - 1);
     else logger.warn({ gatewayClass: name, err: kind }, "cannot release the field ownership of the class's settings");
   }
 
@@ -132,17 +127,17 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     if (existing === undefined && name !== toCreate) return undefined;
     const settings = isDue && existing?.spec.parametersRef === undefined ? await createSettings() : "none";
     const names = isDue && existing?.metadata.annotations?.[defaultsAnnotation] === undefined;
-    const refers = settings === "done";
-    const isWritten = (existing !== undefined && !names && !refers) || (await save(name, existing, names, refers));
+    const setsRef = settings === "done";
+    const isWritten = (existing !== undefined && !names && !setsRef) || (await save(name, existing, names, setsRef));
     if (isWritten && name === toCreate) toCreate = undefined;
     return isWritten && settings !== "retry" ? undefined : queue.nextRetryMs(name, false);
   }
 
   /** Returns false if it has to be tried again. */
-  async function save(name: string, existing: GatewayClass | undefined, names: boolean, refers: boolean) {
-    const outcome = await classifyResponse(write(name, existing, names, refers));
+  async function save(name: string, existing: GatewayClass | undefined, names: boolean, setsRef: boolean) {
+    const outcome = await classifyResponse(write(name, existing, names, setsRef));
     if (outcome.kind === "done") {
-      await disown(name, outcome.object, names, refers);
+      await disown(name, outcome.object, names, setsRef);
       logger.info(
         { gatewayClass: name },
         existing ? "applied the initial settings to the GatewayClass" : "created the GatewayClass",

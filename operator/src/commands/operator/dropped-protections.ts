@@ -5,8 +5,8 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { eventSubjectOf } from "./regarding.ts";
 
 /**
- * Returns a listener for rounds, which reports a class whose new `parametersRef` drops protections. The class's status
- * says so too, but only while the former MeshConfig exists.
+ * Returns a function to call after each reconciliation. It emits a Warning event if a GatewayClass's `parametersRef`
+ * moves to a MeshConfig that lacks security settings of the former one. The status says so only while that exists.
  */
 export function reportDroppedProtections(
   { store, translation: { classes } }: Pick<Reconciler, "store" | "translation">,

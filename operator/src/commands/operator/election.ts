@@ -1,3 +1,4 @@
+// Sets up leader election among the operator's replicas, and the discovery of other installations in the cluster.
 import { hostname } from "node:os";
 import type { ApiServer, WatchedNamespaces } from "../../cluster/kubernetes/index.ts";
 import {

@@ -1,3 +1,4 @@
+// Emits Kubernetes events on routes whose backends have no ready endpoints, and again when they recover.
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { type Ir, membersOf } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
@@ -33,10 +34,7 @@ export type EndpointEvents = {
  */
 const checkIntervalMs = 3_000;
 
-/**
- * Gives a route an event when a backend has no ready endpoint. This is not in the route's status, because each change
- * of endpoints could then cause a write.
- */
+/** This is not in the route's status, because each change of endpoints could then cause a write. */
 export function createEndpointEvents({ reconciler, events, isLeader, clock }: EndpointEventsOptions): EndpointEvents {
   const { store, ir, translation } = reconciler;
   const [changedEndpoints, changedRules] = [ir.endpoints.watch(), translation.rules.watch()];
@@ -109,10 +107,7 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
   };
 }
 
-/**
- * Identifies an Envoy cluster by its backend. Its name would not do, because Envoys may have another variant of the
- * cluster than the one that the rule names.
- */
+/** Identifies an Envoy cluster by its backend, since Envoys may have a variant of it under another name. */
 const destinationOf = (cluster: string): string => JSON.stringify(backendOfCluster(cluster) ?? cluster);
 
 /**

@@ -1,3 +1,4 @@
+// Tracks the running Envoy pods of each Gateway, and scrapes their statistics, such as the count of 5xx responses.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
@@ -18,7 +19,6 @@ const maxBytes = 1_000_000;
 /** For this long, all extensions that watch an Envoy share one scrape of its statistics. */
 const sharedMs = 500;
 
-/** Keeps track of the running pods of each Gateway. */
 export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
   /** The pods, grouped by their namespace and Gateway label, and then by their key. */
   const groups = new Map<string, Map<string, TrackedPod>>();

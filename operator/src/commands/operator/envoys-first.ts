@@ -1,11 +1,11 @@
-// A replica with many routes leaves its CPU to the Envoys that wait for their configuration, before it computes
-// statuses and joins the election. Every wait has a bound: an Envoy may itself need something that only a leader does.
+// Delays statuses and leader election at the start of a replica with many routes, until its Envoys have their xDS.
+// Every wait has a bound: an Envoy may itself need something that only a leader does.
 import type { Clock } from "../../core/lib/index.ts";
 import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
 
 /** The statuses of fewer routes take too little time to delay an Envoy. */
 export const manyRoutes = 1_000;
-/** An Envoy without a server tries again within this time. Those that have one do not come. */
+/** A disconnected Envoy reconnects within this time. Those that another replica serves do not come. */
 export const connectMs = 2_000;
 /** No longer than the replicas wait for a leader that hangs. */
 export const longestMs = 15_000;

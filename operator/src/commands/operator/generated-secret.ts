@@ -90,10 +90,7 @@ export type SecretKeeper = {
 
 const retryMs = 5_000;
 
-/**
- * Follows a Secret, and restores it when it is deleted. Every replica does so, not only the leader: otherwise a replica
- * that starts meanwhile would create another value.
- */
+/** Watches a Secret, and restores it when it is deleted. */
 export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecret): SecretKeeper {
   const { api, namespace, events, logger, clock } = options;
   const secret = objectKey(namespace, kept.name);

@@ -1,3 +1,4 @@
+// Sends a replica's Envoys to another replica of the operator while its watches of the API server are stale.
 import type { Freshness } from "../../cluster/source/kubernetes/index.ts";
 import type { Clock, Logger } from "../../core/lib/index.ts";
 
@@ -8,7 +9,7 @@ export type HandOverOptions = {
    * rejects.
    */
   readonly isPeerCurrent: () => Promise<boolean>;
-  /** Called with the reason when this replica must turn its Envoys away, and with undefined when it takes them again. */
+  /** Gets the reason when this replica must refuse its Envoys, and undefined when it takes them again. */
   readonly onChange: (reason: string | undefined) => void;
   readonly clock: Clock;
   readonly logger: Logger;

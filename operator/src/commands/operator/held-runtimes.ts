@@ -1,3 +1,5 @@
+// Delays the rollout of a new Envoy image or environment (a runtime) to a Gateway, until its dynamic modules have
+// passed a trial with it: a test load in a separate Envoy.
 import { defaultImage, withoutPatchedEnv } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
 import type { Delivery } from "../../serve/delivery/index.ts";
@@ -10,10 +12,6 @@ export type HeldRuntimesOptions = {
   readonly proxyImage?: string | undefined;
 };
 
-/**
- * Holds back a class's change of Envoy's image or environment variables. Each Gateway keeps what it runs now, until its
- * modules have passed a trial with the new image and variables.
- */
 export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImage }: HeldRuntimesOptions) {
   const held = new Set<GatewayKey>();
   return {

@@ -4,8 +4,8 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { eventSubjectOf } from "./regarding.ts";
 
 /**
- * Gives a Service an event for each step of a port that leaves mTLS, since the ServicePolicy may be gone by then.
- * Returns the function to call after each round.
+ * Emits an event on a Service for each step by which one of its ports switches mTLS off, since the ServicePolicy may be
+ * gone by then. Returns the function to call after each reconciliation.
  */
 export function reportLeavingPorts(
   { store, translation }: Pick<Reconciler, "store"> & { readonly translation: Pick<Translation, "enrolments"> },

@@ -1,3 +1,4 @@
+// Emits an event and a metric when a route's rule loses its last guard (authentication or authorization filter).
 import type { EventRecorder } from "../../cluster/writer/index.ts";
 import { fieldsOf, parseJson, sumOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
@@ -41,8 +42,8 @@ const maxSaved = 500;
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
 /**
- * Reports routes that lose their last guard. A status cannot do that: it describes only the present, in which such a
- * route looks like one that was always public. So the losses are saved, for the next replica and for `doctor`.
+ * No status can say this, since the route looks as if it was always public. So the losses are saved, for the next
+ * replica and for `doctor`.
  */
 export function createLostGuards(
   { store, translation }: GuardSources,
@@ -80,16 +81,18 @@ export function createLostGuards(
     const missesGuard = rules.get(route)?.missesGuard === true;
     // A route that is declared public also counts as unprotected while a guard's `sectionName` matches none of its
     // rules. That happens when an older CRD prunes the names of rules.
-    const open: readonly AccessKind[] = missesGuard ? ["unguarded", "excepted", "declared"] : ["unguarded", "excepted"];
+    const openKinds: readonly AccessKind[] = missesGuard
+      ? ["unguarded", "excepted", "declared"]
+      : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
       for (const [listener, own] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
-        const history = updateHistory(before?.get(id), own, open);
+        const history = updateHistory(before?.get(id), own, openKinds);
         if (history.counts.guarded > 0) after.set(id, history);
         if (!history.isLost || before?.get(id)?.isLost) continue;
-        const lacking = own.filter(({ kind }) => open.includes(kind));
+        const lacking = own.filter(({ kind }) => openKinds.includes(kind));
         for (const loss of lossesAt(listener, parent, lacking)) losses.add(loss);
       }
     }
@@ -175,12 +178,12 @@ const parseLosses = (data: ConfigMapData = {}) =>
 function updateHistory(
   before: GuardHistory | undefined,
   rules: readonly RuleAccess[],
-  open: readonly AccessKind[],
+  openKinds: readonly AccessKind[],
 ): GuardHistory {
   const counts = { ...noCounts };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  const openIn = (all: Counts) => sumOf(open, (kind) => all[kind]);
+  const openIn = (all: Counts) => sumOf(openKinds, (kind) => all[kind]);
   if (openIn(counts) > openIn(before.counts)) return { ...before, isLost: true };
   // A rule that returns 500 because its guard is missing may start to forward requests again, without a guard.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };

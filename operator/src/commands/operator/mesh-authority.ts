@@ -1,3 +1,4 @@
+// Keeps the CA that issues the mesh's mTLS certificates, and publishes its roots as a ClusterTrustBundle.
 import { type CaTrust, openStoredTrust } from "../../cluster/identity/index.ts";
 import type { ApiServer, ServedKinds } from "../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../cluster/lease/index.ts";
@@ -26,10 +27,7 @@ export type MeshAuthority = {
    * first call, it is left as it is.
    */
   readonly publishRoots: (isWanted: boolean) => void;
-  /**
-   * Resolves after the first attempt to read the Secret, even if it fails: a damaged Secret must not keep Gateways from
-   * being served.
-   */
+  /** Resolves after the first attempt to read the Secret, even a failed one, which must not block Gateways. */
   readonly synced: () => Promise<void>;
   readonly close: () => void;
 };
@@ -37,17 +35,14 @@ export type MeshAuthority = {
 export const meshSecretName = "gatewright-mesh-ca";
 const retryMs = 5_000;
 
-/**
- * Keeps the CA that issues identities in the mesh. Other clusters may trust it, so it is separate from the CA with
- * which Envoys reach the operator.
- */
+/** Other clusters may trust this CA, so it is separate from the one with which Envoys reach the operator. */
 export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority {
   const { namespace, discovery, election, logger, clock } = options;
   const secret = objectKey(namespace, meshSecretName);
   const listeners = new Set<() => void>();
   let opened: { readonly current: () => CaTrust; readonly keeper: AuthorityKeeper } | undefined;
   /** What the watch has reported while the Secret was being opened. */
-  let missed: readonly Change[] = [];
+  let earlyChanges: readonly Change[] = [];
   let isWanted: boolean | undefined;
   let cancelRetry: (() => void) | undefined;
   let isClosed = false;
@@ -65,7 +60,7 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
   }
 
   async function open(): Promise<void> {
-    missed = [];
+    earlyChanges = [];
     try {
       const identity = await openStoredTrust(
         { ...options, secretName: meshSecretName },
@@ -75,7 +70,7 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
       const { isLeader } = election;
       const keeper = createAuthorityKeeper({ ...options, identity, secret, isLeader, onRenewed: () => undefined });
       opened = { current: identity.current, keeper };
-      keeper.observe(missed);
+      keeper.observe(earlyChanges);
     } catch (error) {
       logger.error({ secret, err: messageOf(error) }, "the mesh has no CA; trying again");
       if (!isClosed) cancelRetry = clock.after(retryMs, () => void open());
@@ -96,7 +91,9 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
     observe: (changes) => {
       bundle.observe(changes);
       if (opened !== undefined) return opened.keeper.observe(changes);
-      missed = [...missed, ...changes.filter(({ kind, key }) => kind === "Secret" && key === secret)].slice(-1);
+      earlyChanges = [...earlyChanges, ...changes.filter(({ kind, key }) => kind === "Secret" && key === secret)].slice(
+        -1,
+      );
     },
     publishRoots: (wanted) => {
       if (wanted === isWanted) return;

@@ -1,3 +1,5 @@
+// Sets up how an operator replica downloads dynamic modules and wasm plugins and serves them to Envoys (delivery), and
+// how replicas share their cached files and what their Envoys report about modules.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -21,10 +23,7 @@ import type { OperatorOptions } from "./options.ts";
 import type { SharedEntry } from "./rejection-document.ts";
 import type { RejectionSharingOptions } from "./rejection-sharing.ts";
 
-/**
- * Creates the delivery of modules for an operator. Until it serves, a replica copies modules from the replicas behind
- * the operator's Service. A rollout of the operator therefore needs no registry.
- */
+/** Until it serves, a replica copies modules from the others, so a rollout of the operator needs no registry. */
 export function createOperatorDelivery(
   {
     logger,
@@ -86,8 +85,8 @@ export function createPeerCache(
 const peerAttempts = 12;
 
 /**
- * Wraps the reconciler, so that replicas share more than rejected resources: also the versions of their Envoys, the
- * failures of their agents, and withdrawn modules.
+ * Wraps the reconciler, so that replicas share more than NACKs: also the versions of their Envoys, the failures of
+ * their agents, and the modules that were rolled back (withdrawn).
  */
 export const withEnvoyReports = (
   reconciler: Pick<Reconciler, "refusals" | "adopt" | "inherit">,

@@ -1,3 +1,5 @@
+// Saves in ConfigMaps what the operator knows about dynamic modules and wasm plugins: their verified hashes, and the
+// results of their trials (test loads in a separate Envoy).
 import { hash } from "node:crypto";
 import { type Delivery, type ModuleRecord, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
@@ -26,8 +28,8 @@ const maxBytes = 900_000;
 const idOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
 
 /**
- * Keeps the hashes of the verified modules in a ConfigMap. With them, a replica that cannot download a module still publishes the
- * resources that Envoys run. Each extension has another ConfigMap with its last good revisions, which the other replicas follow.
+ * With the hashes, a replica that cannot download a module still publishes the resources that Envoys run. Each
+ * extension has its own ConfigMap with its last good revisions, which the other replicas follow.
  */
 export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecords {
   const { modules, isLeader, isServing } = options;

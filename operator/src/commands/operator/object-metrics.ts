@@ -1,3 +1,4 @@
+// Prometheus metrics that name the objects which need attention, and the memory cost of each namespace's routes.
 import { fieldOf } from "../../core/lib/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { type DesiredStatus, statusKey } from "../../gatewayapi/index.ts";
@@ -5,7 +6,6 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 type ObjectMetricSources = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
 
-/** Metrics that name the objects which need attention. */
 export const objectMetrics = (tables: ObjectMetricSources): readonly MetricDefinition[] => [
   notServed(tables),
   staleKeys(tables),

@@ -1,5 +1,5 @@
-// A replica that is cut off from the API server cannot learn the state of other replicas from it. So it asks them
-// directly, at the address to which its Envoys would reconnect.
+// Lets one operator replica ask another by gRPC whether its view of the cluster (its watch cache) is current. A replica
+// that is cut off from the API server asks at the address to which its Envoys would reconnect.
 import { connect } from "node:http2";
 import { isReplicaCertificate, type OperatorIdentity } from "../../cluster/identity/index.ts";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
@@ -43,7 +43,7 @@ export async function askPeer(
 
 export const viewMethod = "/gatewright.v1.Replica/IsCurrent";
 
-/** The gRPC method by which a replica asks another whether its view is current. The status is the result. */
+/** The server's side. The gRPC status is the result. */
 export const viewMethods = (isCurrent: () => boolean) => ({
   [viewMethod]: (call: GrpcCall): CallHandlers => ({
     onMessage: () => {

@@ -1,3 +1,5 @@
+// Runs trials in pods. In a trial, a separate Envoy without traffic loads a new dynamic module or wasm plugin, before
+// any serving Envoy gets it.
 import { randomBytes } from "node:crypto";
 import type { ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from "@gatewright/crd-types/core/v1";
 import type { OperatorIdentity } from "../../cluster/identity/index.ts";
@@ -183,17 +185,17 @@ async function awaitEnd(
     const polledMs = nowMs();
     const status = statusIn(await get());
     const { running, terminated } = envoyIn(status);
-    if (terminated && isVerdict(terminated)) return trialFailure(terminated.exitCode, await logOf("envoy"));
+    if (terminated && isModuleExit(terminated)) return trialFailure(terminated.exitCode, await logOf("envoy"));
     if (status?.phase === "Failed")
       throw new Error(`its pod has failed: ${causeIn(status) ?? (await logOf("download")).trim()}`);
     if (running) runsSinceMs ??= nowMs();
     if (running && polledMs - (runsSinceMs ?? polledMs) > timeoutMs) return timedOut(timeoutMs);
-    const obstacle = status ? obstacleOf(status) : "the API server does not answer";
+    const waitingFor = status ? waitingReason(status) : "the API server does not answer";
     if (!running && nowMs() - (runsSinceMs ?? createdMs) > startMs)
-      throw new Error(`its pod has not ${runsSinceMs === undefined ? "started" : "ended"}: ${obstacle}`);
-    // Each new reason for waiting causes a write of the status, so none is given for a pod that starts at once.
+      throw new Error(`its pod has not ${runsSinceMs === undefined ? "started" : "ended"}: ${waitingFor}`);
+    // Each new reason for waiting writes the status, so a pod that starts at once gives none.
     if (running) onWait("");
-    else if (nowMs() - createdMs >= quietMs) onWait(`its pod to start: ${obstacle}`);
+    else if (nowMs() - createdMs >= quietMs) onWait(`its pod to start: ${waitingFor}`);
     await sleep(pollMs, signal, clock);
   }
   return undefined;
@@ -210,14 +212,11 @@ function statusIn(response: ApiResponse | undefined): PodStatus | undefined {
   return isPod(response?.body) ? (response.body.status ?? {}) : undefined;
 }
 
-/**
- * Whether the container's exit says something about the module. It does not if the container could not be started, or
- * was killed from outside.
- */
-const isVerdict = ({ exitCode, reason }: ContainerStateTerminated): boolean =>
+/** Whether the exit is the module's doing: not if the container failed to start, or was killed from outside. */
+const isModuleExit = ({ exitCode, reason }: ContainerStateTerminated): boolean =>
   ![128, 137, 143].includes(exitCode) || reason === "OOMKilled";
 
-function obstacleOf({ conditions, initContainerStatuses = [], containerStatuses = [] }: PodStatus) {
+function waitingReason({ conditions, initContainerStatuses = [], containerStatuses = [] }: PodStatus) {
   const waiting = ({ state }: ContainerStatus) => state?.waiting?.message ?? [];
   const [first] = [...initContainerStatuses, ...containerStatuses].flatMap(waiting);
   if (initContainerStatuses[0]?.state?.running) return "it is downloading the module";

@@ -1,3 +1,5 @@
+// Computes each Gateway's Kubernetes objects (Deployment, Service, bootstrap ConfigMap, client certificate), and hands
+// them to the applier, which writes them to the cluster. A proxy is the set of one Gateway's Envoys.
 import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../../cluster/identity/index.ts";
 import {
   addressServices,
@@ -37,7 +39,6 @@ export type ProxiesOptions = {
   readonly logger: Logger;
 };
 
-/** Hands the objects that translation wants in the cluster to the applier. */
 export type Proxies = {
   /** Receives the keys of created, changed and deleted proxies. */
   readonly update: (keys: Iterable<GatewayKey>) => void;
@@ -58,13 +59,13 @@ export function createProxies(options: ProxiesOptions): Proxies {
   const { reconciler, applier, identity, isLeader, ads, logger } = options;
   const { proxies } = reconciler.ir;
   /** A sequence number for each Gateway. Issuing certificates is asynchronous, and only the latest update may apply. */
-  const asked = new Map<GatewayKey, number>();
+  const serials = new Map<GatewayKey, number>();
   /** Issued certificates that may not be stored yet. */
   const issued = new Map<GatewayKey, { readonly data: SecretData; period?: TimePeriod }>();
 
   function update(key: GatewayKey): void {
     if (proxies.get(key) === undefined) {
-      asked.delete(key);
+      serials.delete(key);
       issued.delete(key);
       // A `waiting` Gateway lacks valid parameters. Its objects are kept, and the applier still reports their
       // addresses.
@@ -72,9 +73,9 @@ export function createProxies(options: ProxiesOptions): Proxies {
     }
     // Computing the objects includes issuing a certificate, which only the leader does.
     if (!isLeader()) return applier.want(key, { kind: "keep" });
-    const serial = (asked.get(key) ?? 0) + 1;
-    asked.set(key, serial);
-    desire(key, () => asked.get(key) === serial).catch((error: unknown) =>
+    const serial = (serials.get(key) ?? 0) + 1;
+    serials.set(key, serial);
+    applyObjects(key, () => serials.get(key) === serial).catch((error: unknown) =>
       logger.error({ gateway: key, err: error }, "a bug: computing the objects of a Gateway failed"),
     );
   }
@@ -85,9 +86,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
     return image === undefined ? {} : { agent: { image, adsName: ads.name, ...host, adsPort: ads.port } };
   }
 
-  async function desire(key: GatewayKey, isLast: () => boolean): Promise<void> {
-    // Register the Gateway with the applier at once, so that it has a placement while its objects are still being
-    // computed.
+  async function applyObjects(key: GatewayKey, isLast: () => boolean): Promise<void> {
+    // Register the Gateway at once, so that its addresses are reported while its objects are computed.
     applier.want(key, { kind: "keep" });
     const [{ desiredInfra }] = await Promise.all([loadDesiredInfra(), applier.synced]);
     const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key)?.data);

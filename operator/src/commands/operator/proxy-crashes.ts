@@ -1,3 +1,4 @@
+// Detects crashes of Envoy in pod statuses, so that a dynamic module that causes them can be rolled back.
 import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
 import { configurationOf, type GatewayKey } from "../../core/ir/index.ts";
@@ -13,7 +14,6 @@ const failedAborts = ["SIGSEGV", "SIGTRAP"];
 
 export type RuntimeOf = (gateway: GatewayKey, spec: unknown) => EnvoyRuntime | undefined;
 
-/** The crashes of Envoy that the statuses of the Gateways' pods show. */
 export function crashesIn(
   events: readonly ObjectEvent[],
   gateways: () => Iterable<GatewayKey>,

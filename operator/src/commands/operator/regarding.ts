@@ -6,7 +6,7 @@ type StoredObjectMeta = {
   readonly metadata: { readonly uid?: string; readonly resourceVersion?: string };
 };
 
-/** Builds an event's `eventSubjectOf` from a stored object. */
+/** Builds the `regarding` reference of a Kubernetes event from the object that the event is about. */
 export function eventSubjectOf(key: string, { apiVersion, kind, metadata }: StoredObjectMeta): Regarding {
   const { uid = "", resourceVersion = "" } = metadata;
   return { apiVersion, kind, key, uid, resourceVersion };

@@ -1,3 +1,4 @@
+// Encodes and decodes the ConfigMap in which an operator replica shares its Envoys' NACKs with the other replicas.
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
 import { isFields, parseJson } from "../../core/lib/index.ts";
 import type { SharedRejection } from "../../serve/reconcile/index.ts";
@@ -9,10 +10,7 @@ export type SharedEntry = SharedRejection | (Omit<SharedRejection, "of"> & { rea
 export const rejectionsPrefix = "gatewright-refusals-";
 export const rejectionsLabel = "gatewright.dev/refusals";
 export const renewedAnnotation = "gatewright.dev/renewed-at";
-/**
- * The annotation with the replica's release. It matters because another release may translate a rejected object to
- * valid configuration.
- */
+/** The replica's release. Another release may translate a rejected object to valid configuration. */
 export const versionAnnotation = "gatewright.dev/version";
 
 /** The maximum number of shared entries: about 200 kB. */
@@ -51,10 +49,7 @@ export type DecodedRejections =
   | { readonly kind: "refusals"; readonly refusals: readonly SharedEntry[] }
   | { readonly kind: "unreadable"; readonly message: string };
 
-/**
- * Reads the rejections in a replica's ConfigMap. It validates everything, because the writer may be another release, or
- * not a replica at all.
- */
+/** Validates everything, because the writer may be another release, or not a replica at all. */
 export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): DecodedRejections {
   const texts = Object.entries(data);
   if (texts.length > maxRejections)

@@ -1,3 +1,4 @@
+// Shares Envoys' NACKs between operator replicas through ConfigMaps: all serve Envoys, but one writes statuses.
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
 import {
   apiFailure,
@@ -45,9 +46,8 @@ export type RejectionSharingOptions = {
 };
 
 /**
- * Shares Envoy's rejections between replicas, because all serve Envoys but only one writes statuses. A replica keeps a ConfigMap while it
- * has rejections. When it exits, replicas of the same release take over its quarantine, so that Envoys do not get the rejected objects
- * again.
+ * A replica keeps a ConfigMap while it has rejections. When it exits, replicas of the same release take over its
+ * quarantine (the objects whose configuration was rejected), so that Envoys do not get those again.
  */
 export type RejectionSharing = {
   /** Receives created, updated and deleted objects. */
@@ -74,10 +74,7 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   const others = new Map<string, OtherReplica>();
   /** The last known data of our ConfigMap; undefined if it does not exist. */
   let stored: Readonly<Record<string, string>> | undefined;
-  /**
-   * Set while the entries of an earlier process with this name wait to be adopted, which happens once all objects are
-   * known.
-   */
+  /** Set while the entries of an earlier process with this name wait until all objects are known. */
   let hasInherited = false;
   /** Whether this process has written its ConfigMap. From then on, the watch may be behind our own state. */
   let hasWritten = false;

@@ -14,7 +14,7 @@ import { listenOn } from "./listening.ts";
 import { type OperatorEnd, type OperatorOptions, StartError } from "./options.ts";
 import { type RunningOperator, startOperator } from "./start-operator.ts";
 
-/** Serves the Gateways of a cluster until it is asked to end. */
+/** Runs `gatewright operator`, with its health and metrics endpoints, until it is asked to end. */
 export async function runOperator(options: OperatorOptions): Promise<OperatorEnd> {
   const ending = new AbortController();
   const stopListening = options.onEndRequest(() => ending.abort());

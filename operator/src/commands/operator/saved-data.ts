@@ -1,3 +1,4 @@
+// A key-value store in ConfigMaps, for state that must outlast all replicas of the operator.
 import { hash } from "node:crypto";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { type Clock, controllerAnnotation, deepEqual, type Logger } from "../../core/lib/index.ts";
@@ -32,10 +33,7 @@ export type SavedData = {
 
 const retryMs = 5_000;
 
-/**
- * Saves data in ConfigMaps, so that it outlasts all replicas. All replicas read them, and the leader writes the pending
- * changes, one at a time. Certificates go into Secrets, whose values are in Base64.
- */
+/** All replicas read; the leader writes, one change at a time. Certificates go into Secrets, in Base64. */
 export function createSavedData(
   what: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",
   options: SavedDataOptions,

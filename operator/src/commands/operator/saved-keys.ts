@@ -1,3 +1,4 @@
+// Saves the last good JWKS of each identity provider in a ConfigMap, for restarts while the provider is down.
 import type { Change } from "../../core/store/index.ts";
 import type { ProviderCache } from "../../providers/index.ts";
 import { createSavedData, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
@@ -11,16 +12,10 @@ export type SavedKeys = ProviderCache & {
   readonly close: () => void;
 };
 
-/**
- * The time between two sweeps. Keys are deleted only if they are unused in two sweeps in a row, so they survive a
- * reinstallation of their filter.
- */
+/** Keys are deleted only if two sweeps in a row find them unused, so they survive a reinstalled filter. */
 const sweepMs = 600_000;
 
-/**
- * Keeps the last good keys of each identity provider in a ConfigMap. All replicas read it. The leader writes it, and
- * restores it if it is lost.
- */
+/** All replicas read the ConfigMaps. The leader writes them, and restores one that is deleted. */
 export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
   const { isWanted, isLeader, clock } = options;
   const { stored, due, flush, observe, close } = createSavedData("keys", options);

@@ -1,6 +1,8 @@
-// At startup, serving Envoys comes first. Translation begins once all kinds except routes and endpoints are listed,
-// since a Gateway or guard that arrived later would cause every route to be translated again. This relies on the result
-// not depending on the order of arrival. Statuses wait until the replica is ready (and see `envoys-first.ts`), and the
+// Creates the operator's components, connects them, and starts them.
+//
+// Serving Envoys comes first. Translation begins once all kinds except routes and endpoints are listed, since a Gateway
+// or auth filter that arrived later would cause every route to be translated again. This relies on the result not
+// depending on the order of arrival. Statuses wait until the replica is ready (and see `envoys-first.ts`), and the
 // leader election waits for statuses, so that no leader writes incomplete ones. Only the leader loads cdk8s.
 //
 // Other ways to start faster do not pay. A V8 snapshot needs one CommonJS file for each build of Node, and Node 24
@@ -40,7 +42,7 @@ export type RunningOperator = {
   readonly close: () => Promise<void>;
 };
 
-/** Assembles and starts the operator. `onStep` gets what it is waiting for. Returns undefined if it was stopped meanwhile. */
+/** `onStep` gets what the start is waiting for. Returns undefined if it was stopped meanwhile. */
 export async function startOperator(
   options: OperatorOptions,
   { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: (doing: string) => void },

@@ -1,3 +1,4 @@
+// Runs the operator's validating admission webhook, and keeps its ValidatingWebhookConfiguration registered.
 import {
   createAdmissionServer,
   createChainFilters,
@@ -31,7 +32,6 @@ export type WebhookOptions = {
   readonly logger: Logger;
 } & Pick<OperatorOptions, "webhookPort">;
 
-/** The admission webhook and its registration with API servers. */
 export type Webhook = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Call it when the leader has changed. */
@@ -104,8 +104,7 @@ export function createWebhookServer(options: WebhookOptions): Webhook {
   const { translation, onRound } = options.reconciler;
   const stops = [
     identity.onChange(registration.update),
-    // A review may arrive during a round of the reconciler, when tables must not be read. So the list is copied after
-    // each round.
+    // A review may arrive while the reconciler runs and its tables must not be read, so the list is copied.
     onRound(() => void (allowedFilters = allowedAnywhere(translation.classes, translation.mesh))),
   ];
   others?.onChange(registration.update);

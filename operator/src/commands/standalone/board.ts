@@ -1,3 +1,4 @@
+// Keeps the rows of the status table that `gatewright standalone` shows in the terminal, one for each object.
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import {
@@ -11,10 +12,7 @@ import {
 
 export type RowChange = { readonly before: Row | undefined; readonly after: Row | undefined };
 
-/**
- * The rows of the status table that standalone mode shows, one for each object. An update computes only the rows of
- * changed objects.
- */
+/** An update computes only the rows of changed objects. */
 export type StatusBoard = {
   /** Updates rows by changed statuses. Returns the rows that look different. */
   readonly update: (statuses: Iterable<readonly [string, DesiredStatus | undefined]>) => readonly RowChange[];
@@ -93,10 +91,7 @@ type BoardFeedOptions = {
   readonly sliceSize?: number;
 };
 
-/**
- * Updates the board (the rows of the status table) with changed statuses. It works in slices, because at the start
- * there may be ten thousand, and serving Envoys must not wait for them.
- */
+/** Updates the board in slices: at the start there may be ten thousand statuses, and Envoys must not wait. */
 export function createBoardFeed({ board, statusOf, show, sliceSize = 400 }: BoardFeedOptions): StatusBoardFeed {
   const pending = new Set<string>();
   let working = Promise.resolve();

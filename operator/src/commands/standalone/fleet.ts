@@ -1,3 +1,4 @@
+// Runs one local Envoy process for each Gateway in standalone mode, and assigns it an address and ports.
 import { join } from "node:path";
 import type { Placement, ProxyState } from "../../gatewayapi/index.ts";
 import type { GatewayKey } from "../../core/ir/index.ts";
@@ -43,7 +44,6 @@ export type FleetMember = {
   readonly restarts: number;
 };
 
-/** The Envoys of this host, one for each Gateway. */
 export type EnvoyFleet = {
   /** Starts and stops Envoys as needed. Call it whenever the result of `wants` may have changed. */
   readonly refresh: () => void;
@@ -93,8 +93,8 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     if (isClosed) return;
     const before = plans;
     plans = next;
-    for (const key of before.keys()) if (!next.has(key)) leave(key);
-    for (const [key, spot] of next) if (!deepEqual(before.get(key), spot)) settle(key, spot, before.get(key));
+    for (const key of before.keys()) if (!next.has(key)) removeGateway(key);
+    for (const [key, spot] of next) if (!deepEqual(before.get(key), spot)) applyPlan(key, spot, before.get(key));
     clearTimeout(retry);
     if (busy.size > 0)
       retry = setTimeout(() => {
@@ -125,13 +125,13 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     }
   }
 
-  function settle(key: GatewayKey, spot: AddressPlan, before: AddressPlan | undefined): void {
+  function applyPlan(key: GatewayKey, spot: AddressPlan, before: AddressPlan | undefined): void {
     // Log each new problem, but only at debug level, because the Gateway's status shows it too.
     for (const problem of addressProblems(spot)) {
       if (before === undefined || !addressProblems(before).includes(problem)) logger.debug({ gateway: key }, problem);
     }
     place(key, toPlacement(spot, host));
-    if (spot.kind === "unplaced") leaveProcess(key, "Gateway has no address");
+    if (spot.kind === "unplaced") stopEnvoy(key, "Gateway has no address");
     else if (!envoys.has(key)) start(key);
   }
 
@@ -162,12 +162,12 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     onChange();
   }
 
-  function leave(key: GatewayKey): void {
+  function removeGateway(key: GatewayKey): void {
     place(key, undefined);
-    leaveProcess(key, "Gateway deleted");
+    stopEnvoy(key, "Gateway deleted");
   }
 
-  function leaveProcess(key: GatewayKey, why: string): void {
+  function stopEnvoy(key: GatewayKey, why: string): void {
     const envoy = envoys.get(key);
     envoys.delete(key);
     states.delete(key);

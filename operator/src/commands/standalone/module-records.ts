@@ -1,15 +1,15 @@
+// Saves the last good builds of dynamic modules and wasm plugins in a file, across restarts of standalone mode.
 import { hash } from "node:crypto";
 import { join } from "node:path";
 import { createFileCache, fieldsOf, type Logger, parseJson } from "../../core/lib/index.ts";
 import { type Delivery, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 
 /**
- * Keeps each extension's last good revisions and any withdrawn revision in a file, and restores those of the last run.
- * Call it before any module is wanted. Runs share their records if they have the same `identity`, such as their paths
- * and version of Envoy.
+ * Restores the records of the last run. Call it before any module is wanted. Runs share their records if they have the
+ * same `identity`, such as their paths and version of Envoy.
  *
- * Call the result once the manifests are translated. It forgets the records that no extension has taken over, so that the
- * code of a deleted extension cannot come back under its name.
+ * Call the result once the manifests are translated. It forgets the records that no extension has taken over, so that
+ * the code of a deleted extension cannot come back under its name.
  */
 export function keepModuleRecords(
   { trials, onReports }: Pick<Delivery, "trials" | "onReports">,

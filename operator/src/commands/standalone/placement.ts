@@ -1,3 +1,5 @@
+// Assigns a local IP address and ports to each Gateway in standalone mode: its placement.
+//
 // Envoy does not report that a port is taken: it binds with `SO_REUSEPORT`, so two Envoys share a port without an
 // error, and it does not retry a rejected listener. So we first bind each new socket without that option. If somebody
 // takes the port between that probe and Envoy's bind, Envoy rejects the listener.
@@ -179,10 +181,7 @@ function formatAddressProblem(entry: GatewaySpecAddress): readonly string[] {
   return why === undefined ? [] : [`an address of routability ${entry.routability} cannot be assigned: ${why}`];
 }
 
-/**
- * For each requested address, the reason to report if the Gateway does not get it. The assigned address has an entry
- * too, which translation ignores.
- */
+/** Why the Gateway would not get each requested address. Translation ignores the entry of the assigned one. */
 const whyUnusable = ({ requested }: GatewaySocketNeeds, host: HostNetwork): UnusableAddresses =>
   new Map(
     requested.map((entry) => {

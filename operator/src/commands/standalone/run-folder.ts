@@ -1,3 +1,4 @@
+// Creates the private temporary folder for the sockets of standalone mode, and restores it if it is deleted.
 import { lstat, mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

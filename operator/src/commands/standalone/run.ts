@@ -1,3 +1,4 @@
+// `gatewright standalone` serves manifest files with local Envoys, without Kubernetes, and follows their edits.
 import { statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { isIP } from "node:net";
@@ -59,11 +60,10 @@ export type StandaloneOptions = {
   readonly onEndRequest: (listener: () => void) => () => void;
 };
 
-/** How standalone mode has ended: `ended` on request, or `problems` for an unreadable guard, or any error with `strict`. */
+/** `ended` on request; `problems` for an unreadable guard (an auth filter), or any error with `strict`. */
 export type StandaloneEnd =
   { readonly kind: "ended" | "problems" } | { readonly kind: "failed"; readonly message: string };
 
-/** Serves manifests on this host until it is asked to end. */
 export async function runStandalone(options: StandaloneOptions): Promise<StandaloneEnd> {
   const { terminal, log, env } = options;
   const screen: { display?: Display & { readonly log?: (line: string) => void } } = {};

@@ -1,3 +1,5 @@
+// Wires up standalone mode in one process: the reconciler, an xDS server on a Unix socket, a local Envoy for each
+// Gateway, and the status table.
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +35,7 @@ export type StandaloneSessionOptions = {
   readonly guard: Watchdog;
   /** The environment, which locates the caches and registry credentials. Default: `process.env`. */
   readonly env?: NodeJS.ProcessEnv;
-  /** Set if the last good builds of modules are to outlast the session. A later session with this identity gets them. */
+  /** If set, the last good builds of modules are saved for a later session with the same identity. */
   readonly identity?: readonly string[];
   /** File descriptor for the standard output of Envoys, whose lines may mix there. `outputs` keeps them whole. */
   readonly stdout?: number;
@@ -50,7 +52,7 @@ export type StandaloneSessionOptions = {
   readonly place: RowContext["place"];
 };
 
-/** Serves objects with Envoys on this host. Pass objects to `reconciler.apply` to change what is served. */
+/** Pass objects to `reconciler.apply` to change what is served. */
 export type Session = {
   readonly reconciler: Reconciler;
   readonly board: StatusBoard;
@@ -174,7 +176,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     },
   });
 
-  // The table shows each listener's filters, which can change without a change of status. So listeners are watched too.
+  // The table shows each listener's filters, which can change without a change of status.
   const changedListeners = reconciler.translation.listenerGroups.watch();
   const changedProxies = reconciler.ir.proxies.watch();
   const warnOfIgnored = createIgnoredSettingsWarner(logger);

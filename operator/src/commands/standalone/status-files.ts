@@ -1,3 +1,4 @@
+// Writes the objects' statuses to the files of `--status-dir` in standalone mode, once the Envoys are ready.
 import { kinds } from "@gatewright/crd-types";
 import type { TranslationSettings } from "../../gatewayapi/index.ts";
 import { type Clock, type Logger, systemClock } from "../../core/lib/index.ts";
@@ -5,10 +6,7 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { createStatusFiles, type StatusFiles } from "../../cluster/writer/index.ts";
 
 export type StatusFileKeeper = Pick<StatusFiles, "close"> & {
-  /**
-   * Starts to write. Call it when Envoys are ready: before that every Gateway is pending, and all files would be
-   * written twice.
-   */
+  /** Starts to write. Call it when Envoys are ready, or all files would first be written as pending. */
   readonly open: () => void;
 };
 

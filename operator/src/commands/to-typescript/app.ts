@@ -1,4 +1,4 @@
-// Writes the app: a chart for each namespace, and each object after those that it refers to.
+// Writes the cdk8s app of `gatewright to-typescript`: a chart for each namespace, each object after its references.
 import { Findings } from "@gatewright/constructs/assertions";
 import { productOf } from "@gatewright/constructs/internal";
 import { findKindInGroup, groupOf } from "@gatewright/crd-types";

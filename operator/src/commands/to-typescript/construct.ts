@@ -1,4 +1,4 @@
-// Writes one object as a construct, in the shortest form that synthesizes the same object.
+// Writes one manifest as a cdk8s construct in TypeScript, in the shortest form that synthesizes the same object.
 import * as gw from "@gatewright/constructs";
 import { shapes } from "@gatewright/constructs/internal";
 import { findKind } from "@gatewright/crd-types";

@@ -1,7 +1,9 @@
-// Each form is evaluated with the real constructs and compared with the input, so a wrong proposal costs readability
-// and never correctness. Rules that predicted the constructs would drift from them. Objects must be equal as written,
-// and not only after defaults, so that Argo CD shows no change. Evaluation checks no types, so a test compiles the
-// apps. We print without ts-morph, which would put a compiler into every installation.
+// `gatewright to-typescript` converts YAML manifests to a cdk8s app that synthesizes the same objects.
+//
+// Each way to write an object is evaluated with the real constructs and compared with the input, so a wrong proposal
+// costs readability and never correctness. Rules that predicted the constructs would drift from them. Objects must be
+// equal as written, and not only after defaults, so that Argo CD shows no change. Evaluation checks no types, so a test
+// compiles the apps. We print without ts-morph, which would put a compiler into every installation.
 // `@gatewright/constructs/internal` is safe to import, since we depend on exactly our own version.
 import { unquotedNumberMessage, unquotedNumbersIn } from "@gatewright/constructs/internal";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
@@ -27,7 +29,6 @@ const fileLevelRules: ReadonlySet<string> = new Set(["file", "yaml", "not-an-obj
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
 
-/** Converts manifests to a cdk8s app that synthesizes the same objects. */
 export function convertToTypescript(inputs: readonly Input[], nowMs: number): TypescriptConversion {
   // These are the settings with which the constructs check an app.
   const settings = {

@@ -1,5 +1,5 @@
-// The shorter ways to write a spec: the factories, and the options of the constructs that have them. Each is only a
-// proposal, which is used if the constructs synthesize the same object from it.
+// Proposes shorter code for `gatewright to-typescript`: factories such as `gw.Match.prefix()`, and constructs' options
+// in place of a raw spec. A proposal is used only if it synthesizes the same object.
 import * as gw from "@gatewright/constructs";
 import { deepEqual, type Fields, listOf, textOf } from "../../core/lib/index.ts";
 import { CallExpression, type Code, evaluateCode, isObjectLiteral, mapFields } from "./code.ts";

@@ -1,4 +1,4 @@
-// Turns the references of an object into the variables of the objects that they name.
+// Replaces a manifest's references by the variables of their targets, in the cdk8s app that `to-typescript` writes.
 import { type ReferenceShape, resolve, type Shape } from "@gatewright/constructs/internal";
 import { Lazy } from "cdk8s";
 import { deepEqual, type Fields, isFields, textOf } from "../../core/lib/index.ts";

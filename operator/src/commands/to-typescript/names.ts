@@ -1,11 +1,11 @@
+// Chooses unique variable names and construct ids for the cdk8s app that `gatewright to-typescript` writes.
+
 /** The words of a name or kind, in lower case: `HTTPRoute` has `http` and `route`. Other characters are dropped. */
 const wordsOf = (text: string): readonly string[] =>
   (text.slice(0, 100).match(/[A-Z]+(?![a-z])|[A-Z]?[a-z\d]+/g) ?? []).map((word) => word.toLowerCase());
 
 export type NameAllocator = {
-  /**
-   * A variable for an object or chart, such as `webGateway`. `qualifier` distinguishes it from others of the same name.
-   */
+  /** A variable, such as `webGateway`. `qualifier` distinguishes it from others of the same name. */
   readonly variable: (name: string, kind: string, qualifier?: string) => string;
   /** The id of a construct in a scope, such as `web-gateway`. */
   readonly id: (scope: string, name: string, kind?: string) => string;

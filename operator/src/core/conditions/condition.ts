@@ -1,4 +1,4 @@
-// Sets of requests, and how they combine.
+// Boolean conditions on HTTP requests: tests of a path, method, header and so on, combined by and, or and not.
 
 /** A part of a request: `path`, `method`, `host`, `client`, `header NAME` or `query NAME`. */
 export type RequestPart = string;

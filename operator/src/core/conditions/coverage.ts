@@ -1,11 +1,9 @@
+// Decides cheaply, from path and method alone, whether a condition covers the requests of a route match.
 import type { RouteMatch } from "../ir/index.ts";
 import { literalPrefix } from "../lib/index.ts";
 import type { PartTest, RequestCondition } from "./condition.ts";
 
-/**
- * True if a condition holds for all requests of a match, and false if it holds for none. Undefined if it holds for only
- * some, or if deciding would need a search.
- */
+/** True if it holds for all requests of the match, false for none. Undefined if for some, or if that is unknown. */
 export function holdsForMatch(condition: RequestCondition, match: RouteMatch): boolean | undefined {
   if (condition.kind === "test") return testHoldsFor(condition, match);
   if (condition.kind === "not") {

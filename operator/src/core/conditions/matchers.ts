@@ -1,4 +1,4 @@
-// Envoy's matchers as conditions.
+// Converts Envoy's route and header matchers, and Gateway API matches, to boolean conditions on requests.
 import {
   type HeaderMatcher,
   type RouteMatch,

@@ -1,3 +1,4 @@
+// Evaluates a boolean condition on one example request.
 import { isIPv6 } from "node:net";
 import { bytesOf, compileRegex, parseIpRange } from "../lib/index.ts";
 import type { PartTest, RequestCondition, RequestPart } from "./condition.ts";

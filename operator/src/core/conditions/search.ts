@@ -1,4 +1,5 @@
-// Finds a request that meets a condition, or proves that there is none.
+// A small constraint solver: finds an HTTP request that meets a boolean condition, or proves that there is none. It
+// tells whether route matches overlap or shadow each other.
 import { escapeRegex, type IpRange, parseIpRange } from "../lib/index.ts";
 import { CannotSay, inlineHeaders } from "../replay/index.ts";
 import { findText, type SearchBudget, spendSteps } from "./automaton.ts";
@@ -42,13 +43,13 @@ export function findRequest(condition: RequestCondition, space: RequestSpace): S
     if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
     const { literals, choices } = flatten(conditions);
     spendSteps(space.budget, stepsOfTest * (literals.length + choices.length));
-    const sample = meet(literals, space);
-    const [missed] = choices
+    const sample = solveLiterals(literals, space);
+    const [unmet] = choices
       .filter((of) => sample !== undefined && !of.some((each) => holdsForSample(each, sample)))
       .toSorted((left, right) => left.length - right.length);
-    if (missed === undefined) return sample;
-    const others = choices.filter((of) => of !== missed).map((of): RequestCondition => ({ kind: "any", of }));
-    for (const operand of missed) {
+    if (unmet === undefined) return sample;
+    const others = choices.filter((of) => of !== unmet).map((of): RequestCondition => ({ kind: "any", of }));
+    for (const operand of unmet) {
       const found = search([...literals, ...others, operand]);
       if (found !== undefined) return found;
     }
@@ -84,7 +85,7 @@ function flatten(conditions: readonly RequestCondition[]) {
   return { literals, choices };
 }
 
-function meet(literals: readonly RequestCondition[], space: RequestSpace): SampleRequest | undefined {
+function solveLiterals(literals: readonly RequestCondition[], space: RequestSpace): SampleRequest | undefined {
   const demands = new Map<RequestPart, ValueConstraints>();
   function add(literal: RequestCondition): void {
     const test = literal.kind === "not" ? literal.of : literal;

@@ -1,14 +1,12 @@
+// The IR of the mesh's listeners. A node captures a pod's connection to a Service port by redirecting it to its Envoy.
+// Producer routes apply to all clients of the Service, consumer routes to those of one namespace.
 import { nodesConfiguration } from "./configuration.ts";
 import { parseRouteTableKey, routeTableKey } from "./keys.ts";
 
-/** Connections that nodes capture on their way to a port of a Service. */
 export type CapturedConnections = {
   /** The Service's addresses besides `Listener.bind`: its address in the other IP family. */
   readonly furtherAddresses: readonly string[];
-  /**
-   * Namespaces whose pods have a `consumerChain`. The addresses of pods are not in the IR: each node gets those of its
-   * own pods separately.
-   */
+  /** Namespaces whose pods have a `consumerChain`. Each node gets its own pods' addresses outside of the IR. */
   readonly consumers: readonly string[];
   /** The name of the filter chain of all other clients. Undefined: their connections are not captured. */
   readonly others?: string;
@@ -17,7 +15,7 @@ export type CapturedConnections = {
    * bypass Envoy.
    */
   readonly isFiltered?: true;
-  /** What happens to connections while Envoy is not running: they go to the Service directly, or they are refused. */
+  /** While Envoy is not running, connections go to the Service directly, or are refused. */
   readonly failureMode: "open" | "closed";
 };
 

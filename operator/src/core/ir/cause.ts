@@ -1,4 +1,4 @@
-/** Why requests fail closed, as the code that decided so has recorded it. Envoy never gets it. */
+/** Why a route or listener returns errors in place of serving (fails closed). It is for people; Envoy never gets it. */
 export type Cause = {
   /** A name in CamelCase, such as `BackendNotFound`. */
   readonly reason: string;

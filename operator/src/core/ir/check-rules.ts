@@ -1,6 +1,6 @@
 import { warningRules } from "./warning-rules.ts";
 
-/** The rules that findings refer to by id, with their descriptions. Ids in CamelCase are reasons of conditions, which are not listed here. */
+/** The lint rules of `gatewright check`, by id. CamelCase ids are reasons of status conditions, and are not listed. */
 export const checkRules = {
   file: "The file cannot be read: it is too large, not UTF-8, or does not exist.",
   yaml: "The text is not valid YAML or JSON for kubectl.",
@@ -32,7 +32,7 @@ export const checkRules = {
   internal: "A bug in Gatewright.",
 } as const;
 
-/** A key of `rules`, or the reason of a condition that translation sets, such as `BackendNotFound`. */
+/** A key of `checkRules`, or the reason of a condition that translation sets, such as `BackendNotFound`. */
 export type RuleId = keyof typeof checkRules | Capitalize<string>;
 
 const descriptions: ReadonlyMap<string, string> = new Map(Object.entries(checkRules));

@@ -1,3 +1,4 @@
+// The IR of Envoy clusters and their endpoints. A standby is a backend that gets traffic only on failover.
 import type { ForwardProxy } from "../lib/index.ts";
 import type { UpstreamMtls } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
@@ -5,7 +6,7 @@ import type { RequestFilter } from "./request-filter.ts";
 import type { TlsParameters } from "./tls-parameters.ts";
 import type { Shedding, TrafficPolicy } from "./traffic-policy.ts";
 
-/** A backend as proxies see it. Named by identity and policy (`namespace/service|port|…`), never by the route that uses it, so routes share it. */
+/** Named by backend and policy (`namespace/service|port|…`), never by a route, so routes share it. */
 export type Cluster = {
   readonly name: string;
   readonly origin: Origin;
@@ -32,7 +33,7 @@ export type Cluster = {
    * would override a route's policy in Envoy. Statistics and access logs call the cluster `statsName`.
    */
   readonly ruleRetries?: { readonly statsName: string };
-  /** Set if a rule with sessions uses the cluster. Draining endpoints then still get the requests of their sessions. */
+  /** Set if a rule with sessions uses the cluster. Draining endpoints then keep their sessions. */
   readonly hasSessions?: true;
   /** Like `hasSessions`, for a cluster that belongs to one rule and merges the endpoints of its weighted backends. */
   readonly keepsSessions?: true;
@@ -70,7 +71,7 @@ export type Cluster = {
   readonly priorities?: readonly string[];
   /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
   readonly label?: string;
-  /** Set if the backend may lead back to the proxy. Envoy then ends a request that has come back several times. */
+  /** Set if the backend may lead back to the proxy. Envoy then ends a request that loops. */
   readonly countsRounds?: true;
 };
 

@@ -1,10 +1,11 @@
+// Lists how the Envoys of a Gateway differ from those of the mesh's nodes, as flags (traits).
+//
 // Other code reads a trait, and never asks whether a configuration belongs to the mesh's nodes. Only code that builds,
 // publishes or reports on that configuration may name `nodesConfiguration`; statuses and telemetry do, because the mesh
 // has no Gateway object. The mesh has a folder in each layer, since a single folder would form import cycles with
 // `gatewayapi` and `xds`. A separate translation for the mesh would duplicate routes, filters and policies.
 import { type ConfigurationKey, type ConfigurationOwner, nodesConfiguration } from "./configuration.ts";
 
-/** How the Envoys of a Gateway differ from those of the mesh's nodes. Other code asks for a trait, not for the kind of its Envoys. */
 export type ConfigurationTraits = {
   /** What routes, filters and policies attach to, and what their statuses name. */
   readonly parentKind: "Gateway" | "Service";

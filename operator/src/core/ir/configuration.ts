@@ -1,13 +1,14 @@
+// The keys of configurations. A configuration is the xDS that all Envoys of one Gateway, or of the mesh, share.
+
 declare const keyBrand: unique symbol;
 
 /** A Gateway's `namespace/name`. The compiler rejects a `ConfigurationKey` in its place, but accepts a plain string. */
 export type GatewayKey = string & { readonly [keyBrand]?: "Gateway" };
 
 /**
- * Names a configuration: the resources that a set of Envoys share. An Envoy is mapped to its configuration when it
- * connects, so that we need no state for each pair of an Envoy and a resource. The key appears in the names of Envoy's
- * route tables, in `node.cluster` and in stored rejections, so its format must never change: for a Gateway it is
- * `namespace/name`. Only this file reads or writes it.
+ * An Envoy is mapped to its configuration when it connects, so that we need no state for each pair of an Envoy and a
+ * resource. The key appears in the names of Envoy's route tables, in `node.cluster` and in stored rejections, so its
+ * format must never change: for a Gateway it is `namespace/name`. Only this file reads or writes it.
  */
 export type ConfigurationKey = string & { readonly [keyBrand]?: "configuration" };
 

@@ -1,3 +1,4 @@
+// The result of validating the raw Envoy filter configuration (`typedConfig`) that a user writes in an HTTPFilter.
 import type { ExtensionConfig } from "./extension-config.ts";
 
 /** The name and configuration of an Envoy filter, as an HTTPFilter states them. */
@@ -8,7 +9,6 @@ export type ExtensionResult =
   | { readonly kind: "valid"; readonly config: ExtensionConfig }
   | { readonly kind: "invalid"; readonly problems: readonly ExtensionProblem[] };
 
-/** Why a configuration is refused. */
 export type ExtensionProblemReason =
   /** The filter may not be used through an HTTPFilter, or this mesh does not allow it. */
   | "NotAllowed"

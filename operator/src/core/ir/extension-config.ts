@@ -1,4 +1,4 @@
-/** An encoded `google.protobuf.Any`, already checked. */
+/** The validated configuration of an Envoy HTTP filter, as an encoded `google.protobuf.Any`. */
 export type ExtensionConfig = {
   readonly typeUrl: string;
   readonly value: Uint8Array;

@@ -1,3 +1,5 @@
+// The IR of a filter's `except`: the requests that skip it, such as public paths under an authentication filter. A path
+// is guarded if such a filter protects it; a rewrite must not lead there from an excepted path.
 import type { AddressRange } from "./address-ranges.ts";
 import type { Origin } from "./origin.ts";
 import type { PathMatch, RouteMatch } from "./route-match.ts";
@@ -14,10 +16,7 @@ export type FilterException = {
   readonly clients?: readonly AddressRange[];
   /** The request must match one of these routes, each as `exceptedRouteKey` names it. */
   readonly routes?: readonly string[];
-  /**
-   * Set on a listener if the exception has `routes` or `unless`. The exception then depends on the route that the
-   * request matches first.
-   */
+  /** Set on a listener if the exception has `routes` or `unless`, and so depends on the first matching route. */
   readonly isByRoute?: true;
   /** The rules on which the exception is ignored, because they rewrite requests to something that is guarded. */
   readonly unless?: readonly { readonly rule: Origin; readonly path: PathMatch }[];

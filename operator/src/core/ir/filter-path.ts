@@ -1,5 +1,6 @@
-// The filters that a request passes. Only this file knows where hosts, routes and backends store their lists, and in which
-// sequence these run: docs/reference/filter-laws.md
+// Reads and maps the HTTP filters that a request passes from its listener to a backend: its filter path. Only this file
+// knows where hosts, routes and backends store their lists, and in which sequence these run:
+// docs/reference/filter-laws.md
 import { type BackendFilters, type RequestFilter, withRuleExceptions } from "./request-filter.ts";
 import type { WeightedBackend } from "./route-action.ts";
 import type { Route, VirtualHost } from "./route.ts";

@@ -1,3 +1,4 @@
+// The IR of Envoy's HTTP connection manager. `KeptSlashes` has the opt-outs from its path normalization.
 import type { Telemetry } from "./telemetry.ts";
 
 export type KeptSlashes = {

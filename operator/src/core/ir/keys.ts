@@ -1,16 +1,14 @@
 import { type ConfigurationKey, nodesConfiguration } from "./configuration.ts";
 import { parsePartName } from "./table-parts.ts";
 
-// Keys of the IR's tables. No Kubernetes name, host or port contains `|`, so it separates their parts.
+// Builds and parses the keys of the IR's tables, and the names of xDS resources. `proxy` names a Gateway, or the mesh.
+// No Kubernetes name, host or port contains `|`, so it separates the parts.
 
 /** The key of a listener. It includes the transport, because UDP and TCP can use the same port number. */
 export const listenerKey = (proxy: ConfigurationKey, port: number, transport: "tcp" | "udp" | "quic" = "tcp"): string =>
   `${proxy}|${port}${transport === "tcp" ? "" : `|${transport}`}`;
 
-/**
- * A special key among those of rejected listeners. It stands for the preferred form of all listeners, which is the one
- * with split route tables.
- */
+/** The key under which a NACK of the listeners' preferred form, with split route tables, is recorded. */
 export const preferredListenersKey = (proxy: ConfigurationKey): string => `${proxy}|preferred`;
 
 /** The name in Envoy of a Gateway's listener. `transport` is its protocol in lower case, and `tls` for HTTPS. */

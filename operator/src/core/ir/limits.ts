@@ -1,3 +1,4 @@
+// The size limits and memory costs of Envoy that translation relies on.
 import { parseQuantity } from "../lib/index.ts";
 import type { ProxyDeployment } from "./proxy.ts";
 
@@ -45,6 +46,6 @@ export const memoryCosts = {
   cacheFactor: 1.5,
   /** A paused download over HTTP/1.1, besides its buffer. */
   download: 110 * 1024,
-  /** The bucket of one client, in a local limit or in a backstop. */
+  /** The token bucket of one client in a local rate limit. */
   limitedClient: 667,
 } as const;

@@ -1,6 +1,5 @@
+// Describes the sandbox of users' Lua scripts: its globals and limits. Nothing leads to a file, process or native code.
 import type { Origin } from "./origin.ts";
-
-// The parts of LuaJIT and Envoy that a user's script gets. Nothing here leads to a file, a process or native code.
 
 /** The globals that a script gets unchanged. */
 export const plainLuaGlobals: readonly string[] =

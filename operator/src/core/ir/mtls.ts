@@ -1,4 +1,6 @@
-// The model of mTLS in the mesh: docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+// The IR of mTLS in the mesh. The receiver is the Envoy on the called pod's node, which terminates mTLS. An enrolled
+// port is a Service port that uses mTLS, and an account is a ServiceAccount. See
+// docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
 import type { CapturedPort } from "./capture.ts";
 import { nodesConfiguration } from "./configuration.ts";
 import { routeTableKey } from "./keys.ts";
@@ -30,7 +32,7 @@ export type MeshTrust = {
  */
 export type MtlsPayload = "requests" | "connections";
 
-// The functions below build SPIFFE IDs. An ID is also the name of the SDS secret with its key.
+// The SPIFFE ID of a ServiceAccount. Each ID is also the name of the SDS secret with its key.
 
 export const accountId = (domain: string, namespace: string, name: string): string =>
   `spiffe://${domain}/ns/${namespace}/sa/${name}`;
@@ -43,10 +45,7 @@ export const serviceId = (domain: string, key: string): string => `spiffe://${do
 
 export const nodeId = (domain: string, name: string): string => `spiffe://${domain}/node/${name}`;
 
-/**
- * The name of the secret with an Envoy's own key: that of its Gateway or its node. The name is the same for all Envoys,
- * because they share their clusters.
- */
+/** The secret with the key of an Envoy's Gateway or node. All Envoys use one name, since they share clusters. */
 export const ownKeyName = (domain: string): string => `spiffe://${domain}`;
 
 export const isKeyName = (secret: string): boolean => secret.startsWith("spiffe://");

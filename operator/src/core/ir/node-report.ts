@@ -1,4 +1,5 @@
-// What a node tells the operator about mTLS: commands/capture-test/dial-test.ts
+// The report in which a mesh node tells the operator how far it enforces mTLS, and what a test pod found by dialling:
+// commands/capture-test/dial-test.ts
 import { fieldsOf, isFields, listOf, textOf } from "../lib/index.ts";
 import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
 
@@ -6,9 +7,9 @@ import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
 export const reportPath = "/mtls";
 
 export type NodeReport = {
-  /** The enrolment step that the node's kernel applies to each port, by `enrolledPortKey`. */
+  /** How far the node's kernel has switched each Service port to mTLS, by `enrolledPortKey`. */
   readonly steps: Readonly<Record<string, EnrolmentStep>>;
-  /** Whether all connections that bypass Envoy, because they were opened before their port was captured, have ended. */
+  /** Whether all connections that bypass Envoy, because they predate their port's redirect, have ended. */
   readonly isSettled: boolean;
   /** Why the node enforces nothing, or cannot tell. */
   readonly problem?: string;

@@ -1,4 +1,4 @@
-/** The object that a piece of configuration comes from. Statuses, logs and the quarantine refer to it. */
+/** The Kubernetes object that a piece of Envoy's configuration comes from. Statuses, logs and NACKs refer to it. */
 export type Origin = {
   /** For example `HTTPRoute`. */
   readonly kind: string;

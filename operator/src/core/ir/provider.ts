@@ -1,3 +1,4 @@
+// The IR of OIDC and JWT identity providers, whose JWKS and discovery documents the operator fetches for Envoy.
 import type { UpstreamTls } from "./cluster.ts";
 
 export const tenantPlaceholder = "{tenantid}";
@@ -37,9 +38,7 @@ export type WantedProvider = {
   };
   readonly refreshMs: number;
   readonly maxAgeMs: number;
-  /**
-   * The shortest pause between two fetches, also after a failure. It keeps the namespace within its share of fetches.
-   */
+  /** The shortest pause between two fetches, also after a failure. It enforces the namespace's quota. */
   readonly minPauseMs?: number;
 };
 
@@ -48,10 +47,7 @@ export type ProviderState = {
   readonly provider?: Provider;
   /** Why the last fetch failed. */
   readonly failure?: string;
-  /**
-   * When the last fetch succeeded. It is set only after a failure, so that a successful refresh does not change the
-   * state.
-   */
+  /** When the last fetch succeeded. Set only after a failure, so that a good refresh changes nothing. */
   readonly fetchedAtMs?: number;
 };
 

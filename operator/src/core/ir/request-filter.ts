@@ -1,8 +1,9 @@
+// The IR of an HTTP filter on a listener, rule or backend. A guard is one that authenticates or refuses requests.
 import type { Cause } from "./cause.ts";
 import { appliesToRule, type FilterException, isSameRule } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";
 
-/** Any filter of a listener, a rule or a backend. Its folder in `filters` gives it its traits, and builds it. */
+/** Its folder in `filters` describes the filter, and builds Envoy's configuration for it. */
 export type RequestFilter<Config = unknown> = {
   /** Envoy's name of the filter, or our own, such as `forwardAuth`. */
   readonly filter: string;
@@ -18,7 +19,7 @@ export type RequestFilter<Config = unknown> = {
   readonly exceptOnHost?: readonly FilterException[];
   /** Set for a filter that limits requests. Filters with the same `counter` share one counter. */
   readonly counter?: string;
-  /** Set by `xds` for a limit among `RouteTable.sharedCounters`, whose backstop takes its place. */
+  /** Set by `xds` for a rate limit that spans the parts of a split route table: see `sharedCounters`. */
   readonly spansParts?: true;
   /**
    * Set for a rate limit: the names of the authenticating filters that the rule lists after it. The limit must run
@@ -30,25 +31,21 @@ export type RequestFilter<Config = unknown> = {
    * requests set them and backends trust them. Never empty.
    */
   readonly guardedHeaders?: readonly string[];
-  /**
-   * In a backend's `last` filters, marks those that belong to the Service. The others there belong to the backendRef.
-   */
+  /** In a backend's `last` filters, marks those of the Service. The others belong to the backendRef. */
   readonly isOfService?: true;
   /**
    * Among the filters of a listener or a rule, marks those that attach by targeting it or its parent. The others are
    * listed in its `filters`.
    */
   readonly isTargeting?: true;
-  /**
-   * Set for the second run of a guard, after the authentication filter that sets a header on which the guard depends.
-   */
+  /** Set for a guard's second run, after the authentication filter that sets a header which it reads. */
   readonly isRepeated?: true;
   /**
    * Set for a policy that must trust no client certificate at this listener. It is the namespace whose ListenerSet
    * configures the CA.
    */
   readonly distrusts?: string;
-  /** Set for the credential of a backend's standby. */
+  /** Set for the credential of a failover backend. */
   readonly isOfStandby?: true;
   /** Set for a filter of a Service that has `valuesFrom` a Secret. */
   readonly hasSecrets?: true;

@@ -1,3 +1,5 @@
+// The IR of what a route does: forward, redirect or respond. A standby is a failover backend, and a guard is a filter
+// that authenticates or refuses requests.
 import type { Cause } from "./cause.ts";
 import type { HeaderChange } from "./header-change.ts";
 import type { Origin } from "./origin.ts";
@@ -41,10 +43,7 @@ export const causesOf = (action: RouteAction): readonly Cause[] =>
 
 export type ForwardAction = {
   readonly kind: "forward";
-  /**
-   * The backends, of which there is at least one. Weights are above 0, except for a backend that only keeps the
-   * sessions that it has.
-   */
+  /** At least one. Weights are above 0, except for a backend that only keeps the sessions that it has. */
   readonly backends: readonly WeightedBackend[];
   /** Set if some backends are invalid: their share of the requests (`weight` of `total`) gets 500, or `status`. */
   readonly failing?: {
@@ -58,10 +57,7 @@ export type ForwardAction = {
      */
     readonly before?: readonly number[];
   };
-  /**
-   * The values whose hash chooses among the backends. If undefined, or if a request has none of them, the choice is
-   * random.
-   */
+  /** The values whose hash chooses the backend. Without any, the choice is random. */
   readonly hashBy?: readonly HashSource[];
   readonly rewrite?: Rewrite;
   readonly mirrors: readonly Mirror[];
@@ -85,10 +81,7 @@ export type ForwardAction = {
 export type WeightedBackend = {
   /** Name in the `clusters` table. */
   readonly cluster: string;
-  /**
-   * For a backend with HTTP/2: the cluster for upgrade requests, such as WebSockets, followed by the clusters that it
-   * tries.
-   */
+  /** For an HTTP/2 backend: the cluster for upgrades such as WebSockets, then the clusters that it tries. */
   readonly upgradeClusters?: readonly string[];
   /** For a backend with standbys: the clusters that `cluster` tries. */
   readonly members?: readonly string[];

@@ -1,3 +1,4 @@
+// The IR of Envoy's route tables, virtual hosts and routes.
 import type { ConfigurationKey } from "./configuration.ts";
 import type { CorsPolicy } from "./cors.ts";
 import type { HeaderChange } from "./header-change.ts";
@@ -82,7 +83,7 @@ export type Route = {
   readonly bufferBytes?: number;
   /** The namespaces of the route's TrafficExtensions. Set only if its requests pass a filter with exceptions. */
   readonly extensionNamespaces?: readonly string[];
-  /** Set in the copy of a route for the requests that skip some of its settings: the gates of these HTTPFilters. */
+  /** Set in a route's copy for requests that skip some settings: the filters that mark those requests. */
   readonly skips?: readonly RequestFilter[];
   /** @deprecated Never set: `action.causes` says why a route fails closed. */
   readonly misorder?: string;

@@ -1,3 +1,4 @@
+// The IR of a TLS certificate that Envoy gets by SDS, and the suffixes (marks) of its name.
 import type { Sensitive } from "../lib/index.ts";
 
 /**

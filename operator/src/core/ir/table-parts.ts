@@ -1,4 +1,5 @@
-// A split route table has 256 parts, and a hash of a request's host selects one: docs/adr/0129-split-route-tables.md
+// Shards a large route table into 256 parts by a hash of the host, so that a change resends only one part:
+// docs/adr/0129-split-route-tables.md
 
 const letters = Array.from({ length: 16 }, (_, index) => String.fromCharCode(0x61 + index));
 

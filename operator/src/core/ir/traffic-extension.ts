@@ -1,3 +1,5 @@
+// The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. A guard is one in the
+// phase AUTHN or AUTHZ.
 import type { OwnLimits, ScriptClosure } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 
@@ -20,7 +22,7 @@ export type TrafficExtension = {
    * route has marked them with `key`, the key of the TrafficExtension.
    */
   readonly ofService?: { readonly key: string; readonly isGuard: boolean };
-  /** Set if some requests of the listener skip the extension: the key of the TrafficExtension, which their mark names. */
+  /** Set if some requests skip the extension: the TrafficExtension's key, which their mark names. */
   readonly skipKey?: string;
   readonly code: ExtensionCode;
   /**
@@ -93,7 +95,6 @@ const prefix = "extensions.istio.io/trafficextension/";
 export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "name">): string =>
   `${prefix}${namespace}.${name}`;
 
-/** Whether the extension's phase is AUTHN or AUTHZ. */
 export const isGuardExtension = ({ stage, network, ofService }: TrafficExtension): boolean =>
   (network ?? ofService)?.isGuard ?? stage !== "last";
 

@@ -1,3 +1,4 @@
+// Protects downloads from SSRF: blocks loopback, link-local and cloud metadata addresses, and configured CIDRs.
 import { BlockList, isIP } from "node:net";
 import { isAddressOrCidr, parseCidr } from "./ip-range.ts";
 

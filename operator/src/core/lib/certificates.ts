@@ -1,3 +1,4 @@
+// Reads X.509 certificates in PEM: their validity, issuers and extensions.
 import { X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "./der.ts";
 import { isDue, type TimePeriod } from "./tick.ts";

@@ -4,7 +4,7 @@
 const maxParts = 6;
 
 /**
- * The paths in a token's payload that the name of a claim can mean: each dot separates an object from its member, or is
+ * The paths in a JWT's payload that a dotted claim name can mean: each dot separates an object from its member, or is
  * part of a name. In a long name, only the first member's name may contain dots.
  */
 export function claimPaths(name: string): readonly (readonly string[])[] {

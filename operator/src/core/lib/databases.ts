@@ -1,4 +1,4 @@
-/** The databases in which Envoy looks up the address of a client. */
+/** The kinds of GeoIP databases in which Envoy looks up the address of a client. */
 export const databaseKinds = ["country", "asn"] as const;
 
 export type DatabaseKind = (typeof databaseKinds)[number];

@@ -1,5 +1,5 @@
-// Envoy's errors have no codes. This file has all texts that we rely on, as of Envoy 1.40; the tests make a real Envoy
-// produce each of them.
+// Recognizes the error messages in Envoy's NACKs and logs, which have no codes. This file has all texts that we rely
+// on, as of Envoy 1.40; the tests make a real Envoy produce each of them.
 
 const notCached = "module not cached; background fetch in progress. SHA256: ";
 

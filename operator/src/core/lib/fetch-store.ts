@@ -1,9 +1,9 @@
-// Fetches things outside of the loop, retries, and keeps them fresh.
+// Runs background downloads, such as JWKS and modules, with retries and refreshes, outside of the reconciler.
 //
 // Translation is pure, so it lists what it wants, and reads the results from a table of states.
-// `serve/reconcile/feeds.ts` connects both sides to this store, so a new kind of download needs a job and a `FeedSource`.
-// Each job keeps its own last known good result, because the rules for using one differ: keys expire, and a module must
-// still pass the signature policy.
+// `serve/reconcile/feeds.ts` connects both sides to this store, so a new kind of download needs a job and a
+// `FeedSource`. Each job keeps its own last known good result, because the rules for using one differ: keys expire, and
+// a module must still pass the signature policy.
 import type { Clock } from "./clock.ts";
 import { backoffDelay, sleep } from "./retry.ts";
 

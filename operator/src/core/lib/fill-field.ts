@@ -2,7 +2,7 @@
 export const stepsOfField = (path: string): readonly (string | number)[] =>
   [...path.matchAll(/[^.[\]]+/g)].map(([step], index) => (index > 0 && /^\d+$/.test(step) ? Number(step) : step));
 
-/** Sets a field, and creates its missing parents. Returns why it cannot, with `name` for the root. */
+/** Sets the field at a path in a JSON object, creating its parents. Returns why it cannot; `name` names the root. */
 export function fillField(
   root: object,
   name: string,

@@ -1,3 +1,4 @@
+// Chooses the forward proxy for an outgoing request from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
 import { BlockList, isIP } from "node:net";
 import { isAddressOrCidr, parseCidr } from "./ip-range.ts";
 import { unescape } from "node:querystring";
@@ -5,7 +6,6 @@ import { Sensitive } from "./sensitive.ts";
 
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** A corporate proxy, through which external servers are reached. */
 export type ForwardProxy = {
   readonly kind: "proxy";
   readonly hostname: string;
@@ -22,8 +22,8 @@ export type ProxyChoice =
 /** How to reach a server that an object names by its URL. No proxy can resolve the names of a cluster or short names. */
 export function chooseProxy(server: URL, env: Env): ProxyChoice {
   const named = proxyFor(server, env);
-  const isNear = /^[^.[]+$|\.(svc|localhost)\.?$|\.svc\.([^.]+\.)*(local|internal)\.?$/.test(server.hostname);
-  if (named === undefined || isNear) return { kind: "direct" };
+  const isInternal = /^[^.[]+$|\.(svc|localhost)\.?$|\.svc\.([^.]+\.)*(local|internal)\.?$/.test(server.hostname);
+  if (named === undefined || isInternal) return { kind: "direct" };
   const url = URL.parse(named);
   // A password with `/`, `?` or `#` ends the host early. The message must not quote it.
   if (url === null || !/^https?:$/.test(url.protocol) || (url.pathname + url.search + url.hash).includes("@")) {

@@ -1,3 +1,4 @@
+// Applies JSON merge patches and Kubernetes' strategic merge patches:
 // https://kubernetes.io/docs/tasks/manage-kubernetes-objects/update-api-object-kubectl-patch/
 import { fieldOf, fieldsOf, isFields, listOf } from "./fields.ts";
 

@@ -1,7 +1,7 @@
 import { chooseProxy, type ProxyChoice } from "./forward-proxy.ts";
 import { hasUsualAuthorities, systemCaBundle } from "./system-cas.ts";
 
-/** How a process reaches the servers that objects name by URL. The functions always give the same results. */
+/** The forward proxy and the trusted CAs for this process's outgoing requests. The results never change. */
 export type Outbound = {
   readonly proxyOf: (server: URL) => ProxyChoice;
   /** The trusted CAs, in PEM. */

@@ -1,3 +1,4 @@
+// Validates the `%COMMAND%` operators in Envoy's format strings, for header values and access logs.
 import { bodyCommands, formatCommands, logCommands, unsupportedCommands } from "./substitution-commands.ts";
 
 const token = /%%|%([A-Z0-9_]+)(?:\(([^)]*)\))?(?::(\d+))?%|[^%]+/y;
@@ -15,10 +16,7 @@ export type FormatProblem = {
   readonly message: string;
 };
 
-/**
- * Finds an invalid command, such as `%REQ(x-a)%`, in a format string. Envoy would reject the whole route table or
- * listener because of it.
- */
+/** Finds an invalid command, for which Envoy would reject the whole route table or listener. */
 export function formatProblem(text: string, context: FormatContext = "header"): FormatProblem | undefined {
   const scan = new RegExp(token);
   while (scan.lastIndex < text.length) {

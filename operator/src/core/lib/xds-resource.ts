@@ -1,4 +1,4 @@
-// The types that the xDS builder, the loop and the xDS server exchange.
+// The encoded xDS resources, and their ACKs and NACKs, that the xDS builder, reconciler and ADS server exchange.
 //
 // `Adaptation` is the one hook by which an Envoy gets a variant of a shared resource. With a configuration for each
 // Envoy, work would grow with Envoys times resources. An adaptation is synchronous, and must give its variant a version
@@ -46,7 +46,7 @@ export type XdsResource = {
   readonly facts?: {
     /** The names of the filters that run dynamic modules, if the resource is a filter or a route table. Each build has its own name. */
     readonly modules?: readonly string[];
-    /** For a listener, the resource names of its network guards. */
+    /** For a listener, the resource names of its network filters that authenticate or authorize. */
     readonly guards?: readonly string[];
   };
 };

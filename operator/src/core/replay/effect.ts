@@ -1,9 +1,10 @@
+// Helpers for the models of filters in a replay: the simulation by which `gatewright explain` follows a request.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { FractionalPercent } from "@gatewright/crd-types/proto/envoy/type/v3/percent_pb";
 import type { Dependency, LocalResponse } from "./outcome.ts";
 import type { ReplayRequest } from "./request.ts";
 
-/** What a filter does with a request, besides changing it. */
+/** What a filter does with a request, besides changing it. `branches` are outcomes that may or may not occur. */
 export type ReplayEffect = {
   /** What `explain` says of the filter. By default it is the filter's description. */
   readonly text?: string;
@@ -12,10 +13,7 @@ export type ReplayEffect = {
   readonly branches?: readonly { readonly on: Dependency; readonly text: string; readonly status?: number }[];
 };
 
-/**
- * Models what a filter does to a request. With `isSecret`, the values of its configuration must not show in the
- * explanation.
- */
+/** Models a filter. With `isSecret`, the values of its configuration must not show in the explanation. */
 export type FilterReplay = (config: Any, request: ReplayRequest, isSecret: boolean) => ReplayEffect;
 
 export const responds = (status: number, details: string, text: string): ReplayEffect => ({

@@ -1,3 +1,4 @@
+// Simulates how Envoy adds, overwrites and removes headers, for `gatewright explain`.
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import {
   HeaderValueOption_HeaderAppendAction as Action,

@@ -1,3 +1,5 @@
+// Lists the fields of Envoy's configuration that a replay (the simulation of a request in `gatewright explain`)
+// understands, so that it gives up on any other and never guesses.
 import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import type { Any } from "@bufbuild/protobuf/wkt";
@@ -7,10 +9,7 @@ export class CannotSay extends Error {
   override readonly name = "CannotSay";
 }
 
-/**
- * The fields of Envoy's messages that the replay evaluates, or that cannot change where a request goes. Any other field
- * of these messages ends the replay. Messages that are not listed are not inspected.
- */
+/** These fields are evaluated, or cannot change where a request goes. Unlisted messages are not inspected. */
 const table: Readonly<Record<string, string>> = {
   "config.listener.v3.Listener": `name stat_prefix address additional_addresses listener_filters filter_chains filter_chain_matcher
     per_connection_buffer_limit_bytes bind_to_port metadata udp_listener_config access_log tcp_keepalive socket_options`,
@@ -76,10 +75,7 @@ const knownFields = new Map(
   Object.entries(table).map(([type, names]) => [`envoy.${type}`, new Set(names.split(/\s+/))]),
 );
 
-/**
- * The items of these fields are checked only when a request reaches them, so that one unknown route does not keep the
- * others from being explained.
- */
+/** Checked only when a request reaches them, so that one unknown route does not block the others. */
 const checkedOnUse = new Set(["virtual_hosts", "routes"]);
 
 /** Returns the message, or throws `CannotSay` if it has an unknown field. */

@@ -1,4 +1,4 @@
-// Envoy's matchers. A result of undefined means that it depends on a value which is not known.
+// Evaluates Envoy's string, header, CIDR and tree matchers, for the simulation in `gatewright explain`.
 import { BlockList, isIPv6 } from "node:net";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { CidrRange } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";

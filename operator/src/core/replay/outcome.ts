@@ -1,4 +1,5 @@
-// The dashboard's page is compiled against this file, which must import nothing.
+// The outcomes of a request that `gatewright explain` simulates. A `Dependency` is what an uncertain one depends on,
+// such as a traffic split (`share`). The dashboard's page is compiled against this file, so it imports nothing.
 
 export type Dependency = "share" | "server" | "filter" | "program" | "header" | "client" | "gateway" | "assumption";
 

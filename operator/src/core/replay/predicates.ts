@@ -1,4 +1,4 @@
-// The predicates of Envoy's matchers, as far as the exceptions of filters and address lists use them.
+// Evaluates the predicates of Envoy's matcher API for `gatewright explain`, as far as our configuration uses them.
 import {
   FilterStateInputSchema,
   SourceIPInputSchema,

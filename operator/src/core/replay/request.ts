@@ -1,10 +1,11 @@
+// The request that `gatewright explain` simulates (replays) against Envoy's configuration, and its accessors.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Dependency } from "./outcome.ts";
 
 /** The lines of each header. A line is undefined if its value is not known. */
 export type HeaderLines = Map<string, readonly (string | undefined)[]>;
 
-/** A request on its way through Envoy. The steps of the replay change it. */
+/** The steps of the simulation change it. */
 export type ReplayRequest = {
   readonly method: string;
   readonly scheme: "http" | "https";

@@ -1,5 +1,6 @@
-// The fields by which the source marks an object that the store keeps, although the cluster has lost all or part of it.
-// The API server prunes these fields, so no user can set them.
+// Detects and marks objects that the operator keeps in force although the cluster has lost them, or a CRD has pruned
+// their fields, so that no guard (auth filter) vanishes by accident. The API server prunes the marks `kept` and
+// `pruned`, so no user can set them.
 import { fieldOf, isFields, listOf, textOf } from "../lib/index.ts";
 import type { StoredKind } from "./kinds.ts";
 
@@ -24,18 +25,18 @@ export const guardingKinds: readonly StoredKind[] = [
   "GRPCRoute",
 ];
 
-const ofListeners = /\.(filters|tls)\b/;
+const listenerFields = /\.(filters|tls)\b/;
 /**
  * Guards target rules by name. A rule's own filters need not be kept: if one loses its settings, the rule returns 500.
  */
-const ofRules = /^spec\.rules\[\d+\]\.name$/;
+const ruleNameFields = /^spec\.rules\[\d+\]\.name$/;
 
 /** The kinds of which only some fields matter to guards. */
 const guardingFields: Readonly<Partial<Record<string, RegExp>>> = {
-  Gateway: ofListeners,
-  ListenerSet: ofListeners,
-  HTTPRoute: ofRules,
-  GRPCRoute: ofRules,
+  Gateway: listenerFields,
+  ListenerSet: listenerFields,
+  HTTPRoute: ruleNameFields,
+  GRPCRoute: ruleNameFields,
 };
 
 /** The paths of the fields that the store still has, although a CRD has pruned them. */

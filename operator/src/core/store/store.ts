@@ -1,3 +1,4 @@
+// The in-memory store of all watched Kubernetes objects, from which translation reads.
 import { deepEqual, type Graph, isFields, objectKey, type SourceTable } from "../lib/index.ts";
 import { type StoredKind, type StoredKinds, storedKinds } from "./kinds.ts";
 
@@ -9,8 +10,7 @@ export type Change =
   | Removal;
 
 /**
- * A removal of an object of any kind. It needs its own type: TypeScript matches a value against each member of a union
- * only for up to 25 members, and we have more kinds.
+ * A type of its own, since TypeScript matches a value against a union only up to 25 members, and we have more kinds.
  */
 type Removal = { readonly kind: StoredKind; readonly key: string; readonly object: undefined };
 
@@ -39,7 +39,6 @@ export function createStore(graph: Graph): Store {
   };
 }
 
-/** What the store has under a kind and key. */
 export const changeOf = ({ objects }: Store, kind: StoredKind, key: string): Change =>
   ({ kind, key, object: objects[kind].get(key) }) as Change;
 

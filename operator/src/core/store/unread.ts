@@ -1,4 +1,4 @@
-/** A field that a cluster has stored and that we cannot read, because its CRD is from another release. docs/adr/0046. */
+/** A field of a stored object that we do not understand, because its CRD is from another release. docs/adr/0046. */
 export type UnreadField = {
   /** The path of the field, such as `spec.rules[0].retry`. */
   readonly field: string;
@@ -16,10 +16,7 @@ export type MaybeUnread = { readonly metadata: unknown; readonly unread?: readon
 /** An item of a list in `spec` that can fail by itself. */
 export type SpecItem = readonly [list: "rules" | "listeners" | "configPatches", index: number];
 
-/**
- * The fields of an object that we could not read. If `item` names one item of a list, such as a rule, the fields in
- * that list's other items are left out.
- */
+/** The object's unknown fields. With `item`, such as one rule, those in the list's other items are left out. */
 export function unreadFieldsOf({ unread }: MaybeUnread, item?: SpecItem): readonly UnreadField[] {
   if (unread === undefined || item === undefined) return unread ?? [];
   const list = `spec.${item[0]}[`;

@@ -5,10 +5,7 @@ export type MetricSample = { readonly labels?: Readonly<Record<string, string>>;
 
 /** A metric that is read on each scrape, so that the code that counts does not depend on Prometheus. */
 export type MetricDefinition = {
-  /**
-   * Follows the conventions of Prometheus: the unit last, `_total` for counters.
-   * https://prometheus.io/docs/practices/naming/
-   */
+  /** By https://prometheus.io/docs/practices/naming/: the unit last, `_total` for counters. */
   readonly name: string;
   readonly help: string;
   readonly kind: "counter" | "gauge";
@@ -47,7 +44,7 @@ const eventLoop: readonly MetricDefinition[] = [
   },
 ];
 
-/** Creates a set of metrics that includes those of the Node process. */
+/** Creates a Prometheus registry that includes the metrics of the Node process. */
 export function createMetrics(): Metrics {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: maxTimerMs });

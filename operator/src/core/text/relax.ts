@@ -1,4 +1,5 @@
-/** A document, rewritten in a form that a strict parser accepts. */
+// Rewrites YAML that kubectl accepts into the stricter YAML 1.2 that our parser needs.
+
 export type Relaxed = {
   readonly text: string;
   /** Maps an offset in `text` to one in the original. */
@@ -25,13 +26,13 @@ export function relax(text: string): Relaxed {
     shifts.push({ from: relaxed.length, by: done - relaxed.length });
   };
   for (let line = 0; line < text.length; line = nextLine(text, line)) {
-    const value = valueIn(text, line);
+    const value = valueStartIn(text, line);
     if (value === undefined) {
       line = endOfBlock(text, line);
       continue;
     }
     const indent = " ".repeat(value - line);
-    for (const { at, sign } of signsOf(text, value)) {
+    for (const { at, sign } of breaksAndEscapes(text, value)) {
       if (sign === "\n") replace(at + 1, 0, indent);
       else if (sign === String.raw`\'`) replace(at, 2, "'");
       line = at;
@@ -49,7 +50,7 @@ const nextLine = (text: string, from: number): number => {
 };
 
 /** The offset at which a quoted or bracketed value begins on the line. */
-function valueIn(text: string, line: number): number | undefined {
+function valueStartIn(text: string, line: number): number | undefined {
   beforeValue.lastIndex = line;
   return beforeValue.test(text) ? beforeValue.lastIndex : undefined;
 }
@@ -68,19 +69,19 @@ function endOfBlock(text: string, line: number): number {
 
 type Sign = { readonly at: number; readonly sign: string };
 
-const signsIn: Readonly<Record<string, RegExp>> = {
+const tokenPatterns: Readonly<Record<string, RegExp>> = {
   '"': /\\.|["\n]/gs,
   "'": /''|['\n]/g,
   brackets: /["'[\]{}\n]|(?<=\s)#.*/g,
 };
 
 /** Line breaks and escapes within the value that begins at `start`. */
-function* signsOf(text: string, start: number): Generator<Sign> {
+function* breaksAndEscapes(text: string, start: number): Generator<Sign> {
   let depth = 0;
   let quote = "";
   let next = start;
   do {
-    const signs = signsIn[quote] ?? signsIn["brackets"] ?? /$/g;
+    const signs = tokenPatterns[quote] ?? tokenPatterns["brackets"] ?? /$/g;
     signs.lastIndex = next;
     const match = signs.exec(text);
     if (match === null) return;

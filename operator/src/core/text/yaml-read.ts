@@ -13,7 +13,6 @@ import {
 import { relax } from "./relax.ts";
 import { plainValue, taggedValue } from "./yaml-words.ts";
 
-/** A message with its offset in the text. */
 export type OffsetMessage = { readonly message: string; readonly offset: number };
 
 /** The position of a value and of its children. */
@@ -56,15 +55,15 @@ export function readYaml(text: string, options: YamlOptions = {}): YamlDocument 
     // kubectl silently ignores whatever follows a closed bracket.
     const isRest =
       problem.offset > 0 && problem.message.startsWith("end of the stream") && /^(?:\s|#.*\n)*[[{]/.test(text);
-    if (isRest) return withWarning(readYaml(text.slice(0, problem.offset), options), unread, problem.offset);
-    const relaxed = isStrictness.test(problem.message) ? readRelaxed(text, options) : problem;
+    if (isRest) return withWarning(readYaml(text.slice(0, problem.offset), options), restIsIgnored, problem.offset);
+    const relaxed = strictnessError.test(problem.message) ? readRelaxed(text, options) : problem;
     return relaxed.kind === "problem" ? problem : relaxed;
   }
 }
 
-const isStrictness = /^(?:deficient|bad) indentation|^unknown escape sequence/;
+const strictnessError = /^(?:deficient|bad) indentation|^unknown escape sequence/;
 
-const unread = "kubectl ignores everything from here on: begin the next document with `---`";
+const restIsIgnored = "kubectl ignores everything from here on: begin the next document with `---`";
 
 function problemOf(error: unknown): Extract<YamlDocument, { kind: "problem" }> {
   if (error instanceof YamlError) return { kind: "problem", message: error.message, offset: error.offset };
@@ -119,7 +118,7 @@ function compose(
   let count = 0;
   let aliased = 0;
   /** The position of the last value, if requested. */
-  let spot: YamlPosition | undefined;
+  let lastPosition: YamlPosition | undefined;
   /** The end of the last value, since an empty value has no position of its own. */
   let last = 0;
 
@@ -180,7 +179,7 @@ function compose(
     aliased += anchor.size;
     if (aliased > 100 && count > 1000 && aliased / count > allowedShare(count))
       fail("its aliases expand to too many values", offset);
-    if (isTraced) spot = { offset: origin(offset) };
+    if (isTraced) lastPosition = { offset: origin(offset) };
     return anchor.value;
   }
 
@@ -192,7 +191,7 @@ function compose(
     if (valueEnd !== -1) last = valueEnd + quote;
     if (!isPlain) allowTabs(valueStart, valueEnd);
     const source = range(valueStart - quote, valueEnd + quote);
-    if (isTraced) spot = { offset: origin(offset), source };
+    if (isTraced) lastPosition = { offset: origin(offset), source };
     if (!isJson && style === SCALAR_STYLE.DOUBLE_QUOTED && /(?<!\\)(?:\\\\)*\\(?:\/|u[dD][89a-fA-F])/.test(source))
       fail("unknown escape sequence", offset);
     if (brackets > 0 && isPlain && /^:|\?/.test(source))
@@ -219,9 +218,9 @@ function compose(
     const items: YamlPosition[] = [];
     for (let event = next(); event !== undefined; event = next()) {
       values.push(readValue(event));
-      if (spot !== undefined) items.push(spot);
+      if (lastPosition !== undefined) items.push(lastPosition);
     }
-    if (isTraced) spot = { offset: origin(offset), items };
+    if (isTraced) lastPosition = { offset: origin(offset), items };
     return values;
   }
 
@@ -257,17 +256,17 @@ function compose(
       if (Object.hasOwn(into, key) && merged?.has(key) !== true) warn(`duplicate key ${key}: the last one is used`, at);
       merged?.delete(key);
       set(into, key, value);
-      if (spot !== undefined) fields.set(key, { ...spot, offset: origin(at) });
+      if (lastPosition !== undefined) fields.set(key, { ...lastPosition, offset: origin(at) });
     }
-    if (isTraced) spot = { offset: origin(offset), fields };
+    if (isTraced) lastPosition = { offset: origin(offset), fields };
     return into;
   }
 
   if (next() === undefined) return { kind: "value", value: null, remarks: warnings };
   const value = readValue(events[index++] ?? fail("the text ends in the middle of a value", 0));
   allowTabs(text.length, text.length);
-  if (events.length > index + 1) warn(unread, text.indexOf("\n...", last) + 1);
-  return { kind: "value", value, remarks: warnings, ...(spot !== undefined && { spot }) };
+  if (events.length > index + 1) warn(restIsIgnored, text.indexOf("\n...", last) + 1);
+  return { kind: "value", value, remarks: warnings, ...(lastPosition !== undefined && { spot: lastPosition }) };
 }
 
 const quoteOf = ({ style }: ScalarEvent): number =>

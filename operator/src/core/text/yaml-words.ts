@@ -1,6 +1,5 @@
-// YAML readers disagree about unquoted words. Here they mean what they mean to kubectl (sigs.k8s.io/yaml, which reads
-// YAML 1.1 as Go does): `yes` and `on` are true, `0120` is 80, `0o17` is 15, `1_000` is 1000; `12:30:45` and dates are
-// text.
+// Resolves YAML's plain (unquoted) scalars as kubectl does (sigs.k8s.io/yaml, which reads YAML 1.1 as Go does): `yes`
+// and `on` are true, `0120` is 80, `0o17` is 15, `1_000` is 1000; `12:30:45` and dates are text.
 
 const words: ReadonlyMap<string, null | boolean> = new Map<string, null | boolean>([
   ...["", "~", "null", "Null", "NULL"].map((word) => [word, null] as const),

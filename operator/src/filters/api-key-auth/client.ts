@@ -1,5 +1,5 @@
-// Envoy names the client of a verified API key only in a header, which later filters can change. So we copy the
-// client's name into metadata, where rate limits read it.
+// Copies the client name of a verified API key into dynamic metadata, where rate limits read it. Envoy names the client
+// only in a header, which later filters can change.
 import { create } from "@bufbuild/protobuf";
 import {
   type ApiKeyAuth,

@@ -8,7 +8,7 @@ export const form: TypedForm<"apiKeyAuth"> = {
     "@type": "type.googleapis.com/envoy.extensions.filters.http.api_key_auth.v3.ApiKeyAuth",
     credentials: Object.entries(values.entries(keysFrom, "spec.apiKeyAuth.keysFrom"))
       .toSorted(([left], [right]) => compareText(left, right))
-      // The key is trimmed: files end with a line break, but the value of a header has no space around it.
+      // Files end with a line break, but the value of a header has no space around it.
       .map(([client, key]) => ({ client, key: key.trim() })),
     keySources: [{ header }],
     ...(forwardClientHeader !== undefined && { forwarding: { header: forwardClientHeader, hideCredentials: true } }),

@@ -1,3 +1,4 @@
+// Defines Envoy's `api_key_auth` as an HTTPFilter. A replay simulates a filter for the `explain` command.
 import {
   type ApiKeyAuth,
   ApiKeyAuthSchema,
@@ -35,7 +36,7 @@ function addBareKeys({ credentials, keySources }: ApiKeyAuth): void {
 
 const bearer = /^Bearer +(?=\S)/i;
 
-// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a key is right.
+// It never verifies credentials, since `explain` must not reveal whether a key is right.
 const replay: FilterReplay = (config, request) => {
   const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
   const names = keySources.map(({ header }) => header.toLowerCase());

@@ -1,3 +1,4 @@
+// Translates an HTTPFilter's `backendCredential`: a static header or an OAuth2 client that Envoy uses for a backend.
 import type { BackendCredential, ClientCredentials } from "@gatewright/crd-types/config/v1";
 import { Sensitive } from "../../core/lib/index.ts";
 import { type FormProblem, nameProblems, typedForm, type ValueReader } from "../kit/index.ts";
@@ -16,7 +17,7 @@ export type Credential = {
   readonly tokens?: TokenSource;
 };
 
-const ownParameters = ["grant_type", "client_id", "client_secret", "scope"];
+const reservedParameters = ["grant_type", "client_id", "client_secret", "scope"];
 
 function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): readonly FormProblem[] {
   const url = URL.parse(tokenEndpoint);
@@ -25,7 +26,7 @@ function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): r
   return [
     ...(isEndpoint ? [] : [{ field: "oauth2.tokenEndpoint", message }]),
     ...parameters.flatMap(({ name }, index) =>
-      ownParameters.includes(name)
+      reservedParameters.includes(name)
         ? { field: `oauth2.parameters[${index}].name`, message: `the filter itself sets ${name}` }
         : [],
     ),
@@ -35,17 +36,14 @@ function tokenProblems({ tokenEndpoint, parameters = [] }: ClientCredentials): r
 function headerProblem({ header, oauth2 }: BackendCredential): FormProblem | undefined {
   if (oauth2 !== undefined) return tokenProblems(oauth2)[0];
   const { name = "authorization" } = header ?? {};
-  // This prefix is reserved: in a failover cluster, `x-gatewright-backend` decides whose credential a request gets.
+  // In a failover cluster, `x-gatewright-backend` decides whose credential a request gets.
   if (/^x-gatewright-/i.test(name)) return { field: "header.name", message: `the header ${name} cannot be set` };
   return nameProblems(name, "header.name")[0];
 }
 
-/**
- * Reads a credential from a Secret, and requires one line of ASCII. Envoy sends it as it is, so a line break would add
- * headers.
- */
+/** Reads a credential from a Secret. It must be one line of ASCII, since a line break would add headers. */
 function readCredential(values: ValueReader, ref: Parameters<ValueReader["text"]>[0], field: string): string {
-  // The text is trimmed, because `echo … | base64` ends a secret with a newline.
+  // `echo … | base64` ends a secret with a newline.
   const text = values.text(ref, field).trim();
   if (!/^[ -~]{1,16384}$/.test(text))
     values.reject?.(field, `the entry ${JSON.stringify(ref.key)} must be one line of 1 to 16384 ASCII characters`);

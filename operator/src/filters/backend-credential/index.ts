@@ -1,5 +1,6 @@
-// The credential is added in the backend's cluster, after all filters of the route. An OAuth token is kept in a
-// separate Envoy cluster, so that it survives changes of the backend's clusters.
+// The `backendCredential` filter adds a static header or an OAuth2 token to the requests to a backend. It is an
+// upstream filter, so it runs after all filters of the route. An OAuth token is kept in a separate Envoy cluster, so
+// that it survives changes of the backend's clusters.
 //
 // Only a copy of the backend's cluster adds the credential, since mirrors and filters call the original cluster without
 // passing the guards. If a route added it, the value would be part of the route table and would reach a standby, and
@@ -46,7 +47,7 @@ function secretNameOf({ origin, config: { header, tokens } }: RequestFilter<Cred
   return `${origin?.namespace}/${origin?.name}/credential-${hash("sha256", use).slice(0, 10)}`;
 }
 
-function sourceOf(filter: RequestFilter<Credential>): NamedFilter {
+function credentialSourceOf(filter: RequestFilter<Credential>): NamedFilter {
   const { header, tokens } = filter.config;
   const secret = { name: secretNameOf(filter), sdsConfig: adsConfigSource() };
   if (tokens === undefined)
@@ -77,13 +78,13 @@ const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
   name: "envoy.filters.http.credential_injector",
   typedConfig: packAny(CredentialInjectorSchema, {
     overwrite: true,
-    credential: sourceOf(filter),
+    credential: credentialSourceOf(filter),
     // The injector of a token sees only our script's calls, and the next filter responds to them.
     allowRequestWithoutCredential: filter.config.tokens !== undefined,
   }),
 });
 
-const holderOf = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
+const tokenClusterName = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
 
 const tokenResponse = luaFiles("backend-credential/token-answer.lua");
 const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
@@ -114,10 +115,10 @@ export const backendCredential: FilterDefinition<Credential> = {
   buildInCluster: (filter) =>
     filter.config.tokens === undefined
       ? injectorOf(filter)
-      : buildScript("add_token", addToken, { holder: holderOf(filter), timer: providerCalls }),
+      : buildScript("add_token", addToken, { holder: tokenClusterName(filter), timer: providerCalls }),
   tokenClusterOf: (filter) =>
     filter.config.tokens && {
-      name: holderOf(filter),
+      name: tokenClusterName(filter),
       provider: firstServerOf(filter).cluster,
       filters: () => [injectorOf(filter), buildHandOut()],
     },

@@ -7,8 +7,8 @@ import { describeRoute, type ExtensionConfig, type RequestFilter } from "../../c
 import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
 
 /**
- * Warns if an earlier filter may wait for its server while the limit still holds a part of the response. If the backend
- * has finished by then, Envoy ends the response with the part that it has passed on so far.
+ * Warns if Envoy can truncate a response: an earlier filter may wait for its server while `bandwidth_limit` still
+ * buffers a part. If the backend has finished by then, Envoy ends the response without that part.
  */
 export function warnOfTruncation(
   limit: RequestFilter<ExtensionConfig>,

@@ -1,3 +1,4 @@
+// Defines Envoy's `basic_auth` as an HTTPFilter. A replay simulates a filter for the `explain` command.
 import {
   type BasicAuth,
   BasicAuthSchema,
@@ -17,8 +18,7 @@ function prepare(config: BasicAuth): Partial<PreparedFilter> {
   };
 }
 
-// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a password is
-// right.
+// It never verifies credentials, since `explain` must not reveal whether a password is right.
 const replay: FilterReplay = (config, request) => {
   const { authenticationHeader, allowMissing, forwardUsernameHeader } = unpack(BasicAuthSchema, config);
   const name = authenticationHeader.toLowerCase() || "authorization";

@@ -1,5 +1,5 @@
-// A browser remembers one password for each realm of a site. Envoy's default realm is the request's URL, with which the
-// browser asks again in each folder.
+// Chooses the realm of Basic authentication. A browser remembers one password for each realm. Envoy's default realm is
+// the request's URL, with which the browser asks again in each folder.
 import { hash } from "node:crypto";
 
 export const defaultRealm = "Restricted";

@@ -31,8 +31,7 @@ export const buffer = envoyFilter({
   traitsFor,
   perRoute: BufferPerRouteSchema,
   prepare: ({ override }) => {
-    // The HTTPFilter disables buffering. Envoy's buffer filter cannot be configured to do nothing, so an empty
-    // `header_to_metadata` takes its place.
+    // Envoy's buffer filter cannot be disabled by its configuration, so an empty `header_to_metadata` replaces it.
     if (override.case !== "buffer") return { typedConfig: packAny(HeaderToMetadataSchema, {}) };
     const { maxRequestBytes } = override.value;
     return {

@@ -1,4 +1,4 @@
-// Decides what the other filters of a request mean for its cache. Both statuses and Envoy's routes use the result.
+// Decides whether requests may use the HTTP response cache, given their other filters, such as authentication.
 import {
   configurationTraits,
   describeRoute,
@@ -55,10 +55,7 @@ export function restrictsCacheUnlessSkipped(filter: RequestFilter, others: Other
   return filter.except !== undefined && (authenticates ?? skipsOwnAnswers ?? mayHideCredentials(filter, others));
 }
 
-/**
- * Finds the cache that applies to the requests to one backend. `all` are the filters of these requests, in order. Of
- * several caches, the last one applies.
- */
+/** Finds the cache among `all` filters of the requests to one backend. Of several caches, the last one applies. */
 export function cachingOf(others: OtherFilters, all: readonly RequestFilter[]): Caching | undefined {
   const { traitsOf, shortNameOf } = others;
   const filters = all.filter((each) => !isAlwaysSkipped(each));

@@ -1,4 +1,5 @@
-// The context that a route gives the cache's script: which entries it may use, and their limits.
+// Builds the per-route context of the response cache's Lua script: which entries it may use, and their limits. A mark
+// is a flag in filter state which says that a request has skipped a filter by its `except`.
 import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
@@ -25,7 +26,7 @@ type CacheContext = JsonObject & {
   readonly owner: string;
   /** The mark of the requests that skip the cache. */
   readonly skippedBy?: string;
-  /** The marks of the other filters with exceptions. Requests share entries only if they have skipped the same filters. */
+  /** The marks of the other filters. Requests share entries only if they have skipped the same filters. */
   readonly marks?: string[];
   /** Why no request may use the cache. */
   readonly bypass?: string;
@@ -105,11 +106,11 @@ function ownerOf(
   filters: readonly RequestFilter[],
 ): string {
   const { name, match, action, requestHeaders, responseHeaders, cors } = route;
-  const { weight: _, filters: __, ...ofBackend } = backend;
+  const { weight: _, filters: __, ...backendFields } = backend;
   const shape = [
     // A rule without a name is identified by its index, which passes to another rule if the two are swapped.
     [match.path, match.headers, match.queryParams],
-    [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, ofBackend],
+    [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, backendFields],
     filters.flatMap((filter) => shapeOf(others, filter)),
   ];
   return `${name.slice(0, name.lastIndexOf("/"))} ${digestOf(JSON.stringify(shape))}`;

@@ -1,5 +1,5 @@
-// The `cache` filter. Envoy's own cache sends a miss to the cluster without the route's rewrites, timeouts and flow
-// control. So a script stores the responses instead.
+// The `cache` filter caches HTTP responses. Envoy's own cache sends a miss to the cluster without the route's rewrites,
+// timeouts and flow control. So a script stores the responses instead.
 //
 // Envoy's key also lacks the rule, and with the cache behind an internal listener, a miss would pass Envoy three times,
 // still without flow control. So we implement RFC 9111 ourselves, with a store in each worker, whose one Lua VM

@@ -1,8 +1,9 @@
+// Simulates the response cache for the `explain` command: whether a request bypasses it, and why.
 import type { FilterReplay, ReplayRequest } from "../../core/replay/index.ts";
 import { contextOf } from "../kit/index.ts";
 import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 
-const backendOnly = ["range", "if-match", "if-unmodified-since", "upgrade"];
+const bypassHeaders = ["range", "if-match", "if-unmodified-since", "upgrade"];
 export const credentialHeaders = ["authorization", "cookie", "x-forwarded-client-cert"];
 
 const bypasses: Readonly<Record<string, string>> = {
@@ -16,7 +17,7 @@ export const describeBypass = (reason: string): string =>
 function reasonToBypass({ method, headers }: ReplayRequest): string | undefined {
   if (method !== "GET" && method !== "HEAD") return `the method is ${method}`;
   if ((headers.get("content-length")?.join() ?? "0") !== "0") return "the request has a body";
-  const header = backendOnly.find((name) => headers.has(name));
+  const header = bypassHeaders.find((name) => headers.has(name));
   return header && `the request has ${header}`;
 }
 

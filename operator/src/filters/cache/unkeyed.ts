@@ -1,5 +1,4 @@
-// Warns about headers with client details that filters add. They are not part of the cache key, because most responses
-// do not depend on them, and each value would need its own cached copy.
+// Warns if a filter adds a header with client details, such as the country, that the response cache's key lacks.
 import { describeRoute, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
 import { cachingOf } from "./caching.ts";

@@ -1,6 +1,6 @@
-// Compression runs in Envoy's workers, which all namespaces share. So we lower settings that cost seconds of CPU per
-// megabyte, or tens of MiB per response. Rejecting them would take routes down, while lowering costs only a few percent
-// of compression.
+// Caps Brotli and zstd settings, since all namespaces share Envoy's workers. We lower those that cost seconds of CPU
+// per megabyte, or tens of MiB per response. Rejecting them would take routes down, while lowering costs only a few
+// percent of compression.
 import { anyPack, anyUnpack } from "@bufbuild/protobuf/wkt";
 import { BrotliSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/brotli/compressor/v3/brotli_pb";
 import {

@@ -16,7 +16,7 @@ export const form: TypedForm<"compression"> = {
       chooseFirst: algorithm === "Brotli",
       responseDirectionConfig: {
         commonConfig: { minContentLength: minSize, contentType: contentTypes },
-        // Partial responses are not compressed, because a range refers to the uncompressed body.
+        // A range refers to the uncompressed body.
         uncompressibleResponseCodes: [206],
         weakenEtagOnCompress: true,
       },

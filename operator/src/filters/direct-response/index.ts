@@ -1,3 +1,4 @@
+// Translates an HTTPFilter's `directResponse`, a fixed response that a rule returns instead of calling a backend.
 import { isUtf8 } from "node:buffer";
 import type { DirectResponse } from "@gatewright/crd-types/config/v1";
 import { isFramingHeader } from "../../core/lib/index.ts";

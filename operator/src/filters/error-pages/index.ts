@@ -1,5 +1,6 @@
-// One script fetches the error page, and a second one replaces the response's body with it. One script cannot do both:
-// after waiting for the page, it could replace the body only by buffering it, which fails for large bodies.
+// The `errorPages` filter replaces the bodies of errors. One Lua script fetches the page, and a second sets it. One
+// script cannot do both: after waiting for the page, it could replace the body only by buffering it, which fails for
+// large bodies.
 import { isUtf8 } from "node:buffer";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type * as api from "@gatewright/crd-types/config/v1";

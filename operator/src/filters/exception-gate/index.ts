@@ -2,9 +2,9 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { type FilterDefinition, gateName, hostWideResponse } from "../kit/index.ts";
 
 /**
- * A placeholder among a host's filters for an HTTPFilter that sets a property of a rule. It has that filter's
- * exceptions and does nothing else. A request that skips it gets a mark, which selects a copy of the rule without the
- * property.
+ * A gate is a no-op filter that stands for an HTTPFilter which sets a property of a rule, such as a timeout, and has
+ * `except`. A request that matches an exception gets a mark in filter state, which selects a copy of the rule without
+ * the property.
  */
 export const exceptionGate: FilterDefinition<string> = {
   name: gateName,

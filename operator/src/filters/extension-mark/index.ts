@@ -1,5 +1,5 @@
-// A TrafficExtension runs in a stage, which knows no hosts or routes. These two filters represent it among a request's
-// filters, and set a mark that tells the stage whether to run it.
+// A TrafficExtension (Lua, wasm or a dynamic module) runs in a stage: a fixed position in the filter chain, which knows
+// no routes. These two filters set a mark in filter state that tells the stage whether to run it.
 import type { Origin, RequestFilter } from "../../core/ir/index.ts";
 import { extensionGateName, type FilterDefinition, formatFilterState } from "../kit/index.ts";
 

@@ -1,3 +1,4 @@
+// Builds Envoy's `ext_authz` for the Gateway API's filter `ExternalAuth`.
 import { create } from "@bufbuild/protobuf";
 import { HeaderMutationRulesSchema } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
@@ -26,7 +27,7 @@ export type ExternalAuth = {
   readonly protocol: "http" | "grpc";
   /** With the protocol `http`, this is prepended to the request's path. It starts with `/`. */
   readonly pathPrefix?: string;
-  /** Lowercase names of the headers to send. For `http`, in addition to the standard ones. For `grpc`, empty means all. */
+  /** Lowercase names of the headers to send. For `http`, besides the standard ones. For `grpc`, empty means all. */
   readonly requestHeaders: readonly string[];
   /** For `http`: lowercase names of the headers to copy from the server's response to the request. */
   readonly responseHeaders: readonly string[];
@@ -46,12 +47,12 @@ export const externalAuth: FilterDefinition<ExternalAuth> = {
     const { maxBodyBytes, ...withoutBody } = auth;
     return {
       before: removeForgedHeaders({ sets: auth.responseHeaders, reads: auth.requestHeaders }),
-      filters: askServer(auth),
-      ...(maxBodyBytes !== undefined && { forUpgrades: askServer(withoutBody) }),
+      filters: buildAuthFilters(auth),
+      ...(maxBodyBytes !== undefined && { forUpgrades: buildAuthFilters(withoutBody) }),
       after:
         auth.protocol === "grpc"
           ? [removeOtherSpellingsOfAny()]
-          : removeUnverified(auth.responseHeaders, claimedIn(auth)),
+          : removeUnverified(auth.responseHeaders, forgeableHeaders(auth)),
     };
   },
   headersOf: ({ protocol, requestHeaders, responseHeaders }) => ({
@@ -66,7 +67,7 @@ export const externalAuth: FilterDefinition<ExternalAuth> = {
  * The headers that the server is meant to set, but also receives from the client, under any variant of their names.
  * Credentials are excluded, since no backend trusts them unchecked.
  */
-const claimedIn = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly string[] =>
+const forgeableHeaders = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly string[] =>
   requestHeaders.filter(
     (name) => !["authorization", "cookie"].includes(name) && responseHeaders.map(normalName).includes(normalName(name)),
   );
@@ -75,7 +76,7 @@ const claimedIn = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly 
  * Builds `ext_authz`, preceded by a limit on the body's size if the server gets the body. Without that limit, a larger
  * body that has arrived while an earlier filter waited would not be refused: the server would get only its start.
  */
-const askServer = (auth: ExternalAuth & FilterServer): readonly NamedFilter[] => [
+const buildAuthFilters = (auth: ExternalAuth & FilterServer): readonly NamedFilter[] => [
   ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
   buildExtAuthz(auth),
 ];
@@ -86,7 +87,6 @@ function buildExtAuthz(auth: ExternalAuth & FilterServer): NamedFilter {
   const typedConfig = packAny(ExtAuthzSchema, {
     services: servicesOf(auth),
     transportApiVersion: ApiVersion.V3,
-    // If the server does not respond, the request is refused with 503.
     statusOnError: { code: StatusCode.ServiceUnavailable },
     validateMutations: true,
     decoderHeaderMutationRules: mutationRules,
@@ -127,7 +127,7 @@ function servicesOf(auth: ExternalAuth & FilterServer): NonNullable<Init<typeof 
           allowedUpstreamHeaders: exactNames(responseHeaders),
           dynamicMetadataFromHeaders: exactNames([
             "connection",
-            ...claimedIn(auth).filter((name) => responseHeaders.includes(name)),
+            ...forgeableHeaders(auth).filter((name) => responseHeaders.includes(name)),
           ]),
         },
       }),

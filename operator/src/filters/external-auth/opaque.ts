@@ -1,3 +1,4 @@
+// Checks and builds `ext_authz` in the opaque form, in which an HTTPFilter has Envoy's own config as `typedConfig`.
 import { create } from "@bufbuild/protobuf";
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { HttpUriSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/http_uri_pb";
@@ -81,8 +82,8 @@ const copiedHeadersOf = (config: ExtAuthz): readonly string[] =>
 
 function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): BuiltFilters {
   const copied = copiedHeadersOf(config);
-  const ofOthers = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
-  const fixed = fixedHeadersOf({ guardedHeaders: ofOthers });
+  const otherGuarded = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
+  const fixed = fixedHeadersOf({ guardedHeaders: otherGuarded });
   // The server may normally change no header with a protected prefix, such as `x-forwarded-`. A prefix loses that
   // protection if the server is meant to set such a header, for example `x-forwarded-user`.
   const prefixes = fixed.prefixes.filter((prefix) => !copied.some((header) => header.startsWith(prefix)));
@@ -95,14 +96,14 @@ function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): BuiltF
     response.dynamicMetadataFromHeaders = create(ListStringMatcherSchema, { patterns });
   }
   const { withRequestBody: body, ...withoutBody } = config;
-  const ask = (stated: ExtAuthz) => ({ name, typedConfig: packAny(ExtAuthzSchema, stated) });
-  // As in `index.ts`, `limitBody` enforces the limit on the body, and `ext_authz` gets a buffer of twice that size.
+  const pack = (stated: ExtAuthz) => ({ name, typedConfig: packAny(ExtAuthzSchema, stated) });
+  // As in `index.ts`, `limitBody` enforces the limit, and `ext_authz` gets a buffer of twice that size.
   const limits = body && !body.allowPartialMessage ? [limitBody(body.maxRequestBytes)] : [];
   if (body && limits.length > 0) body.maxRequestBytes = Math.min(2 * body.maxRequestBytes, 2 ** 32 - 1);
   return {
     before: removeForgedHeaders({ sets: copied, reads: [] }),
-    filters: [...limits, ask(config)],
-    ...(body && { forUpgrades: [ask(withoutBody)] }),
+    filters: [...limits, pack(config)],
+    ...(body && { forUpgrades: [pack(withoutBody)] }),
     after: config.services.case === "httpService" ? removeUnverified(copied) : [removeOtherSpellingsOfAny()],
   };
 }

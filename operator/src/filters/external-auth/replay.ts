@@ -1,3 +1,4 @@
+// Simulates `ext_authz` for the `explain` command. An unsettled header is one whose value it cannot predict.
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import { listOf, textOf } from "../../core/lib/index.ts";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";

@@ -1,8 +1,7 @@
-// What the Gateway API's filter and the opaque form have in common.
+// Helpers for both forms of `ext_authz`: the Gateway API's `ExternalAuth`, and an HTTPFilter with Envoy's config.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { buildScript, luaFiles, type NamedFilter } from "../kit/index.ts";
 
-/** The timeout for the authorization server. */
 export const authTimeout = durationFromMs(5_000);
 
 const hopSource = luaFiles("external-auth/hop-headers.lua");

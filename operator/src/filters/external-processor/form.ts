@@ -1,3 +1,4 @@
+// Validates and translates an HTTPFilter's `externalProcessor`, the typed form of Envoy's `ext_proc`.
 import type * as api from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { bufferSizeProblem, bytesOfSize, type FormProblem, timeoutProblems, typedForm } from "../kit/index.ts";

@@ -1,7 +1,8 @@
-// Our scripts set the length of a changed body, since a server's may be wrong or missing. They do so only if the
-// message had a length that fits the buffer: measuring waits for the whole body, and would hold back server-sent
-// events. With them, a buffering processor takes up to six slots. A server may switch to streaming after the headers,
-// but a request's body must still fit the buffer, and one with a known length is forwarded in one piece.
+// Defines the `externalProcessor` filter, which builds on Envoy's `ext_proc`. Our scripts set the length of a changed
+// body, since a server's may be wrong or missing. They do so only if the message had a length that fits the buffer:
+// measuring waits for the whole body, and would hold back server-sent events. With them, a buffering processor takes up
+// to six slots. A server may switch to streaming after the headers, but a request's body must still fit the buffer, and
+// one with a known length is forwarded in one piece.
 import { create } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ExternalProcessorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/ext_proc_pb";

@@ -1,5 +1,5 @@
-// In its reply to the headers, a server can ask for other processing modes. It may not ask for more of a body than is
-// configured, because the limits for bodies and upgrades follow from the configured modes.
+// Restricts `mode_override` of `ext_proc`. A server may not ask for more of a body than is configured, because the
+// limits for bodies and upgrades follow from the configured modes.
 import { create } from "@bufbuild/protobuf";
 import {
   ProcessingMode_BodySendMode as BodyMode,
@@ -13,35 +13,31 @@ const ranks: readonly BodyMode[] = [BodyMode.NONE, BodyMode.STREAMED, BodyMode.B
 
 const upTo = (mode: BodyMode): readonly BodyMode[] => ranks.slice(0, ranks.indexOf(mode) + 1);
 
-/**
- * The modes to which a server may switch from the `stated` ones. Empty if a body is in full duplex, where Envoy allows
- * no switch.
- */
-export function safeOverrides(stated: ProcessingMode = create(ProcessingModeSchema)): ProcessingMode[] {
-  return upTo(stated.requestBodyMode).flatMap((requestBodyMode) =>
-    upTo(stated.responseBodyMode).flatMap((responseBodyMode) =>
-      spellingsOf(stated).map((mode) => ({ ...mode, requestBodyMode, responseBodyMode })),
+/** The modes to which a server may switch. Empty if a body is in full duplex, where Envoy allows no switch. */
+export function safeOverrides(configured: ProcessingMode = create(ProcessingModeSchema)): ProcessingMode[] {
+  return upTo(configured.requestBodyMode).flatMap((requestBodyMode) =>
+    upTo(configured.responseBodyMode).flatMap((responseBodyMode) =>
+      spellingsOf(configured).map((mode) => ({ ...mode, requestBodyMode, responseBodyMode })),
     ),
   );
 }
 
-/**
- * The ways to write a mode: with its defaults left out, and spelled out. A server may send either, and Envoy compares
- * modes by their numbers.
- */
-function spellingsOf(stated: ProcessingMode): readonly ProcessingMode[] {
+/** A mode with its defaults left out, and spelled out. A server may send either, and Envoy compares numbers. */
+function spellingsOf(configured: ProcessingMode): readonly ProcessingMode[] {
   const explicit = {
-    ...stated,
-    responseHeaderMode: stated.responseHeaderMode || HeaderMode.SEND,
-    requestTrailerMode: stated.requestTrailerMode || HeaderMode.SKIP,
-    responseTrailerMode: stated.responseTrailerMode || HeaderMode.SKIP,
+    ...configured,
+    responseHeaderMode: configured.responseHeaderMode || HeaderMode.SEND,
+    requestTrailerMode: configured.requestTrailerMode || HeaderMode.SKIP,
+    responseTrailerMode: configured.responseTrailerMode || HeaderMode.SKIP,
   };
-  const hasDefaults = [stated.responseHeaderMode, stated.requestTrailerMode, stated.responseTrailerMode].includes(
-    HeaderMode.DEFAULT,
-  );
-  return hasDefaults ? [stated, explicit] : [stated];
+  const hasDefaults = [
+    configured.responseHeaderMode,
+    configured.requestTrailerMode,
+    configured.responseTrailerMode,
+  ].includes(HeaderMode.DEFAULT);
+  return hasDefaults ? [configured, explicit] : [configured];
 }
 
-export const isSafeOverride = (wanted: ProcessingMode, stated: ProcessingMode | undefined): boolean =>
-  upTo(stated?.requestBodyMode ?? BodyMode.NONE).includes(wanted.requestBodyMode) &&
-  upTo(stated?.responseBodyMode ?? BodyMode.NONE).includes(wanted.responseBodyMode);
+export const isSafeOverride = (wanted: ProcessingMode, configured: ProcessingMode | undefined): boolean =>
+  upTo(configured?.requestBodyMode ?? BodyMode.NONE).includes(wanted.requestBodyMode) &&
+  upTo(configured?.responseBodyMode ?? BodyMode.NONE).includes(wanted.responseBodyMode);

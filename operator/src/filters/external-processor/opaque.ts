@@ -1,3 +1,4 @@
+// Checks and builds `ext_proc` in the opaque form, in which an HTTPFilter has Envoy's own config as `typedConfig`.
 import {
   type ExternalProcessor,
   ExternalProcessor_RouteCacheAction as RouteCacheAction,

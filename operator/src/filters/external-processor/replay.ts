@@ -1,3 +1,4 @@
+// Simulates `ext_proc` for the `explain` command: what the server may change, and how the request can fail.
 import {
   ExternalProcessorSchema,
   type MetadataOptions,

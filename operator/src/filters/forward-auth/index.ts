@@ -1,5 +1,6 @@
-// The Gateway API's ExternalAuth does not fit oauth2-proxy, which is called at a fixed path and returns 202. Error
-// pages use a script too, because Envoy's `custom_response` routes the request again, and so runs the listener's guards
+// The `forwardAuth` filter authorizes each request by a subrequest from Lua, as nginx's `auth_request` does. The
+// Gateway API's ExternalAuth does not fit oauth2-proxy, which is called at a fixed path and returns 202. Error pages
+// use a script too, because Envoy's `custom_response` routes the request again, and so runs the listener's guards
 // twice. Both scripts get their settings as data, so that these never become code and all routes share one Lua VM. Each
 // route still carries the script's text.
 import type { PathMatch } from "../../core/ir/index.ts";
@@ -28,7 +29,7 @@ import {
 /** Paths of another rule. Here and in `AskedRewrite`, a regex has only the text with which its paths start. */
 export type AskedPaths = { readonly path: PathMatch; readonly method?: string; readonly except: PathMatch[] };
 
-/** A route's rewrite, and those of its results about which the server is asked too. */
+/** A route's rewrite, and the rewritten paths that the server must authorize too. */
 export type AskedRewrite = { readonly match: PathMatch; readonly asked: AskedPaths[] } & (
   | /** It replaces the prefix `from`, or else the whole path. */ { readonly from?: string; readonly to: string }
   | Substitution
@@ -49,8 +50,8 @@ type ForwardAuth = ServerCall & {
 
 const script = luaFiles("kit/server-call.lua", "kit/login-page.lua", "forward-auth/ask.lua");
 const secondPath = luaFiles("forward-auth/second-path.lua");
-const hop = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
-const source = () => `local hop = {${hop}}\n${script()}`;
+const hopHeaders = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
+const source = () => `local hop = {${hopHeaders}}\n${script()}`;
 const sourceForRewrites = () => `${secondPath()}\n${source()}`;
 
 /** Each rewrite is an entry of the context, so that a request converts only that of its route into a Lua table. */

@@ -1,4 +1,4 @@
-// Each call to the service envoyproxy/ratelimit carries the limit, so the service needs no configuration file for it.
+// The `globalRateLimit` filter calls the service envoyproxy/ratelimit. Each call carries the limit as an override.
 //
 // Configuring the service by files or xDS would add a second configuration to keep in sync, and the service allows
 // requests that match none of its limits. The price is that the service keeps statistics for each descriptor until it
@@ -55,7 +55,7 @@ const units: Readonly<Record<string, RateLimitUnit>> = {
 const timeoutMsOf = ({ timeout = "250ms" }: GlobalRateLimit): number => parseDurationMs(timeout) ?? 0;
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rate_limit_filter */
-function askService(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
+function buildRateLimit(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
   const { config } = filter;
   const { requests, per = "1s", keys, failureMode, mode, rateLimitHeaders } = config;
   const actions = [ownerEntry(filter), ...keyEntries(keys).map(({ action }) => action)];
@@ -128,7 +128,7 @@ export const globalRateLimit: FilterDefinition<GlobalRateLimit> = {
   build: (filter) => {
     const digest = digestNameOf(filter.config.keys);
     const merging = filter.config.rateLimitHeaders === true ? [mergeLimitHeaders()] : [];
-    return { filters: [...merging, ...(digest === "" ? [] : [buildDigest(digest)]), askService(filter)] };
+    return { filters: [...merging, ...(digest === "" ? [] : [buildDigest(digest)]), buildRateLimit(filter)] };
   },
   remarkOn: (filter, { lists }, { shortNameOf, traitsOf }) => {
     if (filter.config.failureMode === "Closed" || filter.config.mode === "AUDIT") return undefined;

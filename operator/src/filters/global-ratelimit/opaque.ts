@@ -1,3 +1,4 @@
+// Checks and builds `ratelimit` in the opaque form, in which an HTTPFilter has Envoy's own config as `typedConfig`.
 import { create, fromJson } from "@bufbuild/protobuf";
 import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { RateLimitServiceConfigSchema } from "@gatewright/crd-types/proto/envoy/config/ratelimit/v3/rls_pb";

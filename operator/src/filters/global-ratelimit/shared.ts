@@ -1,4 +1,4 @@
-// What the typed and the opaque form have in common.
+// What both forms of a global rate limit share: the field `globalRateLimit`, and Envoy's own `ratelimit` config.
 import type { RequestFilter } from "../../core/ir/index.ts";
 
 export const globalLimitTraits = {

@@ -1,3 +1,4 @@
+// Translates an HTTPFilter's `headerMutation` to Envoy's `header_mutation`, and warns of entries that it ignores.
 import type { HeaderChanges, NamedValue, ParameterChanges } from "@gatewright/crd-types/config/v1";
 import { ignoredHeaderWarning, literalGroupWarning } from "../../core/lib/index.ts";
 import type { FormProblem, FormWarning, TypedForm } from "../kit/index.ts";
@@ -6,10 +7,10 @@ import type { FormProblem, FormWarning, TypedForm } from "../kit/index.ts";
 export const form: TypedForm<"headerMutation"> = {
   field: "headerMutation",
   warnings: ({ request = {}, response = {} }) => [
-    ...leftOut(request, "request"),
-    ...leftOut(response, "response"),
-    ...literals(request, "request"),
-    ...literals(response, "response"),
+    ...ignoredEntries(request, "request"),
+    ...ignoredEntries(response, "response"),
+    ...literalWarnings(request, "request"),
+    ...literalWarnings(response, "response"),
   ],
   config: ({ request, response, queryParameters }) => ({
     "@type": "type.googleapis.com/envoy.extensions.filters.http.header_mutation.v3.HeaderMutationPerRoute",
@@ -29,32 +30,36 @@ export const form: TypedForm<"headerMutation"> = {
 type MessageDirection = "request" | "response";
 
 /** The changes, in the order in which they apply. */
-const entriesOf = ({ set = [], add = [], remove = [] }: HeaderChanges, of: MessageDirection) => [
+const entriesOf = ({ set = [], add = [], remove = [] }: HeaderChanges, direction: MessageDirection) => [
   ...remove.map((name, index) => ({
-    field: `${of}.remove[${index}]`,
-    warning: ignoredHeaderWarning(name, "remove", of),
+    field: `${direction}.remove[${index}]`,
+    warning: ignoredHeaderWarning(name, "remove", direction),
     mutation: { remove: name },
   })),
   ...(["set", "add"] as const).flatMap((list) =>
     ({ set, add })[list].map((header, index) => ({
-      field: `${of}.${list}[${index}].name`,
-      warning: ignoredHeaderWarning(header.name, list, of),
+      field: `${direction}.${list}[${index}].name`,
+      warning: ignoredHeaderWarning(header.name, list, direction),
       mutation: append(header, list === "set" ? "OVERWRITE_IF_EXISTS_OR_ADD" : "APPEND_IF_EXISTS_OR_ADD"),
     })),
   ),
 ];
 
-const headerMutations = (changes: HeaderChanges, of: MessageDirection): readonly object[] =>
-  entriesOf(changes, of).flatMap(({ warning, mutation }) => (warning === undefined ? [mutation] : []));
+const headerMutations = (changes: HeaderChanges, direction: MessageDirection): readonly object[] =>
+  entriesOf(changes, direction).flatMap(({ warning, mutation }) => (warning === undefined ? [mutation] : []));
 
-const leftOut = (changes: HeaderChanges, of: MessageDirection): readonly FormProblem[] =>
-  entriesOf(changes, of).flatMap(({ field, warning }) => (warning === undefined ? [] : [{ field, message: warning }]));
+const ignoredEntries = (changes: HeaderChanges, direction: MessageDirection): readonly FormProblem[] =>
+  entriesOf(changes, direction).flatMap(({ field, warning }) =>
+    warning === undefined ? [] : [{ field, message: warning }],
+  );
 
-const literals = (changes: HeaderChanges, of: MessageDirection): readonly FormWarning[] =>
+const literalWarnings = (changes: HeaderChanges, direction: MessageDirection): readonly FormWarning[] =>
   (["set", "add"] as const).flatMap((list) =>
     (changes[list] ?? []).flatMap(({ value }, index) => {
       const message = literalGroupWarning(value);
-      return message === undefined ? [] : { field: `${of}.${list}[${index}].value`, message, rule: "literal-variable" };
+      return message === undefined
+        ? []
+        : { field: `${direction}.${list}[${index}].value`, message, rule: "literal-variable" };
     }),
   );
 

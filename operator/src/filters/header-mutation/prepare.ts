@@ -1,5 +1,5 @@
-// Envoy skips a mutation whose value evaluates to an empty string, so the header that was to be overwritten would stay.
-// That is why each header is removed first.
+// Adapts a user's `header_mutation` so that a header is removed before it is overwritten. Envoy skips a mutation whose
+// value evaluates to an empty string, so the old value would stay.
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import {
@@ -19,13 +19,13 @@ import {
 export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): PreparedFilter {
   if (mutations === undefined) return { typedConfig: packAny(HeaderMutationSchema, {}) };
   const { $typeName: _, queryParameterMutations, ...others } = mutations;
-  const requestMutations = replacing(mutations.requestMutations, "REQ");
-  const responseMutations = replacing(mutations.responseMutations, "RESP");
-  const ofClient = headersChangedBy(mutations.requestMutations.filter(describesClient)).map((name) =>
+  const requestMutations = withRemovals(mutations.requestMutations, "REQ");
+  const responseMutations = withRemovals(mutations.responseMutations, "RESP");
+  const clientHeaders = headersChangedBy(mutations.requestMutations.filter(describesClient)).map((name) =>
     name.toLowerCase(),
   );
   return {
-    ...(ofClient.length > 0 && { describesClient: ofClient }),
+    ...(clientHeaders.length > 0 && { describesClient: clientHeaders }),
     typedConfig: packAny(HeaderMutationSchema, { mutations: { ...others, requestMutations, responseMutations } }),
     queryMutations: queryParameterMutations,
     changedHeaders: headersChangedBy(mutations.requestMutations),
@@ -41,10 +41,10 @@ const describesClient = ({ action }: HeaderMutation): boolean =>
   );
 
 /** A temporary header. It holds a new value that is made from the old one, while the old header is removed. */
-const spare = "x-gatewright-value";
+const tempHeader = "x-gatewright-value";
 
 /** Removes each header before it is overwritten. `read` is the command that reads the headers which `mutations` change. */
-function replacing(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): (HeaderMutation | Mutation)[] {
+function withRemovals(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): (HeaderMutation | Mutation)[] {
   const removeFirst = read === "REQ" ? removeSpellings : removeHeader;
   const replaced = new Set<string>();
   return mutations.flatMap((mutation): readonly (HeaderMutation | Mutation)[] => {
@@ -63,6 +63,12 @@ function replacing(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): 
     replaced.add(spellings);
     const mayReadItself = value.includes("%") && spellingsOf(value).includes(spellings);
     if (!mayReadItself) return [removal, mutation];
-    return [removeHeader(spare), write(spare, value), removal, write(key, `%${read}(${spare})%`), removeHeader(spare)];
+    return [
+      removeHeader(tempHeader),
+      write(tempHeader, value),
+      removal,
+      write(key, `%${read}(${tempHeader})%`),
+      removeHeader(tempHeader),
+    ];
   });
 }

@@ -1,3 +1,4 @@
+// Warns if a `header_mutation` removes an identity header that an earlier authentication filter has set.
 import { fromBinary } from "@bufbuild/protobuf";
 import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import { type ExtensionConfig, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
@@ -23,10 +24,7 @@ function discards({ value: bytes }: ExtensionConfig, header: string): boolean {
   );
 }
 
-/**
- * Warns about a filter that was probably meant to remove a client's copy of a header that authentication sets. If both
- * filters have the same target, their author has not chosen their order, and the removal runs last.
- */
+/** The filter was probably meant to remove a client's copy. If both have the same target, the removal runs last. */
 export function warnOfRemoval(
   filter: RequestFilter<ExtensionConfig>,
   { lists }: FilterPassage,
@@ -35,16 +33,16 @@ export function warnOfRemoval(
   if (!filter.isTargeting && !filter.isOfService) return undefined;
   const all = lists.flat();
   const earlier = all.slice(0, all.indexOf(filter));
-  for (const [index, login] of earlier.entries()) {
-    if (!vouchesForHeaders(traitsOf(login)) || login.origin?.namespace !== filter.origin?.namespace) continue;
+  for (const [index, authFilter] of earlier.entries()) {
+    if (!vouchesForHeaders(traitsOf(authFilter)) || authFilter.origin?.namespace !== filter.origin?.namespace) continue;
     const isUsed = (name: string) => earlier.slice(index + 1).some((each) => headersOf(each)?.reads(name));
-    const header = headersOf(login)?.writes.find(
+    const header = headersOf(authFilter)?.writes.find(
       (name) => name !== "authorization" && name !== "cookie" && discards(filter.config, name) && !isUsed(name),
     );
     if (header !== undefined)
       return [
         "removed-identity",
-        `this filter runs after HTTPFilter ${keyOfOrigin(login.origin)} and removes its header ${header}, so no backend gets the header; delete the removal, since that filter already removes a client's copy`,
+        `this filter runs after HTTPFilter ${keyOfOrigin(authFilter.origin)} and removes its header ${header}, so no backend gets the header; delete the removal, since that filter already removes a client's copy`,
       ];
   }
   return undefined;

@@ -1,4 +1,5 @@
-// What `explain` says of the filter. It never verifies credentials, since it must not reveal whether a token is valid.
+// Defines Envoy's `jwt_authn` as an HTTPFilter. Its replay simulates it for the `explain` command, and never verifies a
+// token, since it must not reveal whether that is valid.
 import { fromBinary } from "@bufbuild/protobuf";
 import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { type FilterReplay, headerOf, responds, unpack } from "../../core/replay/index.ts";

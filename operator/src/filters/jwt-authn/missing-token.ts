@@ -6,7 +6,7 @@ import type {
 import { lacksHeader, type ReplayRequest } from "../../core/replay/index.ts";
 import { hasDefaultSources } from "./prepare.ts";
 
-/** Whether the filter requires a token of all requests, and this one surely has none. */
+/** For the `explain` command: whether `jwt_authn` requires a JWT of all requests, and this one surely has none. */
 export function lacksToken({ rules: [rule], providers }: JwtAuthentication, request: ReplayRequest): boolean {
   const { pathSpecifier: path, headers = [], queryParameters = [] } = rule?.match ?? {};
   const isForAll = path?.case === "prefix" && path.value === "/" && headers.length + queryParameters.length === 0;

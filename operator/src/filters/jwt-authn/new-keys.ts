@@ -1,4 +1,4 @@
-// A token that the known keys do not verify is tried with new ones.
+// Refetches the JWKS on demand if the keys that Envoy has do not verify a token, as after a key rotation.
 //
 // Some providers, such as Dex, sign with a key as soon as they publish it. So each provider has a copy that fetches
 // keys on demand. The copy costs nothing while the key is known, checks issuer, audience and time first, and caches no

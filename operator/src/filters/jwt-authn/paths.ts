@@ -1,4 +1,4 @@
-// Path parameters must not let a request bypass a rule that requires a token: access/plan/path-variants.ts.
+// Keeps path parameters (`/admin;x`) from bypassing a `jwt_authn` rule: access/plan/path-variants.ts.
 import { create, equals } from "@bufbuild/protobuf";
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {

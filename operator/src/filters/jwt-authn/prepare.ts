@@ -1,3 +1,4 @@
+// Adapts a user's `jwt_authn` config for Envoy, and lists the headers and query parameters that it sets or reads.
 import { create } from "@bufbuild/protobuf";
 import {
   type JwtAuthentication,

@@ -1,12 +1,12 @@
 // The authentication scheme is case-insensitive (https://www.rfc-editor.org/rfc/rfc9110#section-11.1), but Envoy's
-// guards accept only one spelling, such as `Bearer`.
+// authentication filters accept only one spelling, such as `Bearer`.
 import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import type { AuthScheme } from "./prepared.ts";
 import { buildScript, contextOf, luaFiles } from "./script.ts";
 
-/** A script that rewrites these schemes to the spelling that the guard expects. It runs before the guard. */
+/** A script that first rewrites these schemes to the spelling that the filter expects. */
 export function normalizeSchemes(all: readonly AuthScheme[] = []): readonly NamedFilter[] {
   const schemes = [...new Map(all.map((each) => [`${each.header} ${each.scheme}`, each])).values()];
   return schemes.length === 0 ? [] : [buildScript("auth_scheme", source, { schemes })];

@@ -1,4 +1,5 @@
-// The opaque form of Envoy's filters that call a server.
+// Defines Envoy's filters that call a server (`ext_authz`, `ext_proc`, `ratelimit`) in the opaque form, in which an
+// HTTPFilter has Envoy's own config as `typedConfig`.
 //
 // It has the same restrictions as the typed forms: we choose the cluster, and protect the headers of
 // `fixed-headers.ts`. Users write the filter's main configuration, because the one for routes lacks most settings. A
@@ -30,7 +31,6 @@ type CallingFilterDefinition<Desc extends DescMessage> = Pick<
   KnownFilter,
   "name" | "does" | "traits" | "checks" | "refusals"
 > & {
-  /** The filter's own message. */
   readonly schema: Desc;
   /** Tells from the configuration, as JSON, whether the server speaks plain HTTP. By default it speaks gRPC. */
   readonly isHttp?: (typedConfig: object) => boolean;
@@ -76,9 +76,9 @@ export function callingFilter<Desc extends DescMessage>(definition: CallingFilte
   };
 }
 
-/** Returns the gRPC service `stated` with the server's cluster filled in. An authority in `stated` is kept. */
-export function grpcServiceAt({ cluster, authority }: FilterServer, stated?: GrpcService): GrpcService {
-  const service = stated ? clone(GrpcServiceSchema, stated) : create(GrpcServiceSchema);
+/** Returns the user's gRPC service with the server's cluster filled in. An authority in it is kept. */
+export function grpcServiceAt({ cluster, authority }: FilterServer, configured?: GrpcService): GrpcService {
+  const service = configured ? clone(GrpcServiceSchema, configured) : create(GrpcServiceSchema);
   const own = service.targetSpecifier.case === "envoyGrpc" ? service.targetSpecifier.value : undefined;
   const value = own ?? create(GrpcService_EnvoyGrpcSchema);
   value.clusterName = cluster;
@@ -88,13 +88,13 @@ export function grpcServiceAt({ cluster, authority }: FilterServer, stated?: Grp
 }
 
 /**
- * Envoy's rules for header mutations that protect the `fixed` headers. They are combined with the user's `stated`
- * rules, which can only forbid more. The user's regular expression comes last, so that a flag in it, such as `(?i)`,
- * does not affect ours.
+ * Envoy's rules for header mutations that protect the `fixed` headers. They are combined with the user's rules, which
+ * can only forbid more. The user's regular expression comes last, so that a flag in it, such as `(?i)`, does not affect
+ * ours.
  */
-export function mutationRulesFor(fixed: FixedHeaders, stated?: HeaderMutationRules): HeaderMutationRules {
-  const regex = [fixedHeadersPattern(fixed), stated?.disallowExpression?.regex ?? []].flat().join("|");
-  const { disallowAll, disallowSystem, disallowIsError } = stated ?? {};
+export function mutationRulesFor(fixed: FixedHeaders, configured?: HeaderMutationRules): HeaderMutationRules {
+  const regex = [fixedHeadersPattern(fixed), configured?.disallowExpression?.regex ?? []].flat().join("|");
+  const { disallowAll, disallowSystem, disallowIsError } = configured ?? {};
   return create(HeaderMutationRulesSchema, {
     ...(disallowAll && { disallowAll }),
     ...(disallowSystem && { disallowSystem }),

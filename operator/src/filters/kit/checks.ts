@@ -1,5 +1,4 @@
-// Helpers for two kinds of checks: of what Envoy's code rejects beyond its API's validation rules, and of what we do
-// not support.
+// Helpers that validate the Envoy config of an HTTPFilter, for what Envoy would reject or we do not support.
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
@@ -45,10 +44,7 @@ export function checkCommands(
   if (problem !== undefined) report(fields, problem.message, problem.reason);
 }
 
-/**
- * Checks texts that Envoy puts into headers as they are, where a line break would begin another header. `values` maps
- * field names to these texts.
- */
+/** Checks texts that Envoy puts into headers as they are, where a line break would begin another header. */
 export function checkHeaderValues(values: Readonly<Record<string, string>>, report: ReportField): void {
   for (const [field, value] of Object.entries(values))
     if (!isHeaderValue(value)) report([field], "has control characters or is too long", "InvalidValue");

@@ -1,6 +1,5 @@
-// Browsers send the cookies of an OIDC filter to the whole host, and one such filter can serve many paths. So each rule
-// of the host without that filter removes the cookies. With `cookieDomain`, other hosts that do not use the filter
-// still forward them.
+// Strips OIDC session cookies on the rules of a host that lack the OIDC filter, since browsers send them to all paths.
+// With `cookieDomain`, other hosts that do not use the filter still forward them.
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 

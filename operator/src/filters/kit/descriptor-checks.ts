@@ -8,7 +8,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { checkCommands, checkEach, type MessageCheck } from "./checks.ts";
 
-/** Checks of the descriptors of local and global limits. */
+/** Validates the actions that build the descriptors of local and global rate limits. */
 export const descriptorChecks: readonly MessageCheck[] = [
   checkEach(RateLimit_HitsAddendSchema, ({ number, format }, report) => {
     if ((number === undefined) === (format === "")) report([], "needs exactly one of: number, format");

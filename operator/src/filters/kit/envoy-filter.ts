@@ -1,3 +1,5 @@
+// Wraps one of Envoy's HTTP filters so that an HTTPFilter can configure it: validation, helper filters around it, and a
+// replay, which simulates it for the `explain` command.
 import { type DescMessage, fromBinary, type JsonObject, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
@@ -83,7 +85,7 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     const identity = parts?.identityHeaders;
     return {
       ...parts,
-      // Empty names are dropped: they come from fields that are not set.
+      // Empty names come from fields that are not set.
       ...(identity && { identityHeaders: { ...identity, sets: identity.sets.filter(Boolean) } }),
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
@@ -171,15 +173,12 @@ export const compressionLibraries = (direction: "compressor" | "decompressor"): 
 // Envoy's compressor compresses every response of unknown length. To make it skip such a response, we give the response
 // a `Content-Length` of zero before the compressor, and remove that afterwards.
 
-/**
- * The length that we give such a response: zero, spelled so that it differs from a backend's own `Content-Length: 0`.
- * The Lua script has the same constant.
- */
-const claimed = "000";
+/** Zero, spelled so that it differs from a backend's `Content-Length: 0`. The Lua script has the same constant. */
+const fakeLength = "000";
 
 /** Wraps a compressor so that it skips responses of unknown length. Responses pass these filters from last to first. */
 function skippingUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
-  const claim = writeHeader("content-length", claimed, Action.ADD_IF_ABSENT);
+  const claim = writeHeader("content-length", fakeLength, Action.ADD_IF_ABSENT);
   return [buildScript("unknown_length", source), ...compressor, mutatingResponse(claim)];
 }
 

@@ -1,4 +1,5 @@
-// The code for `except` that all filters share: docs/adr/0120-exceptions.md
+// Patterns and names for `except`, by which matching requests skip a filter: docs/adr/0120-exceptions.md. A mark in
+// filter state records the skip. A gate is a no-op filter that only sets a mark.
 import { hash } from "node:crypto";
 import type { ExceptionBypass, FilterException, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
@@ -35,9 +36,7 @@ const oddEscape = `${percent}(?:c[01]|[ef]0${percent}8|u[0-9a-f]{4}|[0-9a-f]?${p
  */
 export const dotSegmentPath = `(?i)[^?]*(?:${dotSegment}|${oddEscape}).*`;
 
-/**
- * A pattern for the strings that are neither empty nor one of these methods (case-insensitive). RE2 has no negation.
- */
+/** A pattern for what is neither empty nor one of these methods (case-insensitive). RE2 has no negation. */
 export const anyMethodBut = (methods: readonly string[]): string => `(?i)${anyBut(["", ...methods])}`;
 
 function anyBut(words: readonly string[]): string {
@@ -59,7 +58,7 @@ export const overridingHeadersOf = (entries: readonly FilterException[]): readon
   ...(entries.some(({ methods }) => methods) ? overridingHeaders.method : []),
 ];
 
-/** The name prefix of marks (flags in filter state), and of the Envoy filters that set them. */
+/** The name prefix of marks, and of the Envoy filters that set them. */
 export const markPrefix = "gatewright.except/";
 
 /** The metadata in which the shadow rules of a listener say whether a request skips the next filter. */

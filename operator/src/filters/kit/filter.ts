@@ -1,4 +1,4 @@
-// Everything that is special to a filter is in its folder, which exports one `FilterDefinition`. Other code asks for a
+// `FilterDefinition` is the interface of our HTTP filters. Each filter's folder exports one. Other code asks for a
 // filter's traits and never looks at its name: if a filter needs something new, `FilterDefinition` gets a member that
 // any filter may use. Traits are not stored in the IR, where each route would repeat them, and they could disagree with
 // the configuration.
@@ -16,7 +16,7 @@ import type { AnyTypedForm, FormProblem, FormWarning, ValueReader } from "./type
 /** A filter of Envoy with its name, as it goes into a route's list of filters or into a slot of the chain. */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
-/** The filters of Envoy that together do the work of one of our filters. */
+/** The Envoy filters that together do the work of one of ours. */
 export type BuiltFilters = {
   /** The main filters. Only the last of them may pause a request. */
   readonly filters: readonly NamedFilter[];
@@ -42,7 +42,7 @@ export type HeaderUse = {
   /** For an authentication filter: the headers that carry its credentials. */
   readonly schemes?: readonly { readonly header: string; readonly scheme: string }[];
   readonly writes: readonly string[];
-  /** The headers in which a filter other than an authentication filter tells the backend who or where the client is. */
+  /** The headers in which a filter that does not authenticate tells the backend who or where the client is. */
   readonly describesClient?: readonly string[];
   /** Set if the filter also changes the query, or headers that its server chooses. */
   readonly writesUnnamed?: true;
@@ -102,10 +102,7 @@ export type FinalScript = {
   readonly originals?: readonly string[];
 };
 
-/**
- * `keys` is the same string for limits that count by the same keys, and empty for a limit that counts all requests
- * together.
- */
+/** `keys` is equal for limits that count by the same keys, and empty if a limit counts all requests together. */
 export type Rate = { readonly perSecond: number; readonly burst: number; readonly keys: string };
 
 /** The lists of filters that the requests to one backend of a route pass, in order. */
@@ -123,10 +120,7 @@ export type FilterWarning = readonly [kind: string, message: string];
 
 export type OpaqueWarning = Required<Omit<FormWarning, "field">>;
 
-/**
- * The definition of a filter, which its folder in `filters` exports. The functions are declared as methods, so that
- * filters with different configurations fit into one list.
- */
+/** The functions are methods, so that filters with different configurations fit into one list. */
 export type FilterDefinition<Config = unknown, Settings = unknown> = {
   /** The name that `RequestFilter.filter` has in the IR. */
   readonly name: string;

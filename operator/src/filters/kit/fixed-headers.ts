@@ -1,5 +1,4 @@
-// Fixed headers are the request headers on which routing, framing and guards depend. Users' servers and scripts cannot
-// change them.
+// Protects the fixed headers, on which routing, framing and authentication depend, from users' servers and scripts.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import type { BuiltFilters } from "./filter.ts";

@@ -1,5 +1,5 @@
-// Envoy rejects a whole route table that names a missing GeoIP database. So routes have a placeholder script, which is
-// replaced with the real lookup only for an Envoy that has the database.
+// Builds the GeoIP lookup of a client's address. Envoy rejects a whole route table that names a missing GeoIP database.
+// So routes have a placeholder script, which is replaced with the real lookup only for an Envoy that has the database.
 //
 // Envoy cannot download a database, so its agent does, and the mesh, which has no agent, has no lookups. The
 // placeholder returns 500 if a guard depends on it. The path is fixed and Envoy watches it: with a hash, as for

@@ -1,4 +1,4 @@
-// Guards tell the backend in headers who the client is. A client must not be able to send these itself.
+// Strips spoofed identity headers, in which a guard (an authentication filter) tells the backend who the client is.
 import { framingHeaders } from "../../core/lib/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { removeHeader } from "./messages.ts";

@@ -1,5 +1,4 @@
-// The script also runs for a single limit, because a backend can send these headers too. Removing the backend's headers
-// would hide a backend limit that is closer to being reached than ours.
+// Merges the `X-RateLimit-*` response headers of our rate limits and of the backend, whose limit may be nearer.
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 

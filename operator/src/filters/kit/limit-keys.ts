@@ -1,5 +1,5 @@
-// Rate limits count by a digest of their keys, because clients choose the values of headers, which may be long, secret
-// or invalid UTF-8.
+// Builds the descriptor keys of rate limits. They count by a digest, because clients choose the values of headers,
+// which may be long, secret or invalid UTF-8.
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { RateLimitKeys } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
@@ -42,10 +42,7 @@ export const keysProblem = ({ clientAddress, ipv6PrefixLength }: RateLimitKeys =
     ? undefined
     : { field: "keys.ipv6PrefixLength", message: "needs clientAddress: true" };
 
-/**
- * The traits of a limit that counts by these digests: whether it needs the claims or the API key's client from an
- * earlier authentication filter.
- */
+/** Whether a limit with these digests needs the claims or the API key's client from an authentication filter. */
 export function identityTraits(digestNames: readonly string[]): FilterTraits {
   const hasPart = (part: string) => digestNames.some((name) => new URLSearchParams(name).has(part));
   const needs = [...(hasPart("claim") ? ["claims" as const] : []), ...(hasPart("client") ? ["client" as const] : [])];
@@ -105,11 +102,11 @@ export function keyEntries(keys: RateLimitKeys = {}) {
   const name = digestNameOf(keys);
   const metadataKey = { key: digestNamespace, path: [{ key: name }] };
   const metadata = { descriptorKey: "key", metadataKey, defaultValue: "none" };
-  const ofAddress: DescriptorEntry = { key: "remote_address", action: { remoteAddress: {} } };
-  const ofDigest: DescriptorEntry = { key: metadata.descriptorKey, action: { metadata } };
+  const addressEntry: DescriptorEntry = { key: "remote_address", action: { remoteAddress: {} } };
+  const digestEntry: DescriptorEntry = { key: metadata.descriptorKey, action: { metadata } };
   return [
-    ...(keys.clientAddress === true && !isByNetwork(keys) ? [ofAddress] : []),
-    ...(name === "" ? [] : [ofDigest]),
+    ...(keys.clientAddress === true && !isByNetwork(keys) ? [addressEntry] : []),
+    ...(name === "" ? [] : [digestEntry]),
   ];
 }
 

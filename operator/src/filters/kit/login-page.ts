@@ -1,9 +1,6 @@
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
 
-/**
- * Whether the request is a browser navigation or form submission with one of these methods. `login-page.lua` decides
- * that in Envoy.
- */
+/** Whether a browser navigates or submits a form with one of these methods, as `login-page.lua` decides in Envoy. */
 export const navigatesBy = (request: Parameters<FilterReplay>[1], ...methods: readonly string[]): boolean =>
   methods.includes(request.method) &&
   headerOf(request, "accept").includes("text/html") &&

@@ -1,4 +1,4 @@
-// The data that a filter stores with a request, and that a later guard can check: dynamic metadata and filter state.
+// Finds which dynamic metadata and filter state a filter's config reads or writes, so that filters can be ordered.
 import { type DescMessage, fromBinary, isMessage, type MessageShape } from "@bufbuild/protobuf";
 import { FilterStateMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/filter_state_pb";
 import { MetadataMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/metadata_pb";

@@ -1,14 +1,15 @@
+// The result of a filter's `prepare`, which adapts a user's config for Envoy, and the metadata keys of identities.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { KeyValueMutation } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { NamedFilter } from "./filter.ts";
 
-/** The request headers that a guard sets, and those that it reads. */
+/** The request headers that an authentication filter sets, and those that it reads. */
 export type IdentityHeaders = { readonly sets: readonly string[]; readonly reads: readonly string[] };
 
-/** A scheme such as `Bearer`, as a guard expects it at the start of a header. The header's name is in lower case. */
+/** A scheme such as `Bearer`, as a filter expects it at the start of a header, whose name is in lower case. */
 export type AuthScheme = { readonly header: string; readonly scheme: string };
 
-/** A filter's own configuration, and what the filters around it must do for it. */
+/** A filter's Envoy config, and the helper filters around it. In one step, only the last filter may pause. */
 export type PreparedFilter = {
   readonly typedConfig: Any;
   readonly identityHeaders?: IdentityHeaders;
@@ -26,7 +27,7 @@ export type PreparedFilter = {
   /** Filters that never wait and run after this one, in the same step. */
   readonly followers?: readonly NamedFilter[];
   readonly schemes?: readonly AuthScheme[];
-  /** Set if the filter holds a response back until its end, so that it must skip responses of unknown length. */
+  /** Set if the filter buffers a response until its end, so that it must skip responses of unknown length. */
   readonly needsLength?: true;
   /** The request headers that the filter sets or removes, besides its `identityHeaders`. */
   readonly changedHeaders?: readonly string[];

@@ -1,13 +1,10 @@
-// Envoy's calls for tokens and keys go through an internal listener, which has no socket: xds/provider-calls.ts.
+// Envoy calls identity providers for OAuth tokens and JWKS through an internal listener: xds/provider-calls.ts.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RemoteJwksSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import type { KeySource, RequestFilter } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
-/**
- * The name of the internal listener for calls to providers, and of the cluster that leads to it. Both are in the
- * bootstrap.
- */
+/** The name of the internal listener, and of the cluster that leads to it. Both are in the bootstrap. */
 export const providerCalls = "gatewright-providers";
 
 /**
@@ -16,10 +13,7 @@ export const providerCalls = "gatewright-providers";
  */
 export const viaProviderCalls = (cluster: string): string => `${providerCalls}|${cluster}`;
 
-/**
- * Where Envoy asks for a key that it does not know. The internal listener caches the response, so the filter need not
- * keep it for long.
- */
+/** The remote JWKS for an unknown key. The internal listener caches it, so the filter need not for long. */
 export const newKeysOf = ({ id, fallback }: KeySource): Init<typeof RemoteJwksSchema> => ({
   httpUri: {
     uri: `http://operator/keys/${id}${fallback ? `?${formatFallback(fallback)}` : ""}`,

@@ -1,10 +1,10 @@
+// Validates how `jwt` and `oidc` refer to an identity provider, whose JWKS the operator fetches.
 import type { JWTProvider } from "@gatewright/crd-types/config/v1";
 import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 
 const sourceFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
 
-/** An identity provider whose keys the operator fetches. */
 export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[number]> & {
   readonly name?: string;
   /** The filter needs the endpoints of the discovery document, even if it has a `keysURL`. */

@@ -1,5 +1,5 @@
-// The router rewrites after all filters. So `header_to_metadata` makes the same substitution in advance, for a script
-// that needs the result. CEL could make it too, but would compile the pattern for each request.
+// Stores a route's regex-rewritten path in metadata, for scripts that need it before the router rewrites. It uses
+// `header_to_metadata`, since CEL would compile the pattern for each request.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { packAny } from "../../core/proto/index.ts";

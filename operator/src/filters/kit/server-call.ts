@@ -1,8 +1,9 @@
+// Validates and translates the HTTP subrequest that `forwardAuth` and `errorPages` send to a server.
 import type * as api from "@gatewright/crd-types/config/v1";
 import { isFramingHeader, parseDurationMs } from "../../core/lib/index.ts";
 import type { FormProblem } from "./typed-form.ts";
 
-/** A request that a filter sends to a server. Its texts may have variables such as `{host}`. */
+/** Its texts may have variables such as `{host}`. */
 export type ServerCall = {
   readonly path: string;
   /** The `Host` header of the call. If undefined, it is that of the client's request. */
@@ -33,10 +34,10 @@ export function callProblems(call: CallSpec, ownVariables: readonly string[]): r
   const variables = [...requestVariables, ...ownVariables];
   // Variables from the request are allowed only in the query. Otherwise a client could steer the call to a public page
   // of the server, whose 2xx would allow the request.
-  const early = requestVariables.filter((variable) => path.split("?")[0]?.includes(variable));
+  const inPath = requestVariables.filter((variable) => path.split("?")[0]?.includes(variable));
   return [
     ...templateProblems(path, "path", variables),
-    ...early.map((variable) => ({ field: "path", message: `${variable} is only supported in the query` })),
+    ...inPath.map((variable) => ({ field: "path", message: `${variable} is only supported in the query` })),
     ...timeoutProblems(timeoutMs),
     ...(call.setHeaders ?? []).flatMap(({ name, value }, index) => [
       ...nameProblems(name, `setHeaders[${index}].name`),

@@ -1,3 +1,6 @@
+// Traits describe a filter's behaviour, from which translation derives the order of filters and how they fail. A guard
+// is an authentication, authorization or other filter that fails closed.
+
 /**
  * What a filter can get only at some positions in the order:
  * - `identity`: any authentication filter has run. `claims` and `client`: an authentication filter that provides them
@@ -7,10 +10,6 @@
  */
 export type OrderNeed = "identity" | "claims" | "client" | "wholeBody" | "finalRequest";
 
-/**
- * The properties of a filter that decide how translation and the filter chain treat it. Neither looks at a filter's
- * name.
- */
 export type FilterTraits = {
   /** The filter never pauses a request or a response: it forwards or responds at once. */
   readonly isInstant?: true;
@@ -24,10 +23,7 @@ export type FilterTraits = {
    * restored after it. Check Envoy's source before you give a filter this trait.
    */
   readonly keepsHeaders?: true;
-  /**
-   * The filter refuses or authenticates requests. If its configuration is invalid, the traffic that it should guard
-   * fails closed.
-   */
+  /** If the filter's configuration is invalid, the traffic that it should guard is refused. */
   readonly isGuard?: true;
   /** The filter is not a guard, but can be configured to refuse or throttle requests. */
   readonly restricts?: true;
@@ -41,7 +37,7 @@ export type FilterTraits = {
    */
   readonly provides?: "claims" | "client" | "country";
   readonly needs?: readonly OrderNeed[];
-  /** The filter distinguishes clients by their address or country alone, so it can run before authentication. */
+  /** The filter tells clients apart by address or country alone, so it can run before authentication. */
   readonly isByAddress?: true;
   /** The request headers by whose values a guard decides or counts, each as `normalName` spells it. */
   readonly comparedHeaders?: readonly string[];
@@ -73,10 +69,7 @@ export type FilterTraits = {
   readonly rewritesPath?: true;
   /** The filter makes Envoy select the route again. */
   readonly reselectsRoute?: true;
-  /**
-   * The filter is Envoy's CORS filter. It has an entry of its own in the chain, and reads its configuration only under
-   * that entry's name.
-   */
+  /** Envoy's CORS filter has its own entry in the chain, and reads its configuration only under that name. */
   readonly isCors?: true;
   /**
    * The filter limits the size of bodies. Upgrades skip it, because Envoy treats all that a client sends after an
@@ -123,10 +116,7 @@ export const decidesByClaims = (traits: FilterTraits): boolean => traits.limit =
 export const countsByIdentity = (traits: FilterTraits): boolean =>
   traits.limit !== undefined && traits.needs !== undefined;
 
-/**
- * Whether the filter is an enforced rate limit that can run before authentication. A limit that counts by identity
- * cannot.
- */
+/** Whether the filter is an enforced rate limit that needs no identity, and so can run before authentication. */
 export const isRateLimit = (traits: FilterTraits): boolean =>
   traits.limit !== undefined && traits.isGuard === true && !countsByIdentity(traits);
 

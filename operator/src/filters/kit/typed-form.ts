@@ -1,3 +1,5 @@
+// A typed form is a field of an HTTPFilter, such as `jwt` or `rbac`, that replaces raw Envoy config. This file defines
+// how one is validated and translated, and maps Envoy's error paths back to its fields.
 import type { HTTPFilterSpec, KeyReference, SecretReference } from "@gatewright/crd-types/config/v1";
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import type { ExtensionSpec, Provider, WarningRule } from "../../core/ir/index.ts";
@@ -17,12 +19,11 @@ export type ValueReader = {
   ) => string;
   /** All entries of a Secret, by their names. */
   readonly entries: (ref: SecretReference, field: string) => Readonly<Record<string, string>>;
-  /** The keys and endpoints of an identity provider, or a stand-in. `field` is the path of the object with `issuer`. */
-  readonly provider: (ref: ProviderRef, field: string) => Provider;
   /**
-   * Records that an entry which was read cannot be used. Readers that return placeholders instead of real entries lack
-   * this method.
+   * The keys and endpoints of an identity provider, or a placeholder. `field` is the path of the object with `issuer`.
    */
+  readonly provider: (ref: ProviderRef, field: string) => Provider;
+  /** Records that an entry cannot be used. Readers that return placeholders lack this method. */
   readonly reject?: (field: string, message: string) => void;
   /** The operator's `sessionKey` setting, from which OIDC filters derive the keys of their sessions. */
   readonly sessionKey?: Sensitive | undefined;
@@ -42,13 +43,12 @@ export type ServerRef = {
   readonly ref: BackendObjectReference | "rateLimitService";
   /** Default: `http`. */
   readonly transport?: "http" | "grpc";
-  /** Set for a server of error pages. Its responses go to clients, unlike those of other servers that filters call. */
+  /** Set for a server of error pages, whose responses go to clients. */
   readonly purpose?: "errorPages";
   /** @deprecated Use `purpose`. Programs of earlier releases read it. */
   readonly isForClients?: true;
 };
 
-/** A typed form of an HTTPFilter: a field of its spec for one purpose. */
 export type TypedForm<
   Field extends keyof HTTPFilterSpec,
   Config = object,
@@ -76,7 +76,7 @@ export type TypedForm<
   readonly names?: (spec: Spec) => readonly string[];
 };
 
-const step = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
+const pathStep = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
 
 /**
  * Maps a path in Envoy's configuration to the field that the user wrote. With the field `headerToMetadata` and the
@@ -92,7 +92,7 @@ function authorsPath(
   let pattern = "";
   let found = field;
   let rest = path.replace(/^typedConfig\.?/, "");
-  for (let match = step.exec(rest); match !== null; match = step.exec(rest)) {
+  for (let match = pathStep.exec(rest); match !== null; match = pathStep.exec(rest)) {
     const [text, name, index] = match;
     if (index !== undefined) indices.push(index.startsWith('"') ? indexOf(index, names) : index);
     pattern += name === undefined ? "[]" : `${pattern === "" ? "" : "."}${name}`;

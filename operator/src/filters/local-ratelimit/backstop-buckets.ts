@@ -1,4 +1,5 @@
-// The fixed buckets of backstops, and which limits they reproduce: docs/adr/0019-limits-stand-in-the-route-table.md
+// A backstop is a second counter for a local rate limit, which keeps its count when a route edit resets the limit's
+// own. These are its fixed token buckets: docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationMs } from "@bufbuild/protobuf/wkt";
 import type { LocalRateLimit } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { LimitCounting } from "./counting.ts";
@@ -12,7 +13,7 @@ export const backstopBuckets = {
   fillTimes: [0.1, 1, 2, 5, 10, 30, 60, 120, 300, 600, 900, 1800, 3600, 21_600, 86_400, 604_800],
   /** The tokens in a bucket. Envoy accepts no cost above this. */
   capacity: 1_000_000_000,
-  /** The buckets for each fill time and kind of key. Beyond that, Envoy forgets the one that was used least recently. */
+  /** The buckets for each fill time and kind of key. Beyond that, Envoy evicts the least recently used. */
   perPool: 100_000,
   /**
    * The buckets that a limit keeps itself, if its backstop counts exactly. They hold its latest clients, whatever other
@@ -34,7 +35,7 @@ export function fillTimesNear(counting: LimitCounting): readonly number[] {
 /** A cost is a whole number. Up to this burst, rounding it changes a limit by at most 0.01 %. */
 const maxRoundedBurst = 100_000;
 
-/** What a backstop cannot reproduce of a limit, as a clause for a message. Undefined if it can take the limit's place. */
+/** What a backstop cannot reproduce of a limit, as a clause. Undefined if it can take the limit's place. */
 export function differenceFromBackstop(counting: LimitCounting | undefined): string | undefined {
   if (counting === undefined || hasExtras(counting.config)) return "it is not a plain localRateLimit";
   const { fillTimes, capacity } = backstopBuckets;

@@ -1,4 +1,5 @@
-// A limit as a single filter, for an entry of the chain: docs/adr/0019-limits-stand-in-the-route-table.md
+// Builds a local rate limit as a single Envoy filter without helper scripts, so that it can run in the listener's
+// filter chain and not in a route: docs/adr/0019-limits-stand-in-the-route-table.md
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   type LocalRateLimit,
@@ -36,17 +37,17 @@ function byNetwork({
     return undefined;
   const value = { v4PrefixMaskLen: 32, v6PrefixMaskLen: bits };
   const actions = [...others, { actionSpecifier: { case: "maskedRemoteAddress", value } } as const];
-  const ofNetwork = (network = "") => [
+  const networkEntries = (network = "") => [
     ...entries.slice(0, -1).map(({ key }) => ({ key, value: anyClient })),
     { key: "masked_remote_address", value: network },
   ];
   return {
     rateLimits: [{ actions }, { actions: [...actions, { actionSpecifier: { case: "remoteAddress", value: {} } }] }],
     descriptors: [
-      { entries: ofNetwork(), tokenBucket },
+      { entries: networkEntries(), tokenBucket },
       ...[`::/${bits}`, `64:ff9b::/${bits}`].flatMap((network) => [
-        { entries: ofNetwork(network), tokenBucket: { ...endless, fillInterval: { seconds: 1n } } },
-        { entries: [...ofNetwork(network), { key: "remote_address" }], tokenBucket },
+        { entries: networkEntries(network), tokenBucket: { ...endless, fillInterval: { seconds: 1n } } },
+        { entries: [...networkEntries(network), { key: "remote_address" }], tokenBucket },
       ]),
     ],
   };
@@ -57,7 +58,7 @@ const formsOf = memoize(({ config, mode, keys }: LimitCounting): readonly Any[] 
   const ownKeys = needsScript ? byNetwork(config) : {};
   if (ownKeys === undefined || mode !== "enforce" || config.enableXRatelimitHeaders) return [];
   const { $typeName: _, ...fields } = config;
-  // No backstop remembers the clients for it.
+  // No backstop (a second counter that survives route edits) remembers the clients for it.
   const maxDynamicDescriptors = Math.max(config.maxDynamicDescriptors ?? 0, backstopBuckets.perPool);
   return [packAny(LocalRateLimitSchema, { ...fields, ...ownKeys, ...(keys !== "none" && { maxDynamicDescriptors }) })];
 });

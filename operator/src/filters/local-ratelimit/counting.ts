@@ -1,3 +1,4 @@
+// Reads the rate, burst and keys from a `local_ratelimit` config, so that a second counter can reproduce the limit.
 import { create } from "@bufbuild/protobuf";
 import { AnySchema, anyUnpack, durationMs } from "@bufbuild/protobuf/wkt";
 import type { RuntimeFractionalPercent } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
@@ -10,7 +11,6 @@ import type { CidrRange } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb"
 import { digestNamespace, type NamedFilter } from "../kit/index.ts";
 import { anyClient, clientAddress, maxClients, statPrefix } from "./form.ts";
 
-/** How a local rate limit counts, so that another filter can count in the same way. */
 export type LimitCounting = {
   readonly config: LocalRateLimit;
   readonly mode: "enforce" | "audit";
@@ -28,10 +28,7 @@ export type LimitCounting = {
   readonly hasUsualTable: boolean;
 };
 
-/**
- * Reads how a limit counts. Defined for each `localRateLimit`, and for opaque limits that a `localRateLimit` could
- * express.
- */
+/** Defined for each `localRateLimit`, and for raw Envoy configs that a `localRateLimit` could express. */
 export function countingOf({ typedConfig }: NamedFilter): LimitCounting | undefined {
   const bytes = typedConfig?.value;
   if (bytes === undefined) return undefined;

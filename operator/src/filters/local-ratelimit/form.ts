@@ -1,3 +1,4 @@
+// Translates an HTTPFilter's `localRateLimit` to the token buckets and descriptors of Envoy's `local_ratelimit`.
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
@@ -7,8 +8,8 @@ import { cidrOf, isByNetwork, ipv6Warnings, keyEntries, keysProblem, type TypedF
 export const statPrefix = "http_filter";
 export const clientAddress = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
 
-const all = { defaultValue: { numerator: 100 } };
-const none = { defaultValue: {} };
+const allRequests = { defaultValue: { numerator: 100 } };
+const noRequests = { defaultValue: {} };
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const form: TypedForm<"localRateLimit"> = {
@@ -34,8 +35,8 @@ export const form: TypedForm<"localRateLimit"> = {
       statPrefix,
       ...(entries.length === 0 ? { tokenBucket } : bucketsOfClients(tokenBucket, entries)),
       ...(status !== undefined && { status: { code: status } }),
-      filterEnabled: all,
-      filterEnforced: mode === "ENFORCE" ? all : none,
+      filterEnabled: allRequests,
+      filterEnforced: mode === "ENFORCE" ? allRequests : noRequests,
       enableRetryAfterHeader: true,
       // gRPC clients would otherwise get UNAVAILABLE, and try again at once.
       rateLimitedAsResourceExhausted: (status ?? 429) === 429,
@@ -51,10 +52,7 @@ export const form: TypedForm<"localRateLimit"> = {
   },
 };
 
-/**
- * How many clients a limit keeps a bucket for, unless its backstop does so. Beyond that, Envoy forgets the client that
- * it has seen least recently.
- */
+/** How many clients a limit keeps a bucket for. Beyond that, Envoy evicts the least recently seen. */
 export const maxClients = 10_000;
 
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */

@@ -1,3 +1,5 @@
+// Defines Envoy's `local_ratelimit` as an HTTPFilter. A route edit refills its buckets, so most limits also get a
+// backstop: a second counter that survives edits.
 import { create } from "@bufbuild/protobuf";
 import { AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
 import type { RateLimit_Action } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -106,10 +108,7 @@ const defaultKeys: Readonly<Record<string, string>> = {
   remoteAddressMatch: "remote_address_match",
 };
 
-/**
- * Whether the filter is a local limit whose buckets are refilled by each edit of the route table. Other limits are
- * protected by a backstop (a second limit that survives edits), but no backstop can reproduce how this one counts.
- */
+/** Whether the filter is a local limit that no backstop can reproduce, so that each route edit refills it. */
 export function isRefilledByEdits(filter: RequestFilter): boolean {
   if (!isFilterOf(localRatelimit, filter)) return false;
   const config = anyUnpack(create(AnySchema, filter.config), LocalRateLimitSchema);

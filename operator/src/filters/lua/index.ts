@@ -1,7 +1,7 @@
-// An HTTPFilter has no `phase` that says whether its script is a guard. So a failing script refuses the request, which
-// is the lesser harm. The script cannot move a request to another route, since no later check could tell which of the
-// route's filters have run. The JSON library is our own: one in C would be native code, and those in Lua limit neither
-// size nor depth.
+// The `lua` filter runs a user's script in a sandbox. It may be meant for authorization, so a failing script refuses
+// the request, which is the lesser harm. The script cannot move a request to another route, since no later check could
+// tell which of the route's filters have run. The JSON library is our own: one in C would be native code, and those in
+// Lua limit neither size nor depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { configSizeProblem, configText, type OwnLimits, scriptNameOf } from "../../core/ir/index.ts";
@@ -49,10 +49,10 @@ export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
       const script = parseScript(spec.inlineCode);
       const use = { clusters: serverNamesOf(spec), isGuard: true, refs: "spec.lua.backendRefs" };
       if (script.kind === "invalid") return [];
-      const ofHeaders = fixedHeaderWarnings(script.nodes, fixedHeadersOf({}, spec.allowPathChange));
+      const headerWarnings = fixedHeaderWarnings(script.nodes, fixedHeadersOf({}, spec.allowPathChange));
       return [
         ...scriptWarnings(script.nodes, use).map((message) => ({ field, message })),
-        ...ofHeaders.map((message) => ({ field, message, rule: "fixed-header" as const })),
+        ...headerWarnings.map((message) => ({ field, message, rule: "fixed-header" as const })),
       ];
     },
     servers: ({ backendRefs = [] }) => backendRefs.map((ref, index) => ({ field: `backendRefs[${index}]`, ref })),
@@ -64,8 +64,8 @@ export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
       inlineCode.includes(word),
     ) && /:\s*set\b/.test(inlineCode),
   settingsIn: scriptLimitsIn,
-  withSettings: (config, ofClass, origin) =>
-    ofClass ? { ...config, ...limitsOfNamespace(ofClass, origin?.namespace ?? "") } : config,
+  withSettings: (config, classLimits, origin) =>
+    classLimits ? { ...config, ...limitsOfNamespace(classLimits, origin?.namespace ?? "") } : config,
   build: (filter) => {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);

@@ -1,3 +1,4 @@
+// Reads the instruction and memory limits for users' Lua scripts from the MeshConfig of a GatewayClass.
 import { hash } from "node:crypto";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { defaultScriptLimits, type OwnLimits, type ScriptLimits } from "../../core/ir/index.ts";
@@ -5,12 +6,11 @@ import { bytesOfSize, type FilterClassSettings } from "../kit/index.ts";
 
 export type ClassLimits = ScriptLimits & { readonly exemptNamespaces?: readonly string[] };
 
-/** The limits that a class sets for scripts. Undefined if it sets none. */
 export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): FilterClassSettings<ClassLimits | undefined> {
-  const stated = trafficExtensions?.luaLimits;
-  if (stated === undefined) return { settings: undefined, problems: [] };
-  const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = stated;
-  const exempt = stated.exemptNamespaces && { exemptNamespaces: stated.exemptNamespaces };
+  const configured = trafficExtensions?.luaLimits;
+  if (configured === undefined) return { settings: undefined, problems: [] };
+  const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = configured;
+  const exempt = configured.exemptNamespaces && { exemptNamespaces: configured.exemptNamespaces };
   const memoryBytes = Math.floor(bytesOfSize(memory));
   if (memoryBytes >= 2 ** 20 && memoryBytes <= 2 ** 30)
     return { settings: { instructions, memoryBytes, ...exempt }, problems: [] };
@@ -21,9 +21,9 @@ export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): FilterCla
   };
 }
 
-export function limitsOfNamespace(ofClass: ClassLimits | undefined, namespace: string): OwnLimits {
-  if (ofClass === undefined) return {};
-  const { exemptNamespaces = [], ...limits } = ofClass;
+export function limitsOfNamespace(classLimits: ClassLimits | undefined, namespace: string): OwnLimits {
+  if (classLimits === undefined) return {};
+  const { exemptNamespaces = [], ...limits } = classLimits;
   return exemptNamespaces.includes("*") || exemptNamespaces.includes(namespace) ? { isExempt: true } : { limits };
 }
 

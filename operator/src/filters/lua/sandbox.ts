@@ -1,3 +1,4 @@
+// Wraps a user's Lua script in a sandbox for Envoy: restricted globals, CPU and memory limits, and fail-closed hooks.
 import type { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import {
   defaultScriptLimits,
@@ -41,7 +42,7 @@ local forgetNumbers
  * has loaded the script. `seal` limits calls to `clusters`, protects the filter state that selects routes and
  * addresses, and hides `__gc`, which runs a C++ destructor.
  *
- * An error at load time always starts with the script's name, by which the quarantine finds the object to exclude.
+ * An error at load time always starts with the script's name, by which we find the object that Envoy has NACKed.
  */
 const sandbox = `
 local function calling(method)
@@ -112,7 +113,7 @@ const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
  * `envoy_on_request` remains in effect in a worker where the script fails to load; Envoy notices such a failure only in
  * its main thread.
  */
-const closingHooks = `
+const failClosedHooks = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
 for _, key in ipairs({"create", "wrap"}) do
   local start = coroutine[key]
@@ -193,7 +194,7 @@ ${`${jsonLibrary().replace(/end\n$/, "")}${jsonNumbers()}end\n`
   .replaceAll("table.concat", "concat")}end
 `;
 
-type Confinement = {
+type SandboxOptions = {
   /** The script's name in logs and statistics. Scripts with the same name and text share their globals. */
   readonly name: string;
   /** The clusters that the script may call, by the name that it uses for each. */
@@ -210,8 +211,8 @@ type Confinement = {
   readonly parameters?: string | undefined;
 };
 
-export function sandboxed(source: string, confinement: Confinement) {
-  const { name, clusters, closesAt, fixedHeaders: fixed, own, parameters } = confinement;
+export function sandboxed(source: string, options: SandboxOptions) {
+  const { name, clusters, closesAt, fixedHeaders: fixed, own, parameters } = options;
   const script = [
     `local name = ${quote(name)}`,
     `local clusters = ${tableOf(Object.entries(clusters))}`,
@@ -230,14 +231,17 @@ export function sandboxed(source: string, confinement: Confinement) {
         ]
       : []),
     ...(closesAt
-      ? [`local streams, closesAtError = ${/bodyChunks|trailers/.test(source)}, ${closesAt === "error"}`, closingHooks]
+      ? [
+          `local streams, closesAtError = ${/bodyChunks|trailers/.test(source)}, ${closesAt === "error"}`,
+          failClosedHooks,
+        ]
       : [plainHooks]),
   ].join("\n");
   return {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },
     ...(parameters !== undefined && { filterContext: JSON.parse(parameters) }),
     statPrefix: name,
-    // All filter chains and routes share one VM for this script, which keeps its globals when another script changes.
+    // All chains and routes share one VM for this script, which keeps its globals when another script changes.
     sharedVmId: name,
   } satisfies Init<typeof LuaSchema>;
 }

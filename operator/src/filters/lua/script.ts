@@ -1,3 +1,4 @@
+// Parses and lints a user's Lua script, to find what the sandbox would refuse before Envoy loads it.
 import luaparse, { type Chunk, type Expression, type Node } from "luaparse";
 import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
@@ -188,10 +189,7 @@ const receiverOf = (node: Node): Node | undefined => calledMember(node)?.base;
 const literalOf = (node: Node | undefined) =>
   node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
 
-/**
- * Returns a function that gives the text of a literal without escapes, or of a variable that is only ever assigned such
- * a literal.
- */
+/** Returns a reader of the text of a literal without escapes, or of a variable that only ever holds one. */
 function createTextReader(nodes: readonly Node[], targets: readonly Node[]) {
   const byName = Map.groupBy(targets, (target) => (target.type === "Identifier" ? target.name : ""));
   const values = new Map<Node | undefined, Node | undefined>(

@@ -1,5 +1,5 @@
-// Reads from an Envoy's statistics which scripts it has stopped. A gauge has the version of the script that was stopped,
-// so an edit ends the report.
+// Reads from Envoy's statistics which Lua scripts were aborted at their instruction or memory limit. A gauge has the
+// version of the script, so an edit ends the report.
 import {
   defaultScriptLimits,
   filtersOfHost,

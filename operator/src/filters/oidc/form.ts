@@ -1,3 +1,4 @@
+// Validates an HTTPFilter's `oidc`, and resolves it with its Secrets and the provider's discovery document.
 import type { OIDC, PublicPath } from "@gatewright/crd-types/config/v1";
 import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
@@ -55,7 +56,7 @@ function isEndpoint(text: string): boolean {
   return url !== null && url.username === "" && url.password === "" && !text.includes("#");
 }
 
-const ownHeaders = new Set([idTokenHeader, "authorization", "cookie"].map(spellingsOf));
+const reservedHeaders = new Set([idTokenHeader, "authorization", "cookie"].map(spellingsOf));
 
 const covers = ({ type, value }: PublicPath, path: string): boolean =>
   type === "Exact" ? path === value : `${path}/`.startsWith(value.replace(/\/?$/, "/"));
@@ -86,21 +87,21 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   }),
   ...(oidc.claimsToHeaders ?? []).flatMap(({ header }, index) => {
     const field = `claimsToHeaders[${index}].header`;
-    return ownHeaders.has(spellingsOf(header))
+    return reservedHeaders.has(spellingsOf(header))
       ? [{ field, message: `the oidc filter itself uses the header ${header}` }]
       : nameProblems(header, field);
   }),
 ];
 
 /** Normalizes a URL, because Envoy's parser accepts fewer forms than browsers do. */
-const normal = (url: string): string => URL.parse(url)?.href ?? url;
+const normalizeUrl = (url: string): string => URL.parse(url)?.href ?? url;
 
 function tokenIssuersOf({ issuer, tenants }: OIDC, discovered = issuer): readonly string[] {
   const pattern = issuer.includes(tenantPlaceholder) ? issuer : discovered;
   return tenants?.map((tenant) => pattern.replaceAll(tenantPlaceholder, tenant)) ?? [issuer];
 }
 
-function methodOf({ clientAuthentication }: OIDC, { needsBasicAuth }: Provider, secret: string) {
+function clientAuthOf({ clientAuthentication }: OIDC, { needsBasicAuth }: Provider, secret: string) {
   if (clientAuthentication !== undefined) return { usesBasicAuth: clientAuthentication === "Basic" };
   return needsBasicAuth || secret === ""
     ? { usesBasicAuth: needsBasicAuth === true }
@@ -124,7 +125,7 @@ export const form = typedForm({
   config: (oidc, values): OidcLogin => {
     const { issuer, callbackPath, logoutPath, cookieDomain, caFrom, scopes = ["email", "profile"] } = oidc;
     const { clientSecretFrom: from } = oidc;
-    // The secret is trimmed, because `echo … | base64` ends it with a newline.
+    // `echo … | base64` ends a secret with a newline.
     const secret = from ? values.text({ key: "client-secret", ...from }, "spec.oidc.clientSecretFrom").trim() : "";
     const provider = { ...values.provider(providerOf(oidc), "spec.oidc"), ...oidc };
     const endSession = oidc.logoutAtProvider === false ? undefined : provider.endSessionEndpoint;
@@ -137,12 +138,12 @@ export const form = typedForm({
       clientId: clientIdOf(oidc, values),
       clientSecret: secret === "" ? undefined : new Sensitive(secret),
       rootKey: values.sessionKey ?? new Sensitive(secret),
-      ...methodOf(oidc, provider, secret),
+      ...clientAuthOf(oidc, provider, secret),
       scopes: [...new Set(["openid", ...scopes])],
       keys: provider.keys,
-      authorizationEndpoint: normal(provider.authorizationEndpoint ?? ""),
-      tokenEndpoint: normal(provider.tokenEndpoint ?? ""),
-      endSessionEndpoint: endSession && normal(endSession),
+      authorizationEndpoint: normalizeUrl(provider.authorizationEndpoint ?? ""),
+      tokenEndpoint: normalizeUrl(provider.tokenEndpoint ?? ""),
+      endSessionEndpoint: endSession && normalizeUrl(endSession),
       ...(oidc.backendRef === undefined && {
         direct: {
           field: `spec.oidc.${oidc.tokenEndpoint === undefined ? "issuer" : "tokenEndpoint"}`,

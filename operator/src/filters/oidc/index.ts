@@ -1,4 +1,4 @@
-// Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token.
+// The `oidc` filter: Envoy's `oauth2` logs in and keeps the session, and `jwt_authn` verifies its ID token.
 //
 // The steps around `oauth2` take 13 % of a logged-in request, and none can be removed:
 // - `header_mutation` in place of the script could only remove all cookies, also the application's.

@@ -1,12 +1,12 @@
+// Simulates the OIDC login for the `explain` command. It never verifies a session.
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
 import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
 import { navigatesBy } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
 /** The real cookies' names contain a hash, so users of `explain` send this cookie to simulate a session. */
-const standIn = "oidc-session=";
+const fakeCookie = "oidc-session=";
 
-/** What `explain` says of a login. It never verifies a session. */
 export const replayLogin: FilterReplay = (packed, request) => {
   const { config } = unpack(OAuth2Schema, packed);
   const { path } = splitPath(request.path);
@@ -26,7 +26,7 @@ export const replayLogin: FilterReplay = (packed, request) => {
     ? ([302, "oauth.missing_credentials", "302 to the provider's login"] as const)
     : ([401, "oauth.unauthorized", "401 (a browser that opens a page is sent to the login)"] as const);
   const prefix = `${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`;
-  if (![prefix, standIn].some((name) => headerOf(request, "cookie").includes(name)))
+  if (![prefix, fakeCookie].some((name) => headerOf(request, "cookie").includes(name)))
     return { text: `the request has no session: ${answer}`, response: { status, details } };
   // The verifier that follows needs the session's ID token.
   for (const name of ["cookie", idTokenHeader]) request.unsettled.add(name);

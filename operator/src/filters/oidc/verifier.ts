@@ -1,5 +1,6 @@
-// Bearer tokens are a field of `oidc`, not a second filter. If passing either `oidc` or `jwt` were enough, a rule could
-// not require both, and a route could add a `jwt` to bypass its Gateway's authentication.
+// Builds the `jwt_authn` of the `oidc` filter. Bearer tokens are a field of `oidc`, not a second filter. If passing
+// either `oidc` or `jwt` were enough, a rule could not require both, and a route could add a `jwt` to bypass its
+// Gateway's authentication.
 import {
   JwtAuthenticationSchema,
   type JwtProviderSchema,
@@ -18,25 +19,25 @@ type NamedJwtProviders = readonly (readonly [name: string, provider: JwtProvider
 /** Verifies the ID token of a session, or the token of an API client. */
 export function buildVerifier(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { clientId, forwardsIdToken, forwardsAccessToken, bearerAudiences } = filter.config;
-  const ofSessions = providersOf("login", filter, {
+  const forSessions = providersOf("login", filter, {
     audiences: [clientId],
     fromHeaders: [{ name: idTokenHeader }],
     forward: forwardsIdToken,
   });
-  const ofClients =
+  const forClients =
     bearerAudiences &&
     providersOf("bearer", filter, {
       audiences: [...bearerAudiences],
       fromHeaders: [{ name: "authorization", valuePrefix: "Bearer " }],
       forward: forwardsAccessToken,
     });
-  const providers = Object.fromEntries([...ofSessions, ...(ofClients ?? [])]);
+  const providers = Object.fromEntries([...forSessions, ...(forClients ?? [])]);
   // Only the last provider records its failure in metadata, which ends the session. Envoy tries that provider only
   // after all others have failed.
-  for (const [name, last] of ofSessions.slice(-1))
+  for (const [name, last] of forSessions.slice(-1))
     providers[name] = { ...last, failedStatusInMetadata: oidcCookiePrefix(filter) };
   const hasSession = { name: idTokenHeader, headerMatchSpecifier: { case: "presentMatch", value: true } } as const;
-  const rules = ofClients ? [requiring(ofSessions, [hasSession]), requiring(ofClients)] : [requiring(ofSessions)];
+  const rules = forClients ? [requiring(forSessions, [hasSession]), requiring(forClients)] : [requiring(forSessions)];
   return { name: "envoy.filters.http.jwt_authn", typedConfig: packAny(JwtAuthenticationSchema, { providers, rules }) };
 }
 

@@ -1,5 +1,5 @@
-// An authentication filter or a Service owns the request headers that it sets. Translation puts the filters of this
-// file around the filters of other teams, so that those cannot change such headers: docs/adr/0075.
+// Saves and restores request headers around other teams' filters, so that those cannot change the headers that an
+// authentication filter or a Service has set: docs/adr/0075.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
@@ -35,16 +35,16 @@ const source = luaFiles("kit/is-fixed.lua", "owned-headers/keep.lua");
 
 const setOf = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, true]));
 
-const among = (headers: Iterable<string>, names: unknown): readonly string[] =>
+const matchingNames = (headers: Iterable<string>, names: unknown): readonly string[] =>
   [...headers].filter((name) => Object.hasOwn(fieldsOf(names), normalName(name)));
 
 type SavedHeaders = { readonly headers: [string, (string | null)[]][]; readonly unsettled: readonly string[] };
 
-function restore({ headers, unsettled }: ReplayRequest, names: unknown, noted: SavedHeaders): void {
-  for (const name of among(headers.keys(), names)) headers.delete(name);
-  for (const name of among(unsettled, names)) unsettled.delete(name);
-  for (const name of noted.unsettled) unsettled.add(name);
-  for (const [name, lines] of noted.headers)
+function restore({ headers, unsettled }: ReplayRequest, names: unknown, saved: SavedHeaders): void {
+  for (const name of matchingNames(headers.keys(), names)) headers.delete(name);
+  for (const name of matchingNames(unsettled, names)) unsettled.delete(name);
+  for (const name of saved.unsettled) unsettled.add(name);
+  for (const [name, lines] of saved.headers)
     headers.set(
       name,
       lines.map((line) => line ?? undefined),
@@ -52,7 +52,7 @@ function restore({ headers, unsettled }: ReplayRequest, names: unknown, noted: S
 }
 
 const linesAt = (headers: HeaderLines, names: unknown) =>
-  among(headers.keys(), names).map((name) => [name, headers.get(name)]);
+  matchingNames(headers.keys(), names).map((name) => [name, headers.get(name)]);
 
 const replay: FilterReplay = (config, request) => {
   const { key, names: all, yields, hidden, restores } = contextOf(config);
@@ -68,10 +68,10 @@ const replay: FilterReplay = (config, request) => {
   }
   filterState.set(
     textOf(key),
-    JSON.stringify({ headers: linesAt(headers, names), unsettled: among(unsettled, names) }),
+    JSON.stringify({ headers: linesAt(headers, names), unsettled: matchingNames(unsettled, names) }),
   );
-  for (const name of among(headers.keys(), hidden)) headers.delete(name);
-  for (const name of among(unsettled, hidden)) unsettled.delete(name);
+  for (const name of matchingNames(headers.keys(), hidden)) headers.delete(name);
+  for (const name of matchingNames(unsettled, hidden)) unsettled.delete(name);
   return { text: `notes ${list(names)}${list(hidden) && `; the route's filters do not get ${list(hidden)}`}` };
 };
 

@@ -1,4 +1,5 @@
-// Removes `Authorization` if it has a password. A token there is meant for the backend, and stays.
+// Removes Basic credentials from a request that has skipped a `basicAuth` with `forwardPassword: false`. A token in
+// `Authorization` is meant for the backend, and stays.
 import { hash } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BasicAuthSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
@@ -7,8 +8,8 @@ import { memoize } from "../../core/lib/index.ts";
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
 import { buildScript, type FilterDefinition, luaFiles } from "../kit/index.ts";
 
-const ofAll = luaFiles("password-removal/remove.lua");
-const ofUsers = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
+const removeAny = luaFiles("password-removal/remove.lua");
+const removeKnown = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
 
 /** The names of a `basicAuth`'s users come from a Secret, so the script gets only their digests. */
 export const digestsOfUsers = memoize(({ value }: ExtensionConfig): readonly string[] =>
@@ -20,14 +21,14 @@ export const digestsOfUsers = memoize(({ value }: ExtensionConfig): readonly str
 const hasPassword = (request: Parameters<FilterReplay>[1]) =>
   /(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"));
 
-const replayOfAll: FilterReplay = (_, request) => {
+const replayAny: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.headers.delete("authorization");
   return { text: "removes the password, which may belong to a skipped basicAuth with forwardPassword: false" };
 };
 
 // `explain` must not reveal who the users are.
-const replayOfUsers: FilterReplay = (_, request) => {
+const replayKnown: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.unsettled.add("authorization");
   return { text: "removes the password if a skipped basicAuth with forwardPassword: false knows its user" };
@@ -40,9 +41,9 @@ export const passwordRemoval: FilterDefinition<{ readonly users?: readonly strin
   build: ({ config: { users } }) => ({
     filters: [
       users
-        ? buildScript("remove_own_password", ofUsers, Object.fromEntries(users.map((each) => [each, true])))
-        : buildScript("remove_password", ofAll),
+        ? buildScript("remove_own_password", removeKnown, Object.fromEntries(users.map((each) => [each, true])))
+        : buildScript("remove_password", removeAny),
     ],
   }),
-  replays: { remove_password: replayOfAll, remove_own_password: replayOfUsers },
+  replays: { remove_password: replayAny, remove_own_password: replayKnown },
 };

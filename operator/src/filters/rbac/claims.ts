@@ -1,3 +1,4 @@
+// Finds which JWT claims an `rbac` config reads, and whether it fails open if no filter has provided them.
 import { fromBinary, isMessage } from "@bufbuild/protobuf";
 import { RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
@@ -8,7 +9,6 @@ import { claimsNamespace, type FilterTraits } from "../kit/index.ts";
 const textOf = (message: unknown): string =>
   JSON.stringify(message, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
 
-/** Whether a configuration checks claims, and what it does without them. */
 export const claimTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
   if (!Buffer.from(bytes).includes(claimsNamespace)) return {};
   const { action, policies = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
@@ -16,8 +16,8 @@ export const claimTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
     .map(textOf)
     .filter((text) => text.includes(`"filter":"${claimsNamespace}"`));
   const isNegated = byClaims.some((text) => /"case":"not(Id|Rule)"|"invert":true/.test(text));
-  const opens = action === RBAC_Action.DENY ? byClaims.length > 0 : action === RBAC_Action.ALLOW && isNegated;
-  return { needs: ["claims"], ...(opens && { opensWithoutClaims: true }) };
+  const failsOpen = action === RBAC_Action.DENY ? byClaims.length > 0 : action === RBAC_Action.ALLOW && isNegated;
+  return { needs: ["claims"], ...(failsOpen && { opensWithoutClaims: true }) };
 });
 
 /** The metadata keys in which a configuration looks for claims: the first key of each matcher that reads them. */

@@ -1,4 +1,5 @@
-// A team's own CA can sign any name, so the policies of other teams must not trust it.
+// Makes the client certificate principals of an `rbac` match nobody where another team's ListenerSet configures the CA,
+// since that CA can sign any name.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   type Principal,
@@ -13,10 +14,10 @@ import type { FilterWarning } from "../kit/index.ts";
 import { readsCertificates } from "./certificates.ts";
 
 /** The parts of a principal that admit a client because of its certificate. */
-function admitting(principal: Principal, denies: boolean): readonly Principal[] {
+function certPrincipals(principal: Principal, denies: boolean): readonly Principal[] {
   const { identifier: id } = principal;
-  if (id.case === "notId") return admitting(id.value, !denies);
-  if (id.case === "andIds" || id.case === "orIds") return id.value.ids.flatMap((each) => admitting(each, denies));
+  if (id.case === "notId") return certPrincipals(id.value, !denies);
+  if (id.case === "andIds" || id.case === "orIds") return id.value.ids.flatMap((each) => certPrincipals(each, denies));
   return !denies && (id.case === "authenticated" || id.case === "custom") ? [principal] : [];
 }
 
@@ -30,7 +31,7 @@ const withoutCertificates = memoize((config: ExtensionConfig): ExtensionConfig =
   } else {
     const { action, policies = {} } = rbac?.rules ?? {};
     const found = Object.values(policies).flatMap(({ principals }) =>
-      principals.flatMap((each) => admitting(each, action === RBAC_Action.DENY)),
+      principals.flatMap((each) => certPrincipals(each, action === RBAC_Action.DENY)),
     );
     if (found.length === 0 || action === RBAC_Action.LOG) return config;
     for (const each of found)

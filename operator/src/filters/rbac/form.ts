@@ -1,3 +1,4 @@
+// Translates the policies of an HTTPFilter's `rbac` to the principals and permissions of Envoy's RBAC filter.
 import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
 import { claimsKey, type TypedForm } from "../kit/index.ts";
@@ -36,7 +37,7 @@ const policy = ({ principals = [], permissions = [] }: RBACPolicy, action: strin
 });
 
 /** The conjunction of the parts, in its shortest form. */
-function every(parts: readonly object[], all: (parts: readonly object[]) => object): object {
+function allOf(parts: readonly object[], all: (parts: readonly object[]) => object): object {
   const [first = { any: true }, ...others] = parts;
   return others.length === 0 ? first : all(parts);
 }
@@ -50,7 +51,7 @@ function principal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPr
     ...(asns === undefined ? [] : [locatedIn("asn", asns)]),
     ...(claim === undefined ? [] : [claims(claim, action)]),
   ];
-  return every(parts, (ids) => ({ andIds: { ids } }));
+  return allOf(parts, (ids) => ({ andIds: { ids } }));
 }
 
 /**
@@ -95,10 +96,7 @@ function valueMatchersOf(value: string, action: string): readonly object[] {
   return Math.abs(number) <= max ? [text, { doubleMatch: { exact: number } }] : [text];
 }
 
-/**
- * The claims whose text is a list of words: `scope` (https://www.rfc-editor.org/rfc/rfc8693#section-4.2), and
- * Microsoft's name for it.
- */
+/** Claims that list words: `scope` (RFC 8693, section 4.2), and Microsoft's name for it. */
 const wordLists: ReadonlySet<string> = new Set(["scope", "scp"]);
 
 const asWord = (word: string): readonly object[] =>
@@ -111,7 +109,7 @@ function permission({ path, pathPrefix, method, header }: RBACPermission): objec
     ...(method === undefined ? [] : [hasHeader(":method", method)]),
     ...(header === undefined ? [] : [hasHeader(header.name, header.value)]),
   ];
-  return every(parts, (rules) => ({ andRules: { rules } }));
+  return allOf(parts, (rules) => ({ andRules: { rules } }));
 }
 
 const urlPath = (path: object) => ({ urlPath: { path } });

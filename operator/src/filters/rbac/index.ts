@@ -1,3 +1,4 @@
+// Defines Envoy's `rbac` as an HTTPFilter. A policy that tests the country or ASN gets a GeoIP lookup before it.
 import {
   RBACPerRouteSchema,
   RBACSchema,
@@ -43,7 +44,7 @@ export const rbac = envoyFilter({
     const headers = geoIpHeadersReadBy(typedConfig.value);
     const own = { typedConfig, ...(config?.matcher && { leaders: refusingUnverified(typedConfig.value) }) };
     if (databasesIn(headers).length === 0) return own;
-    // The lookup is required only for enforced rules. Audited ones refuse nothing, even if the database is missing.
+    // Audited rules refuse nothing, even if the database is missing.
     const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
     return { ...own, before, beforeWaits: true, after: [removeResults(headers)] };
   },

@@ -1,5 +1,5 @@
-// Moves the paths of a policy to another rule: if `/de` is rewritten to `/`, a test for `/metrics` becomes one for
-// `/de/metrics`. See access/rewrites.
+// Translates the paths of an RBAC policy for a rule whose URL rewrite reaches the same pages: if `/de` is rewritten to
+// `/`, a test for `/metrics` becomes one for `/de/metrics`. See access/rewrites.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   type Permission,
@@ -22,23 +22,23 @@ import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
 import { byRegex, fitsEnvoy, inAnyCase, pathPattern } from "../kit/index.ts";
 
-/** Two prefixes, without a final slash, below which a rewriting rule and the policy's own rule serve the same pages. */
+/** The prefixes, without a final slash, of the rewriting rule (`sent`) and of the policy's own rule (`direct`). */
 export type Mount = { readonly sent: string; readonly direct: string };
 
 /** Undefined if a test of a path cannot be moved, or the policy may read the path in another way. */
 export function movePolicy(config: ExtensionConfig, mount: Mount | undefined): ExtensionConfig | undefined {
   if (!config.typeUrl.endsWith(RBACPerRouteSchema.typeName)) return undefined;
   function move(node: Permission | Principal, denies: boolean): boolean {
-    const own = "rule" in node ? node.rule : node.identifier;
-    if (own.case === "notRule" || own.case === "notId") return move(own.value, !denies);
-    if (own.case === "andRules" || own.case === "orRules") return own.value.rules.every((one) => move(one, denies));
-    if (own.case === "andIds" || own.case === "orIds") return own.value.ids.every((one) => move(one, denies));
-    if (own.case === "header") return own.value.name !== ":path";
-    if (own.case !== "urlPath") return own.case !== "uriTemplate" && own.case !== "matcher";
-    const value = mount && own.value.rule.value && testBelow(mount, own.value.rule.value, denies);
+    const part = "rule" in node ? node.rule : node.identifier;
+    if (part.case === "notRule" || part.case === "notId") return move(part.value, !denies);
+    if (part.case === "andRules" || part.case === "orRules") return part.value.rules.every((one) => move(one, denies));
+    if (part.case === "andIds" || part.case === "orIds") return part.value.ids.every((one) => move(one, denies));
+    if (part.case === "header") return part.value.name !== ":path";
+    if (part.case !== "urlPath") return part.case !== "uriTemplate" && part.case !== "matcher";
+    const value = mount && part.value.rule.value && moveMatcher(mount, part.value.rule.value, denies);
     if (value === undefined) return false;
     const any = { case: "any", value: true } as const;
-    if (typeof value === "object") own.value.rule = { case: "path", value };
+    if (typeof value === "object") part.value.rule = { case: "path", value };
     else if ("rule" in node)
       node.rule = value ? any : { case: "notRule", value: create(PermissionSchema, { rule: any }) };
     else node.identifier = value ? any : { case: "notId", value: create(PrincipalSchema, { identifier: any }) };
@@ -57,8 +57,8 @@ export function movePolicy(config: ExtensionConfig, mount: Mount | undefined): E
   return isMoved && !matcher ? { ...config, value: toBinary(RBACPerRouteSchema, message) } : undefined;
 }
 
-/** A test for the requests below `mount.sent`, or the result for all of them. `denies`: a match counts against the client. */
-function testBelow(mount: Mount, test: StringMatcher, denies: boolean): StringMatcher | boolean | undefined {
+/** The matcher for the paths below `mount.sent`, or the result for all. `denies`: a match counts as a denial. */
+function moveMatcher(mount: Mount, test: StringMatcher, denies: boolean): StringMatcher | boolean | undefined {
   const { matchPattern: match, ignoreCase } = test;
   const matching = (regex: string) => create(StringMatcherSchema, byRegex(regex));
   if (match.case === "exact" || match.case === "prefix") {
@@ -70,7 +70,7 @@ function testBelow(mount: Mount, test: StringMatcher, denies: boolean): StringMa
     return `${value}/`.startsWith(`${direct}/`) && { ...test, matchPattern: { case: match.case, value: moved || "/" } };
   }
   if (match.case === undefined || match.case === "custom") return undefined;
-  const regex = regexBelow(
+  const regex = moveRegex(
     mount,
     match.case === "safeRegex"
       ? match.value.regex
@@ -80,7 +80,7 @@ function testBelow(mount: Mount, test: StringMatcher, denies: boolean): StringMa
 }
 
 /** A regex for the paths below `sent` whose counterparts below `direct` match `value`, or the result for all of them. */
-function regexBelow({ sent, direct }: Mount, value: string): string | boolean | undefined {
+function moveRegex({ sent, direct }: Mount, value: string): string | boolean | undefined {
   const regex = parseRegex(value);
   if (regex.kind === "invalid") return undefined;
   const bare = regexTokens(value)
@@ -97,9 +97,9 @@ function regexBelow({ sent, direct }: Mount, value: string): string | boolean | 
   if (literalPrefix(bare.slice(flag.length)).startsWith(direct))
     return fitting(`${pathPattern(sent)}(?:${flag}${bare.slice(flag.length + direct.length)})`);
   if (isEmpty(matching(inAnyCase(value)))) return false;
-  const [stated, moved] = [matching(value), matching(after(direct))];
-  if (isEmpty(not(stated))) return true;
+  const [original, moved] = [matching(value), matching(after(direct))];
+  if (isEmpty(not(original))) return true;
   // A regex such as `.*\.php` tests only what follows the prefix. One that matches only in another case is not moved.
-  const isSame = !isEmpty(stated) && isEmpty(stated, not(moved)) && isEmpty(not(stated), moved);
+  const isSame = !isEmpty(original) && isEmpty(original, not(moved)) && isEmpty(not(original), moved);
   return isSame ? fitting(after(sent)) : undefined;
 }

@@ -1,4 +1,4 @@
-// Policies must apply to a path both with and without its parameters: access/plan/path-variants.ts.
+// Hardens RBAC policies against bypass by path parameters, case or IPv4-mapped addresses: access/plan/path-variants.ts.
 import { create } from "@bufbuild/protobuf";
 import {
   type Permission,

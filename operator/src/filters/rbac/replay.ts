@@ -18,14 +18,14 @@ import {
   unpack,
 } from "../../core/replay/index.ts";
 
-/**
- * What `explain` says of `rbac`. It evaluates addresses, paths and headers, and leaves certificates, claims and
- * expressions undecided.
- */
+/** Simulates `rbac` for the `explain` command. Certificates, claims and expressions stay undecided. */
 export const replayRbac: FilterReplay = (config, request, isSecret) => {
   const { rules, matcher } = unpack(RBACSchema, config);
-  const open = mayRespond(403, `its policies deny the request${request.client === undefined ? " (see --from)" : ""}`);
-  if (matcher !== undefined || isSecret) return open;
+  const undecided = mayRespond(
+    403,
+    `its policies deny the request${request.client === undefined ? " (see --from)" : ""}`,
+  );
+  if (matcher !== undefined || isSecret) return undecided;
   if (rules === undefined || rules.action === RBAC_Action.LOG) return { text: "allows all requests" };
   const results = Object.entries(rules.policies).map(([name, policy]) => ({
     name,
@@ -36,7 +36,7 @@ export const replayRbac: FilterReplay = (config, request, isSecret) => {
     ]),
   }));
   const matched = results.find(({ matches }) => matches);
-  if (matched === undefined && results.some(({ matches }) => matches === undefined)) return open;
+  if (matched === undefined && results.some(({ matches }) => matches === undefined)) return undecided;
   const isAllowList = rules.action === RBAC_Action.ALLOW;
   const text = `${matched ? `policy ${matched.name}` : "no policy"} ${isAllowList ? "allows" : "denies"} the request`;
   return (matched !== undefined) === isAllowList ? { text } : responds(403, "rbac_access_denied_matched_policy", text);

@@ -1,4 +1,4 @@
-// Finds out what an `rbac` filter checks, which determines its position among the other filters.
+// Finds what an `rbac` filter tests, such as addresses or headers, which determines its position among the filters.
 import { fromBinary, isMessage } from "@bufbuild/protobuf";
 import { AnySchema, anyUnpack } from "@bufbuild/protobuf/wkt";
 import { PermissionSchema, PrincipalSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -15,14 +15,11 @@ type PolicyInput =
 
 const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
 
-/**
- * The kinds of principals and permissions that say nothing of who the client is, or whose parts `subjectsOf` inspects,
- * such as `andIds` and `header`.
- */
+/** The principals and permissions that say nothing of who the client is, or whose parts `inputsOf` inspects. */
 const neutral =
   /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
 
-function subjectsOf(message: unknown): readonly PolicyInput[] {
+function inputsOf(message: unknown): readonly PolicyInput[] {
   if (typeof message !== "object" || message === null) return [];
   if (isMessage(message, HeaderMatcherSchema)) {
     const asksForPresence = (message.headerMatchSpecifier.case ?? "presentMatch") === "presentMatch";
@@ -40,20 +37,20 @@ function subjectsOf(message: unknown): readonly PolicyInput[] {
       ? message.rule
       : {};
   if (!neutral.test(part)) return [{ kind: addresses.has(part) ? "address" : "other" }];
-  return Object.values(message).flatMap(subjectsOf);
+  return Object.values(message).flatMap(inputsOf);
 }
 
 export const subjectTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
   const { rules, matcher, shadowRules, shadowMatcher } = fromBinary(RBACPerRouteSchema, bytes).rbac ?? {};
   const databases = Object.values(geoIpHeadersReadBy(bytes));
-  const ofClient = (parts: unknown) =>
-    subjectsOf(parts).flatMap((each): PolicyInput | [] => {
+  const clientInputs = (parts: unknown) =>
+    inputsOf(parts).flatMap((each): PolicyInput | [] => {
       if (!("header" in each)) return each;
       return databases.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
     });
-  const all = ofClient([rules, matcher, shadowRules, shadowMatcher]);
+  const all = clientInputs([rules, matcher, shadowRules, shadowMatcher]);
   const hasCondition = Object.values(rules?.policies ?? {}).some((each) => each.condition ?? each.checkedCondition);
-  const compared = ofClient([rules, matcher]).flatMap((each) => (each.kind === "value" ? each.header : []));
+  const compared = clientInputs([rules, matcher]).flatMap((each) => (each.kind === "value" ? each.header : []));
   return {
     ...(all.length > 0 && all.every(({ kind }) => kind === "address") && !hasCondition && { isByAddress: true }),
     ...(compared.length > 0 && { comparedHeaders: [...new Set(compared)] }),

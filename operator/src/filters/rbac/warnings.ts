@@ -1,4 +1,4 @@
-// Finds the policies that are valid, but miss requests that their authors intend to match.
+// Warns of RBAC policies that are valid but miss requests, as by a literal `*` or a test of the raw `:path`.
 import { fromBinary } from "@bufbuild/protobuf";
 import type { RBACPolicy } from "@gatewright/crd-types/config/v1";
 import { type Permission, type Principal, RBAC_Action } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
@@ -8,7 +8,7 @@ import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/match
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import type { FormWarning, OpaqueWarning } from "../kit/index.ts";
 
-const star = "* is not a wildcard here, so the policy matches only values with a literal *";
+const starWarning = "* is not a wildcard here, so the policy matches only values with a literal *";
 
 /** The headers and claims in whose values `*` is common. */
 const mayHaveStar = /^(accept(-.*)?|if(-none)?-match|scope|scp|permissions)$/i;
@@ -17,22 +17,22 @@ export const wildcardWarnings = (policies: readonly RBACPolicy[]): readonly Form
   policies.flatMap(({ principals = [], permissions = [] }, policy) => {
     const warn = (field: string, text: string | undefined, remedy: string): readonly FormWarning[] =>
       text?.includes("*")
-        ? [{ field: `policies[${policy}].${field}`, rule: "literal-star", message: `${star}; ${remedy}` }]
+        ? [{ field: `policies[${policy}].${field}`, rule: "literal-star", message: `${starWarning}; ${remedy}` }]
         : [];
-    const ofNamed = (field: string, { name, value } = { name: "", value: "" }) =>
+    const warnOfValue = (field: string, { name, value } = { name: "", value: "" }) =>
       mayHaveStar.test(name)
         ? []
         : warn(`${field}.value`, value, "list the values, or use the opaque form with a safeRegex");
     const belowPrefix = "use a pathPrefix without *, which matches all paths below it";
     return [
       ...principals.flatMap(({ claim, spiffeId }, index) => [
-        ...ofNamed(`principals[${index}].claim`, claim),
+        ...warnOfValue(`principals[${index}].claim`, claim),
         ...warn(`principals[${index}].spiffeId`, spiffeId, "use namespace to match all IDs of a namespace"),
       ]),
       ...permissions.flatMap(({ path, pathPrefix, header }, index) => [
         ...warn(`permissions[${index}].path`, path, belowPrefix),
         ...warn(`permissions[${index}].pathPrefix`, pathPrefix, belowPrefix),
-        ...ofNamed(`permissions[${index}].header`, header),
+        ...warnOfValue(`permissions[${index}].header`, header),
       ]),
     ];
   });
@@ -58,7 +58,10 @@ export function rbacWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarni
     const leaves = [...permissions, ...principals].flatMap((each) => leavesOf(each, rules.action === RBAC_Action.DENY));
     const warnings: OpaqueWarning[] = [];
     if (leaves.some(hasStar))
-      warnings.push({ rule: "literal-star", message: `policy ${name}: ${star}; use prefix, suffix or safeRegex` });
+      warnings.push({
+        rule: "literal-star",
+        message: `policy ${name}: ${starWarning}; use prefix, suffix or safeRegex`,
+      });
     if (
       leaves.some(
         ({ part, denies }) => part.case === "header" && denies !== part.value.invertMatch && namesPath(part.value),

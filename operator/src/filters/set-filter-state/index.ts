@@ -7,7 +7,7 @@ import { ConfigSchema as SetFilterStateSchema } from "@gatewright/crd-types/prot
 import { type FilterReplay, formatterOf, unknownValue, unpack } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter, otherRoute } from "../kit/index.ts";
 
-const ownFactory = "envoy.string";
+const stringFactory = "envoy.string";
 
 function formatOf({ value }: FilterStateValue): string | undefined {
   const format = value.value?.format;
@@ -43,7 +43,7 @@ export const setFilterState = envoyFilter({
     checkEach(FilterStateValueSchema, ({ key, value, factoryKey, sharedWithUpstream }, report) => {
       if (key.case === "objectKey" && /^(envoy|gatewright)\b/i.test(key.value))
         report(["object_key"], "may not begin with envoy or gatewright", "NotSupported");
-      if (factoryKey !== ownFactory) report(["factory_key"], `must be ${ownFactory}`, "NotSupported");
+      if (factoryKey !== stringFactory) report(["factory_key"], `must be ${stringFactory}`, "NotSupported");
       if (value.case === undefined) report(["format_string"], "is missing", "MissingField");
       if (sharedWithUpstream !== FilterStateValue_SharedWithUpstream.NONE)
         report(

@@ -1,3 +1,4 @@
+// Defines Envoy's `transform`, which edits JSON bodies, as an HTTPFilter. Lua scripts clean the headers that it sets.
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
@@ -132,9 +133,9 @@ export const transform = envoyFilter({
     ),
   ],
   remarkOn: ({ config }) => {
-    const stated = fromBinary(TransformConfigSchema, config.value);
+    const decoded = fromBinary(TransformConfigSchema, config.value);
     const [cause] = (["requestTransformation", "responseTransformation"] as const).flatMap((field) => {
-      const writer = stated[field] && numbersWrittenBy(stated[field]);
+      const writer = decoded[field] && numbersWrittenBy(decoded[field]);
       return writer === undefined ? [] : `${field}.${writer}`;
     });
     return cause === undefined ? undefined : ["numbers", `${cause} ${asFloat}`];

@@ -1,3 +1,4 @@
+// Reduces each Gateway and ListenerSet to the fields that routes need to attach to its listeners.
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
@@ -6,10 +7,7 @@ import type { HostShares } from "./share-tables.ts";
 import { anyHost } from "./hostnames.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
-/**
- * The parts of a Gateway or ListenerSet that routes need, keyed by `parentKey`. The rest is left out, so that a new
- * certificate or condition recomputes no route.
- */
+/** Keyed by `parentKey`. Other fields are left out, so that a new certificate or condition recomputes no route. */
 export type ParentAttachPoints = {
   /** `Gateway infra/gw` or `ListenerSet apps/set`, for messages. */
   readonly title: string;

@@ -1,3 +1,4 @@
+// Attaches a route to the listeners of its `parentRefs`, and sets `Accepted` for each parent.
 import {
   GroupName,
   type ParentReference,
@@ -23,7 +24,6 @@ import { allowsNamespace, type Labels } from "./namespaces.ts";
 import { type MatchedPath, type RouteHosts, routeHostsAt } from "./route-hosts.ts";
 import { isServiceParent, type ServiceParents } from "./service-parents.ts";
 
-/** The fields of any kind of route that attachment needs. */
 export type AttachableRoute = {
   readonly namespace: string;
   readonly name: string;
@@ -97,42 +97,42 @@ function attachTo(
   if (admitting.length === 0)
     return refuse(
       RouteReasonNotAllowedByListeners,
-      `allowedRoutes of ${listeners(chosen)} accept no ${kind.kind} from namespace ${route.namespace}`,
+      `allowedRoutes of ${describeListeners(chosen)} accept no ${kind.kind} from namespace ${route.namespace}`,
     );
 
-  const stated = route.hostnames.length === 0 ? [anyHost] : route.hostnames.map(normalizeHostname);
+  const hostnames = route.hostnames.length === 0 ? [anyHost] : route.hostnames.map(normalizeHostname);
   const isExempt =
     kind.kind === "TCPRoute" || kind.kind === "UDPRoute" || route.namespace === namespaceOf(points.gateway);
-  const own =
+  const allowed =
     shares && points.hasOwners && !isExempt
       ? routeHostsAt(shares, points.gateway, route.namespace, () => route.paths?.())
       : undefined;
-  const attached = admitting.flatMap((listener) => attachListener(listener, points.proxy, stated, own));
-  const lost = own ? lostHosts(admitting, stated, own) : [];
+  const attached = admitting.flatMap((listener) => attachListener(listener, points.proxy, hostnames, allowed));
+  const refusals = allowed ? refusedHosts(admitting, hostnames, allowed) : [];
   if (attached.length === 0)
-    return lost.length > 0
-      ? refuse(RouteReasonNotAllowedByListeners, formatList([...new Set(lost.map(({ message }) => message))], "; "))
+    return refusals.length > 0
+      ? refuse(RouteReasonNotAllowedByListeners, formatList([...new Set(refusals.map(({ message }) => message))], "; "))
       : refuse(
           RouteReasonNoMatchingListenerHostname,
-          `no hostname of the route (${formatList(stated)}) matches ${listeners(admitting, ({ hostname }) => hostname ?? anyHost)}`,
+          `no hostname of the route (${formatList(hostnames)}) matches ${describeListeners(admitting, ({ hostname }) => hostname ?? anyHost)}`,
         );
   // A route without hostnames asks for no particular host.
-  const warnings = route.hostnames.length === 0 ? [] : lost;
+  const warnings = route.hostnames.length === 0 ? [] : refusals;
   const view = result(trueCondition(RouteConditionAccepted, RouteReasonAccepted, warnings), attached);
-  return own && attached.some(({ hosts }) => hosts.some(own.isBounded)) ? { ...view, isBounded: true } : view;
+  return allowed && attached.some(({ hosts }) => hosts.some(allowed.isBounded)) ? { ...view, isBounded: true } : view;
 }
 
 /** A warning for each hostname of a route that a listener matches, but that `hostOwners` refuses. */
-const lostHosts = (
+const refusedHosts = (
   points: readonly ListenerAttachPoint[],
-  stated: readonly string[],
-  own: RouteHosts,
+  hostnames: readonly string[],
+  allowed: RouteHosts,
 ): readonly Problem[] =>
-  stated.flatMap((candidate, index) => {
+  hostnames.flatMap((candidate, index) => {
     const hosts = points.flatMap(({ hostname = anyHost, isCopy }) =>
       isCopy ? [] : (intersectHostnames(candidate, hostname) ?? []),
     );
-    const message = hosts.map(own.refusal).find((each) => each !== undefined);
+    const message = hosts.map(allowed.refusal).find((each) => each !== undefined);
     return message === undefined ? [] : warningOf("foreign-host", message, `spec.hostnames[${index}]`);
   });
 
@@ -142,29 +142,29 @@ const isChosen = ({ name, port }: ListenerAttachPoint, ref: ParentReference): bo
 
 function noMatch({ title, listeners: all }: ParentAttachPoints, { sectionName, port }: ParentReference): string {
   const wanted = [sectionName && `named ${sectionName}`, port && `on port ${port}`].filter(Boolean).join(" ");
-  return `${title} has no listener ${wanted}; it has ${listeners(all, (listener) => String(listener.port))}`;
+  return `${title} has no listener ${wanted}; it has ${describeListeners(all, (listener) => String(listener.port))}`;
 }
 
-function listeners(all: readonly ListenerAttachPoint[], detail?: (point: ListenerAttachPoint) => string): string {
+function describeListeners(
+  all: readonly ListenerAttachPoint[],
+  detail?: (point: ListenerAttachPoint) => string,
+): string {
   const points = all.filter(({ isCopy }) => !isCopy);
   return `listener${points.length === 1 ? "" : "s"} ${formatList(points.map((point) => (detail ? `${point.name} (${detail(point)})` : point.name)))}`;
 }
 
-/**
- * Attaches a route to one listener, with the hosts that it serves there. Empty if no hostname of the route matches the
- * listener's.
- */
+/** Attaches a route to one listener, with the hosts that it serves there. Empty if no hostname matches. */
 function attachListener(
   { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: ListenerAttachPoint,
   proxy: ConfigurationKey,
-  stated: readonly string[],
-  own: RouteHosts | undefined,
+  hostnames: readonly string[],
+  allowed: RouteHosts | undefined,
 ): readonly AttachedListener[] {
   const statedByHost = new Map<string, string>();
-  for (const candidate of stated) {
+  for (const candidate of hostnames) {
     const matched = intersectHostnames(candidate, hostname);
     if (matched === undefined) continue;
-    for (const host of own?.hostsFor(matched) ?? [matched]) {
+    for (const host of allowed?.hostsFor(matched) ?? [matched]) {
       const known = statedByHost.get(host);
       if (known === undefined || compareSpecificity(candidate, known) < 0) statedByHost.set(host, candidate);
     }

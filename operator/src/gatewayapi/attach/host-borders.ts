@@ -1,5 +1,6 @@
-// Envoy sends a request to the closest virtual host or filter chain. If a team has a route for `*.example.com`, and
-// another team owns `shop.example.com`, that host needs one of its own without this route, even while it has no routes.
+// A border is a host that `hostOwners` gives to other namespaces than the wildcard around it. If a team has a route for
+// `*.example.com`, and another team owns `shop.example.com`, that host needs one of its own without this route, even
+// while it has no routes.
 import { gatewayOf, parseRouteTableKey, parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
@@ -10,7 +11,7 @@ import type { HostShare } from "./host-share.ts";
 import type { ServedHosts } from "./served-hosts.ts";
 
 export type HostBorders = {
-  /** Has the `virtualHostKey`s of the hosts that differ from a wildcard around them in who may use them. */
+  /** The borders, by `virtualHostKey`. */
   readonly hosts: Table<unknown>;
   /** The same hosts for one route table. */
   readonly hostsIn: (routeTable: string) => readonly string[];
@@ -51,10 +52,10 @@ export function createHostBorders(
     },
   });
   const hosts = graph.index("borderHosts", borders, (keys) => keys);
-  const ofTable = graph.index("borderHostsOfTable", hosts, (_, key) => [parseVirtualHostKey(key).routeTable]);
+  const byRouteTable = graph.index("borderHostsOfTable", hosts, (_, key) => [parseVirtualHostKey(key).routeTable]);
   return {
     hosts,
-    hostsIn: (routeTable) => [...(ofTable.get(routeTable) ?? [])].map((key) => parseVirtualHostKey(key).host),
+    hostsIn: (routeTable) => [...(byRouteTable.get(routeTable) ?? [])].map((key) => parseVirtualHostKey(key).host),
     shareOf: (route, routeTable, host) =>
       attachments.get(route)?.parents.some(({ isBounded }) => isBounded)
         ? shares.shareOf(gatewayOf(parseRouteTableKey(routeTable).proxy), namespaceOfRoute(route), host)

@@ -1,4 +1,4 @@
-// Which listener gets the traffic of a host. For reports: nothing that Envoy gets depends on it.
+// Finds the listener that gets a host's traffic, and warns of routes whose hostname goes to another listener.
 import { ListenerConditionConflicted } from "@gatewright/crd-types/gateway/v1";
 import type { Table } from "../../core/lib/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
@@ -31,7 +31,7 @@ export const ownerOfHost = (listeners: readonly GatewayListener[], host: string)
 /** Gives listeners of a Gateway, among which are all that match this host on this port. */
 export type ListenersForHost = (gateway: string, port: number, host: string) => readonly GatewayListener[];
 
-/** The warnings about the hostnames for which a parent accepts a route, though another listener gets all their traffic. */
+/** Warns of the hostnames for which a parent accepts a route, though another listener gets all their traffic. */
 export function lostHostnames(
   groups: Table<ListenerGroup>,
   listenersFor: ListenersForHost,
@@ -43,15 +43,15 @@ export function lostHostnames(
       (each) => each.gateway === gateway && each.listeners.some((at) => at.port === port && at.hosts.includes(host)),
     );
   const viewOf = (name: string) => groups.get(parent)?.listeners.find((each) => each.name === name);
-  const lost = (message: string, field: string, ...others: readonly string[]): Problem => ({
+  const warning = (message: string, field: string, ...others: readonly string[]): Problem => ({
     ...warningOf("owned-hostname", message, field),
     dependsOn: [parent, ...others],
   });
 
-  const toNarrowerListeners = (stated: string, field: string) =>
+  const toNarrowerListeners = (routeHost: string, field: string) =>
     listeners.flatMap(({ listener: name, port }) => {
-      const listener = isServedAt(port, stated) ? undefined : viewOf(name);
-      const host = listener?.programmable ? intersectHostnames(stated, listener.hostname ?? anyHost) : undefined;
+      const listener = isServedAt(port, routeHost) ? undefined : viewOf(name);
+      const host = listener?.programmable ? intersectHostnames(routeHost, listener.hostname ?? anyHost) : undefined;
       if (host === undefined || isServedAt(port, host)) return [];
       const owner = ownerOfHost(
         listenersFor(gateway, port, host).filter((each) => each.port === port),
@@ -63,24 +63,24 @@ export function lostHostnames(
       const other = `${isOwn ? `listener ${owner.name}` : "a listener"} of ${owner.parent}`;
       const advice = isOwn ? ": attach the route to that listener with sectionName" : "";
       const message = `listener ${name} of ${parent} accepts the route for ${host}, but ${other} has precedence for that host${owner.programmable ? advice : ", and is not served"}`;
-      return lost(message, field, owner.parent);
+      return warning(message, field, owner.parent);
     });
 
-  function toConflicts(stated: string, field: string): readonly Problem[] {
-    if (listeners.some(({ statedHosts }) => statedHosts.includes(stated))) return [];
+  function toConflicts(routeHost: string, field: string): readonly Problem[] {
+    if (listeners.some(({ statedHosts }) => statedHosts.includes(routeHost))) return [];
     return listeners.flatMap(({ listener: name, hosts }) => {
       const { conditions = [], hostname = anyHost } = (hosts.length === 0 && viewOf(name)) || {};
       const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
-      return conflict && intersectHostnames(stated, hostname)
-        ? lost(`listener ${name} of ${parent} accepts the route, but is not served: ${conflict.message}`, field)
+      return conflict && intersectHostnames(routeHost, hostname)
+        ? warning(`listener ${name} of ${parent} accepts the route, but is not served: ${conflict.message}`, field)
         : [];
     });
   }
 
   if (hostnames.length === 0) return toConflicts(anyHost, "spec.parentRefs");
   return hostnames.flatMap((hostname, index) => {
-    const [stated, field] = [normalizeHostname(hostname), `spec.hostnames[${index}]`];
-    return [...toNarrowerListeners(stated, field), ...toConflicts(stated, field)];
+    const [routeHost, field] = [normalizeHostname(hostname), `spec.hostnames[${index}]`];
+    return [...toNarrowerListeners(routeHost, field), ...toConflicts(routeHost, field)];
   });
 }
 

@@ -1,9 +1,10 @@
-// What the lists `hostOwners` leave to a namespace: docs/reference/host-owners.md
+// `hostOwners` restricts hostnames to namespaces: docs/reference/host-owners.md. A share is what one namespace may use
+// of a host. An owner gets all paths, and a guest only some prefixes.
 import { includesNamespace, type ListedHost } from "../owner-list.ts";
 import type { RankedRoute } from "../views.ts";
 import { widerHostnames } from "./hostnames.ts";
 
-/** What a namespace may use of a host: all of it, or the paths below these prefixes. With no prefix, that is nothing. */
+/** All paths, or those below these prefixes. With no prefix, that is nothing. */
 export type HostShare = "all" | readonly string[];
 
 export const isNothing = (share: HostShare): boolean => share !== "all" && share.length === 0;

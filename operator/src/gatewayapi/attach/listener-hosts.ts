@@ -1,3 +1,5 @@
+// Finds the virtual hosts that exist even without routes: reserved ones keep a listener's hostname from wider
+// listeners, and misdirected ones return 421 for the hosts of other HTTPS listeners.
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -18,12 +20,11 @@ export type ListenerHosts = {
  */
 const maxListed = 64;
 
-/** Finds the virtual hosts that must exist because of listeners' hostnames, even without routes; see `GatewaySide`. */
 export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, served: ServedHosts): ListenerHosts {
   const onPort = graph.index("httpsGroupsOfPort", groups, ({ gateway, listeners }) =>
     listeners.filter(isServedHttps).map(({ port }) => portKey(gateway, port)),
   );
-  const ofPort = graph.map("misdirectedHostsOfPort", {
+  const misdirected = graph.map("misdirectedHostsOfPort", {
     from: onPort,
     compute: (parents, key): readonly string[] => {
       const { gateway, port } = parsePortKey(key);
@@ -49,7 +50,7 @@ export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, 
   });
   return {
     reservedHosts: graph.index("reservedHosts", groups, ({ listeners }) => listeners.flatMap(reservedBy)),
-    misdirectedHosts: graph.index("misdirectedHosts", ofPort, (keys) => keys),
+    misdirectedHosts: graph.index("misdirectedHosts", misdirected, (keys) => keys),
   };
 }
 

@@ -1,3 +1,4 @@
+// Evaluates the namespace selectors of `allowedRoutes` and `allowedListeners`.
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import { matchesSelector } from "@gatewright/crd-types/internal";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
@@ -11,7 +12,6 @@ export type Labels = Readonly<Record<string, string>>;
 /** The API server puts this label on every Namespace, but a folder of manifests may lack the Namespaces. */
 const nameLabel = "kubernetes.io/metadata.name";
 
-/** A namespace's labels, including the automatic name label. */
 export const namespaceLabelsOf = (namespace: string, stated: Labels | undefined): Labels => ({
   ...stated,
   [nameLabel]: namespace,

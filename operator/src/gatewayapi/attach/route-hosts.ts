@@ -1,4 +1,4 @@
-// Decides which of a route's hosts `hostOwners` leaves to it.
+// Decides which hostnames a route may use under `hostOwners`, which restricts hosts or their paths to namespaces.
 import { formatList } from "../messages.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { HostShares } from "./share-tables.ts";
@@ -8,7 +8,7 @@ import { includesPath, isNothing } from "./host-share.ts";
 /** The path of a match. Without a `path`, the match is not an exact path or a prefix. */
 export type MatchedPath = { readonly field: string; readonly path?: string };
 
-/** The paths of an HTTPRoute. Undefined for other kinds, which cannot be guests. */
+/** The paths of an HTTPRoute. Undefined for other kinds, which cannot use just a part of a host. */
 export function pathsOfRoute(route: RouteObject): readonly MatchedPath[] | undefined {
   if (route.kind !== "HTTPRoute") return undefined;
   return (route.object.spec.rules ?? [{}]).flatMap(({ matches }, rule) => {

@@ -1,5 +1,5 @@
-// The lists `hostOwners` of classes and Gateways as tables by hostname, so that the edit of an entry recomputes only
-// what has looked up its hostname.
+// Indexes `hostOwners`, which restricts hostnames to namespaces, so that an edit recomputes only what depends on that
+// hostname. A share is what a namespace may use of a host: all of it, or some path prefixes.
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { type ListedHost, listedHosts } from "../owner-list.ts";

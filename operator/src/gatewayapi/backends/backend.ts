@@ -1,3 +1,5 @@
+// Translates a port of a Service to an Envoy cluster, with its protocol, BackendTLSPolicy and ServicePolicy. A standby
+// is a failover backend. A guard is an authentication or other fail-closed filter.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
@@ -35,10 +37,7 @@ export type BackendView =
       readonly extensions?: readonly string[];
       /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
       readonly forwarded?: ForwardingClusters;
-      /**
-       * Set if this transport forwards connections, and some standbys are left out because they accept only HTTP
-       * requests.
-       */
+      /** Set if this transport forwards connections, and standbys that accept only HTTP requests are left out. */
       readonly lacksStandbys?: true;
       /** Set if the Service has `sessionAffinity`, and no ServicePolicy chooses its endpoints by a hash. */
       readonly losesAffinity?: true;
@@ -156,8 +155,8 @@ export function translateBackend(
   const bypass = bypassOf(port, bypassAt);
   if (bypass !== undefined) return invalidBackend("RefNotPermitted", `${title} cannot be used: ${bypass}`);
   const { policy, spec, settings, appProtocol } = policiesOf(name, port, transport, policies);
-  const speaks = protocolOf(appProtocol, transport, policy !== undefined);
-  if (speaks === undefined)
+  const protocol = protocolOf(appProtocol, transport, policy !== undefined);
+  if (protocol === undefined)
     return invalidBackend(
       "UnsupportedProtocol",
       `port ${number} of ${title} has the appProtocol ${port?.appProtocol}, which is not supported`,
@@ -174,17 +173,14 @@ export function translateBackend(
       `${external ? "externalName" : "the endpoint"} ${JSON.stringify(dns?.hostname)} of ${title} ${problem.message}`,
     );
   const cluster = {
-    ...clusterOf(backend, backendClusterName(backend, speaks.mark, policy !== undefined), speaks, dns),
+    ...clusterOf(backend, backendClusterName(backend, protocol.mark, policy !== undefined), protocol, dns),
     ...settings,
   };
   const view = withTlsPolicy(cluster, endpoints, policy);
   return atClusterIp(view, spec, service, number) ?? withAffinity(service, transport, view);
 }
 
-/**
- * The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that and the Service has
- * a cluster IP.
- */
+/** The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that. */
 function atClusterIp(
   view: BackendView,
   spec: ServicePolicySpec | undefined,

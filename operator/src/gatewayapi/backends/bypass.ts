@@ -1,5 +1,5 @@
-// A backend of another kind can lead to the pods of a guarded Service. Such a backend is served only if the same guards
-// target it.
+// Finds backends, such as an XBackend, that reach a Service's pods and so would bypass its guards (authentication or
+// other fail-closed filters). Such a backend is served only if the same guards target it.
 //
 // Inheriting the guards, or leaving out the guarded pods, would leave a gap: Envoy applies endpoints and routes at
 // different times, so a pod would get unguarded requests in between. We watch an XBackend's pods ourselves, and so list
@@ -21,9 +21,7 @@ export type BackendGuard = {
   readonly admitsAll?: true;
 };
 
-/**
- * Finds the guards that a backend would bypass. Each function returns a description of such a guard, if there is one.
- */
+/** Each function describes a guard that a backend would bypass, if there is one. */
 export type BackendBypasses = {
   readonly ofPods: (key: string, selector: PodSelector, port: number, kind?: BackendKind) => string | undefined;
   /**
@@ -33,7 +31,7 @@ export type BackendBypasses = {
   readonly ofImport: (key: string, portName: string) => string | undefined;
 };
 
-/** Finds the guards that backends would bypass. `guards` is keyed by the backend's name. */
+/** `guards` is keyed by the backend's name. */
 export function createBackendBypasses(
   graph: Graph,
   { objects: { Service } }: Store,

@@ -1,5 +1,5 @@
-// A cluster's name: its backend, then markers for its protocol, then the client certificate. It names no route, so
-// routes share the cluster, and an edit of a route never renames it.
+// Formats and parses Envoy cluster names, `backend|port|marks|certificate`. Marks name the protocol and variant. It
+// names no route, so routes share the cluster, and an edit of a route never renames it.
 import { hash } from "node:crypto";
 import { objectKey } from "../../core/store/index.ts";
 import { type BackendId, filterOfUrlBackend, formatBackendKey, parseBackendKey } from "./backend-id.ts";
@@ -254,10 +254,7 @@ export function backendOfCallout(cluster: string): string | undefined {
   return port && formatBackendKey({ kind: "Service", key: objectKey(namespace, name), port: Number(port) });
 }
 
-/**
- * The backend of a cluster. Undefined for a route's own cluster, which has several backends, and for the cluster of a
- * URL.
- */
+/** The backend of a cluster. Undefined for a route's weighted cluster, and for the cluster of a URL. */
 export function backendOfCluster(cluster: string): BackendId | undefined {
   if (isWeighted(cluster) || filterOfUrlBackend(parseClusterName(cluster).port) !== undefined) return undefined;
   const { kind, key, port } = parseBackendKey(backendOfCallout(cluster) ?? cluster);

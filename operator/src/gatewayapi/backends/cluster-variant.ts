@@ -1,3 +1,5 @@
+// Derives the variants of a backend's Envoy cluster, as for retries, failover, client certificates or WebSockets.
+//
 // An upgrade tries HTTP/1.1 first: a failure there closes only its own connection, while over HTTP/2 it closes one that
 // other requests share. Envoy's session persistence works neither in a composite cluster nor for a retry. So a script
 // reads the endpoint from the cookie, and therefore depends on Envoy's cookie format.
@@ -13,33 +15,35 @@ import { memberCluster, membersFor } from "./failover-cluster.ts";
 import { copyForBuffer, copyForNamespace } from "./namespace-copies.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
-export function clusterVariant(own: Cluster, name: string): Cluster | undefined {
-  if (own.name === name) return own;
+export function clusterVariant(original: Cluster, name: string): Cluster | undefined {
+  if (original.name === name) return original;
   const variant = parseVariant(name);
-  if (own.name !== variant.base) return undefined;
-  const used = variant.namespace === undefined ? own : copyForNamespace(own, variant.namespace);
+  if (original.name !== variant.base) return undefined;
+  const used = variant.namespace === undefined ? original : copyForNamespace(original, variant.namespace);
   return derive(variant.buffer === undefined ? used : copyForBuffer(used, variant.buffer), name, variant);
 }
 
-function derive(own: Cluster, name: string, variant: ClusterVariant): Cluster {
+function derive(original: Cluster, name: string, variant: ClusterVariant): Cluster {
   const { certificate, ruleRetries, upgrade, member, servesTokens } = variant;
-  if (servesTokens) return { ...own, name, servesTokens };
-  const { tls, endpoints } = own;
-  const retries = ruleRetries && { ruleRetries: { statsName: withClientCertificate(own.name, certificate) } };
+  if (servesTokens) return { ...original, name, servesTokens };
+  const { tls, endpoints } = original;
+  const retries = ruleRetries && { ruleRetries: { statsName: withClientCertificate(original.name, certificate) } };
   if (endpoints.kind === "failover")
-    return { ...own, name, ...retries, endpoints: { ...endpoints, members: membersFor(endpoints.members, name) } };
-  const ofSessions = upgrade?.startsWith("session-") === true;
-  if (upgrade?.endsWith("upgrades")) return forUpgrades(own, name, certificate, ofSessions);
-  const base = member ? memberCluster(own, member === "last-member") : own;
+    return { ...original, name, ...retries, endpoints: { ...endpoints, members: membersFor(endpoints.members, name) } };
+  const forSessions = upgrade?.startsWith("session-") === true;
+  if (upgrade?.endsWith("upgrades")) return forUpgrades(original, name, certificate, forSessions);
+  const base = member ? memberCluster(original, member === "last-member") : original;
   return {
     ...base,
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...retries,
-    ...(own.priorities && { priorities: own.priorities.map((each) => withClientCertificate(each, certificate)) }),
+    ...(original.priorities && {
+      priorities: original.priorities.map((each) => withClientCertificate(each, certificate)),
+    }),
     ...(upgrade?.endsWith("http1") && overHttp1(base)),
-    ...(ofSessions && { followsSession: true }),
-    ...asPicker(own, variant),
+    ...(forSessions && { followsSession: true }),
+    ...asPicker(original, variant),
   };
 }
 
@@ -54,10 +58,12 @@ const overHttp1 = ({ traffic }: Cluster): Partial<Cluster> => ({
  */
 const pickerCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
 
-const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
+const asPicker = (original: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
   ...(anyTls &&
-    !own.mtls && { tls: { serverName: hostOf(own), authorities: { kind: "unverified" }, subjectAltNames: [] } }),
-  ...(watched && { traffic: { healthCheck: pickerCheck, ...own.traffic } }),
+    !original.mtls && {
+      tls: { serverName: hostOf(original), authorities: { kind: "unverified" }, subjectAltNames: [] },
+    }),
+  ...(watched && { traffic: { healthCheck: pickerCheck, ...original.traffic } }),
 });
 
 /**
@@ -65,9 +71,9 @@ const asPicker = (own: Cluster, { anyTls, watched }: PickerVariant): Partial<Clu
  * speak only HTTP/2. So Envoy tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. If an HTTP/1.1 server refuses the upgrade,
  * the third attempt lets the client see that refusal instead of the HTTP/2 error.
  */
-function forUpgrades(own: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
-  const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = own;
-  const [, http1, http2] = upgradeClustersOf(own.name, hasSessions);
+function forUpgrades(original: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
+  const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = original;
+  const [, http1, http2] = upgradeClustersOf(original.name, hasSessions);
   const clusters = [http1, http2, http1].map((cluster) => withClientCertificate(cluster, certificate));
   const endpoints = { kind: "attempts", clusters } as const;
   return {

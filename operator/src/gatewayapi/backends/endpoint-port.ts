@@ -1,3 +1,4 @@
+// Matches a Service's port to the ports of its EndpointSlices, and reads the conditions of endpoints.
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Endpoint, EndpointPort, EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 
@@ -10,7 +11,6 @@ type PortTarget = {
   readonly targetName?: string;
 };
 
-/** How a Service's port is found in EndpointSlices. */
 export type PortSource = PortTarget & {
   readonly protocol: "TCP" | "UDP";
   /** The Service's other ports of this protocol. Never empty. */
@@ -46,22 +46,22 @@ export function findPort(ports: readonly EndpointPort[], source: PortSource): nu
   const named = usable.find(({ name }) => (name ?? "") === portName);
   if (named !== undefined && (targetPort === undefined || named.port === targetPort)) return named.port;
   // A port that the slice lists correctly for another port of the Service is not ours: it may have other guards.
-  const free = usable.filter((each) => !otherPorts.some((other) => isFor(each, other)));
-  if (targetPort === undefined) return renamedAmong(free, usable, source)?.port;
+  const free = usable.filter((each) => !otherPorts.some((other) => matchesTarget(each, other)));
+  if (targetPort === undefined) return findRenamedPort(free, usable, source)?.port;
   const numbered = free.find(({ port }) => port === targetPort);
   // If our port's name appears with another port's number, the name has just moved from that port.
   const hasMoved = otherPorts.some((other) => other.targetPort === named?.port);
   return (named === undefined || hasMoved ? (numbered ?? named) : named)?.port;
 }
 
-const isFor = ({ name, port }: EndpointPort, { portName, targetPort = port }: PortTarget): boolean =>
+const matchesTarget = ({ name, port }: EndpointPort, { portName, targetPort = port }: PortTarget): boolean =>
   (name ?? "") === portName && port === targetPort;
 
 /**
  * A slice does not say which named `targetPort` a port corresponds to. So this finds a port only if no other Service
  * port could match it.
  */
-function renamedAmong(
+function findRenamedPort(
   free: readonly EndpointPort[],
   all: readonly EndpointPort[],
   { targetName, otherPorts = [] }: PortSource,

@@ -7,8 +7,8 @@ import type { BackendGuard } from "./bypass.ts";
 import { asService } from "./kinds/list.ts";
 
 /**
- * Extends a reader so that each backend comes with its `guard`, which no caller can then overlook. `guards` is keyed by
- * the backend's name.
+ * Extends a reader of backends so that each comes with its `guard`: the authentication or other fail-closed filter that
+ * protects it, which no caller can then overlook. `guards` is keyed by the backend's name.
  */
 export const withGuards =
   (read: BackendReader, store: Store, guards: Table<readonly BackendGuard[]>): BackendReader =>

@@ -1,7 +1,8 @@
+// Prevents SSRF by external hostnames: they must not lead into the cluster, to loopback or to a metadata server.
 import { ownPorts } from "../../core/ir/index.ts";
 import { loopbackDomains, metadataServers } from "../../core/lib/index.ts";
 
-/** The DNS names that are internal to the cluster. */
+/** Tells which DNS names are internal to the Kubernetes cluster. */
 export type ClusterNames = {
   /** The domain of the cluster's DNS. */
   readonly domain: string;
@@ -26,8 +27,8 @@ const forbidden = (message: string): HostnameProblem => ({ reason: "RefNotPermit
  * needs no ReferenceGrant, so it must not lead to anything inside the cluster. IP addresses belong in EndpointSlices,
  * where the API server checks them.
  */
-export function hostnameProblem(stated: string, { domain, hasService }: ClusterNames): HostnameProblem | undefined {
-  const name = stated.toLowerCase().replace(/\.$/, "");
+export function hostnameProblem(hostname: string, { domain, hasService }: ClusterNames): HostnameProblem | undefined {
+  const name = hostname.toLowerCase().replace(/\.$/, "");
   if (isAddress(name)) return forbidden("is an IP address, which belongs in an EndpointSlice");
   if (!isHostname(name)) return { reason: "BackendNotFound", message: "is not a DNS name" };
   if (isWithin(name, loopbackDomains)) return forbidden("is the proxy itself");

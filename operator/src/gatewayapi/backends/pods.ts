@@ -1,3 +1,4 @@
+// Finds the endpoints of backends that select pods themselves and have no EndpointSlices, such as InferencePools.
 import { isIPv6 } from "node:net";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
@@ -36,7 +37,7 @@ export function activePortsOf({ metadata: { annotations } }: Pod, ports: readonl
   return ports.filter((port) => active?.includes(port) ?? true);
 }
 
-/** The slice that a Service would have for this pod alone. A pod without any conditions comes from a file, and counts as ready. */
+/** The slice that a Service would have for this pod. A pod without conditions is from a file, and counts as ready. */
 export function sliceOfPod({ metadata, status: { podIP = "", conditions } = {} }: Pod, port: number): EndpointSlice {
   const serving = conditions?.some(({ type, status }) => type === "Ready" && status === "True") ?? true;
   const terminating = metadata.deletionTimestamp !== undefined;

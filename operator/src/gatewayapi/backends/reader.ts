@@ -1,3 +1,4 @@
+// Builds the `BackendReader`, which resolves the port of any kind of backend to its cluster, with policies applied.
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { backendKinds, type Store } from "../../core/store/index.ts";
 import { formatBackendName, type ReportedBackendKind } from "../backend-objects.ts";
@@ -38,7 +39,6 @@ const defaults = {
 
 const withinNamespace: Grants = { permits: (from, to) => from.namespace === to.namespace };
 
-/** Translates all kinds of backends, which do not depend on who refers to them. */
 export function translateBackendKinds(
   graph: Graph,
   store: Store,
@@ -89,9 +89,7 @@ export function translateBackendKinds(
 export const createBackendReader = (...sources: Parameters<typeof translateBackendKinds>): BackendReader =>
   translateBackendKinds(...sources).read;
 
-/**
- * Adds the retry budget and sessions of a policy to a backend. Sessions that the backend has itself take precedence.
- */
+/** Adds a policy's retry budget and sessions to a backend. The backend's own sessions take precedence. */
 export function withTraffic(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
   if (view.kind === "invalid") return view;
   const { cluster } = view;

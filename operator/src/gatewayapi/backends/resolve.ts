@@ -1,3 +1,5 @@
+// Resolves a backendRef to a cluster. It checks the ReferenceGrant, and that the use bypasses no guard of the backend
+// (an authentication or other fail-closed filter).
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import type { Cluster, SessionPersistence } from "../../core/ir/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
@@ -80,10 +82,7 @@ export const resolverFor =
       : { kind: "unresolved", reason: "RefNotPermitted", message, skipsGuard: true };
   };
 
-/**
- * The backend that an object in the namespace `local` refers to, permitted or not. Undefined if the reference names
- * none.
- */
+/** The backend that an object in the namespace `local` refers to, permitted or not. */
 export function backendIdOf(ref: BackendObjectReference, local: string): BackendId | undefined {
   const target = targetOf(ref, local);
   const port = target && definitionOf(target.kind).portOf(ref.port);

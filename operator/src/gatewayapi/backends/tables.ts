@@ -1,3 +1,4 @@
+// Builds the tables of the Envoy clusters that are in use, and of their endpoints for EDS.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type Cluster, type EndpointAddress, type Endpoints, meshPort } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -29,10 +30,7 @@ export type NamedClusters = {
   readonly weighted?: readonly WeightedCluster[];
 };
 
-/**
- * Builds the clusters that are in use, and their endpoints. A cluster is in use if `named` lists it, or if its name is
- * a key in one of the tables `others`.
- */
+/** A cluster is in use if `named` lists it, or if its name is a key in one of the tables `others`. */
 export function createClusters(
   graph: Graph,
   store: Store,
@@ -148,10 +146,10 @@ function weighAddresses(
     }
   }
   // Envoy does not allow a weight of 0.
-  const weighed = [...weights.values()].map(
+  const weighted = [...weights.values()].map(
     (each): EndpointAddress => (each.weight > 0 ? each : { ...each, weight: 1, isDraining: true }),
   );
-  return failingWeight === 0 ? weighed : [...weighed, { ...discard, weight: failingWeight * scale }];
+  return failingWeight === 0 ? weighted : [...weighted, { ...discard, weight: failingWeight * scale }];
 }
 
 /**

@@ -1,5 +1,6 @@
-// The costs that budgets have counted since release 0.7.0. They refuse routes only in a class with named defaults, so
-// that an upgrade closes none: docs/reference/budgets.md#what-a-route-costs
+// Estimates the bytes of Envoy's memory for retries, timeouts and L4 routes, which count against a namespace's quota.
+// They refuse routes only in a class with named defaults, so that an upgrade closes none:
+// docs/reference/budgets.md#what-a-route-costs
 import type { AddressList, Route, RouteDefaults } from "../../core/ir/index.ts";
 import { sumOf } from "../../core/lib/index.ts";
 import type { RulesView } from "../views.ts";

@@ -1,4 +1,5 @@
-// The budget of configuration that each namespace has on a Gateway: docs/reference/budgets.md
+// Enforces each namespace's budget, a quota for the Envoy memory that its routes take: docs/reference/budgets.md. A
+// stand-in is a cheap route that refuses the requests of a route which is over the budget.
 import { formatMebibytes, type Graph, memoize, namespaceOf, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetOf, initialBudget } from "../namespace-budget.ts";
 import { withProblems } from "../conditions.ts";
@@ -48,8 +49,8 @@ export function createBudgets(graph: Graph, sources: BudgetSources): Budgets {
   // Hosts and statuses read this table, so that a change of one route's cost does not recompute those of the others.
   const excesses = graph.map("budgetExcesses", {
     from: graph.index("routesOverBudget", costs, (cost) => cost.excesses.keys()),
-    compute: (accounts, route) =>
-      new Map([...accounts].flatMap((key) => costs.get(key) ?? []).map((at) => [at.gateway, at.excesses.get(route)])),
+    compute: (budgetKeys, route) =>
+      new Map([...budgetKeys].flatMap((key) => costs.get(key) ?? []).map((at) => [at.gateway, at.excesses.get(route)])),
   });
   return {
     costs,
@@ -121,8 +122,8 @@ function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost>
 
   return graph.map("namespaceCosts", {
     from: graph.index("budgetAccounts", sums, (_, group) => [group.slice(0, group.lastIndexOf("|"))]),
-    compute: (own, account): NamespaceCost => {
-      const [gateway = "", namespace = ""] = account.split("|");
+    compute: (own, budgetKey): NamespaceCost => {
+      const [gateway = "", namespace = ""] = budgetKey.split("|");
       const about = { gateway, namespace, budget: budgets.get(gateway) ?? unenforced };
       const parts = [...own].flatMap((group) => sums.get(group) ?? []);
       // Only a namespace that may exceed its budget needs its routes sorted.

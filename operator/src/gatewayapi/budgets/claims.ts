@@ -1,4 +1,4 @@
-// Each route's usage of its namespace's budget, at each of its Gateways.
+// Computes what each route claims of its namespace's budget (a quota of Envoy's memory), at each of its Gateways.
 import { matchesAllRequests } from "../../access/index.ts";
 import { configurationTraits, parseVirtualHostKey, type RouteDefaults, virtualHostKey } from "../../core/ir/index.ts";
 import { type Graph, sumOf, type Table } from "../../core/lib/index.ts";
@@ -33,11 +33,11 @@ export const hostsAt = (gateway: string, { parents }: AttachmentView = { parents
 
 /** Keyed by `routeKey`. */
 export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<readonly BudgetClaim[]> {
-  const borrowers = indexFallbackHosts(graph, sources);
+  const narrowerHosts = indexFallbackHosts(graph, sources);
   const costOfListener = createListenerCosts(graph, sources);
 
   /** The mesh chooses its filter chains by Service, so a route adds none there. */
-  function ofConnections(
+  function l4Claims(
     view: RulesView,
     gateway: string,
     { parents }: AttachmentView = { parents: [] },
@@ -46,8 +46,8 @@ export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<r
     if (listeners.some(({ proxy }) => configurationTraits(proxy).parentKind === "Service")) return [];
     const hosts = hostsAt(gateway, { parents });
     if (hosts.length === 0) return [];
-    const ofListeners = sumOf(hosts, (host) => costOfListener.get(parseVirtualHostKey(host).routeTable) ?? 0);
-    const addedBytes = costOfConnections(view) + Math.ceil(ofListeners / hosts.length);
+    const listenerBytes = sumOf(hosts, (host) => costOfListener.get(parseVirtualHostKey(host).routeTable) ?? 0);
+    const addedBytes = costOfConnections(view) + Math.ceil(listenerBytes / hosts.length);
     return [{ gateway, weight: { bytes: 0 }, addedBytes, hosts: hosts.length, copies: 0 }];
   }
 
@@ -58,9 +58,9 @@ export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<r
       const attachment = sources.attachments.get(key);
       const weight = weighRoutes(view.rules.flatMap(({ routes }) => routes));
       return [...new Set(attachment?.parents.map(({ gateway }) => gateway))].flatMap((gateway) => {
-        if (view.tcp ?? view.udp) return ofConnections(view, gateway, attachment);
+        if (view.tcp ?? view.udp) return l4Claims(view, gateway, attachment);
         const hosts = hostsAt(gateway, attachment);
-        const copies = sumOf(hosts, (host) => (host.includes("*") ? (borrowers.get(host)?.size ?? 0) : 0));
+        const copies = sumOf(hosts, (host) => (host.includes("*") ? (narrowerHosts.get(host)?.size ?? 0) : 0));
         const addedBytes = costOfRetries(view, sources.routeDefaults.get(gateway));
         return weight.bytes > 0 && hosts.length > 0 ? { gateway, weight, addedBytes, hosts: hosts.length, copies } : [];
       });
@@ -86,7 +86,7 @@ function createListenerCosts(graph: Graph, { listenerGroups }: ClaimSources): Ta
 function indexFallbackHosts(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
   const isComplete = (route: string) =>
     rules.get(route)?.rules.some(({ routes }) => routes.some((each) => matchesAllRequests(each.route.match)));
-  const lenders = graph.map("widerHosts", {
+  const widerHosts = graph.map("widerHosts", {
     sharesParts: true,
     from: routesOfHost,
     compute: (routes, key) => {
@@ -97,5 +97,5 @@ function indexFallbackHosts(graph: Graph, { routesOfHost, reservedHosts, rules }
       return keys.slice(1, last === -1 ? undefined : last + 1);
     },
   });
-  return graph.index("narrowerHosts", lenders, (keys) => keys);
+  return graph.index("narrowerHosts", widerHosts, (keys) => keys);
 }

@@ -1,5 +1,5 @@
-// Decides which routes of a namespace fit into its budget. The result depends only on the objects, and not on the order
-// in which they arrived, so all replicas reject the same routes.
+// Decides which routes of a namespace fit into its budget, a quota of Envoy's memory, oldest first. The result depends
+// only on the objects, and not on the order in which they arrived, so all replicas reject the same routes.
 import { compareText, memoize, sumOf } from "../../core/lib/index.ts";
 import { standInsOf } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
@@ -17,8 +17,8 @@ export type ConfigBudget = {
 export const maxRouteBytes = 512 * 2 ** 20;
 
 /**
- * The stand-ins (replacements of rejected routes) of a namespace may exceed its budget by this fraction. Any further
- * ones are merged.
+ * Stand-ins, which refuse the requests of rejected routes, may exceed the budget by this fraction. Further ones are
+ * merged.
  */
 const partForStandIns = 1 / 4;
 
@@ -62,31 +62,31 @@ export function allocateBudget(entries: readonly LedgerEntry[], budget: ConfigBu
   }
 
   /** Returns whether this part of the route is served. */
-  function admit({ key, view, ...claim }: LedgerEntry, part: BudgetExcess["part"], ofWeight: number): boolean {
+  function admit({ key, view, ...claim }: LedgerEntry, part: BudgetExcess["part"], baseBytes: number): boolean {
     const hosts = part === "route" ? claim.hosts : claim.copies;
-    const bytes = ofWeight + hosts * claim.addedBytes;
-    const enforced = budget.enforcesAddedCosts ? bytes : ofWeight;
+    const bytes = baseBytes + hosts * claim.addedBytes;
+    const enforced = budget.enforcesAddedCosts ? bytes : baseBytes;
     const excess = { part, bytes, hosts, budget };
     if (spend("ofEnforcedCosts", enforced) || (!budget.isEnforced && enforced <= maxRouteBytes)) {
       spent.served += bytes;
       if (!spend("ofAllCosts", bytes) && !excesses.has(key)) excesses.set(key, excess);
       return true;
     }
-    const ofStandIns = weighStandIns(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
-    const hasRoom = spent.onStandIns + ofStandIns <= budget.bytes * partForStandIns;
-    if (hasRoom) spent.onStandIns += ofStandIns;
+    const standInBytes = weighStandIns(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
+    const hasRoom = spent.onStandIns + standInBytes <= budget.bytes * partForStandIns;
+    if (hasRoom) spent.onStandIns += standInBytes;
     excesses.set(key, { ...excess, standIns: hasRoom ? "each" : "merged" });
     return false;
   }
 
-  const starts = new Map<string, string | undefined>();
+  const sharedPrefixes = new Map<string, string | undefined>();
   const served: LedgerEntry[] = [];
   for (const entry of entries.toSorted(byAge)) {
     const { hostKeys, weight } = entry;
-    const bytes = sumOf(hostKeys, (host) => costIn(weight, starts.get(host)));
+    const bytes = sumOf(hostKeys, (host) => costIn(weight, sharedPrefixes.get(host)));
     if (!admit(entry, "route", bytes)) continue;
     served.push(entry);
-    for (const host of hostKeys) starts.set(host, starts.get(host) ?? weight.start?.id);
+    for (const host of hostKeys) sharedPrefixes.set(host, sharedPrefixes.get(host) ?? weight.start?.id);
   }
   // Copies come last, since other teams' hosts determine their number. So no team can push another's routes off their
   // own hosts.

@@ -58,11 +58,11 @@ function costOfData(value: unknown): number {
 }
 
 /** All uses of an HTTPFilter share its configuration and its exceptions. */
-const ofPart = memoize((part: object) => ({ bytes: costOfData(part) }));
+const partCost = memoize((part: object) => ({ bytes: costOfData(part) }));
 
 const costOfFilter = (filter: RequestFilter): number =>
   (traitsOf(filter).runsCode ? prices.script : prices.filter) +
-  sumOf([filter.config, filter.except], (part) => (part instanceof Object ? ofPart(part).bytes : costOfData(part))) +
+  sumOf([filter.config, filter.except], (part) => (part instanceof Object ? partCost(part).bytes : costOfData(part))) +
   (isEnvoyFilter(filter) ? prices.instruction * (filter.config.regexProgramSize ?? 0) : 0);
 
 function costWithoutFilters(route: Route): number {
@@ -109,14 +109,14 @@ function sharableOf(list: WeighedFilters): readonly WeighedFilters[] {
 /**
  * Among the list prefixes that include the first `length` units, which all lists share, the one that saves the most.
  */
-function bestStart(lists: readonly (readonly WeighedFilters[])[], length: number): NonNullable<RouteWeight["start"]> {
+function bestPrefix(lists: readonly (readonly WeighedFilters[])[], length: number): NonNullable<RouteWeight["start"]> {
   const filters = lists[0]?.slice(0, length).flat() ?? [];
   const bytes = sumOf(filters, costOfFilter);
   const own = { id: idOf(filters), bytes, savedBytes: Math.floor(lists.length * bytes * (1 - partOfSharedUse)) };
   const longer = lists.filter((units) => units.length > length);
   return Map.groupBy(longer, (units) => idOf(units[length] ?? []))
     .values()
-    .map((group) => bestStart(group, length + 1))
+    .map((group) => bestPrefix(group, length + 1))
     .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), own);
 }
 
@@ -125,12 +125,12 @@ export function weighRoutes(ranked: readonly RankedRoute[]): RouteWeight {
   const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
   const lists = routes.flatMap(listsOf);
   const bytes = sumOf(routes, costWithoutFilters) + sumOf(routes, costOfCache) + sumOf(lists.flat(), costOfFilter);
-  const start = lists.length > 0 ? bestStart(lists.map(sharableOf), 0) : undefined;
+  const start = lists.length > 0 ? bestPrefix(lists.map(sharableOf), 0) : undefined;
   return start?.bytes ? { bytes, start } : { bytes };
 }
 
-/** The cost in a host that stores the list prefix with the ID `held`, or none so far. */
-export function costIn({ bytes, start }: RouteWeight, held?: string): number {
-  if (start === undefined || (held ?? start.id) !== start.id) return bytes;
-  return Math.min(bytes, bytes - start.savedBytes + (held === undefined ? start.bytes : 0));
+/** The cost in a host that stores the list prefix with the ID `stored`, or none so far. */
+export function costIn({ bytes, start }: RouteWeight, stored?: string): number {
+  if (start === undefined || (stored ?? start.id) !== start.id) return bytes;
+  return Math.min(bytes, bytes - start.savedBytes + (stored === undefined ? start.bytes : 0));
 }

@@ -1,3 +1,4 @@
+// Moves a route's authentication filters before the TrafficExtensions of phase AUTHZ, by marking them as early.
 import {
   filtersOfRule,
   mapBackends,
@@ -12,21 +13,20 @@ import { markEarly } from "../order/index.ts";
 import { withRuleFilters, withUsersForExtensions } from "../routes/index.ts";
 
 /**
- * Marks the filters that authenticate a route's requests, so that they run before the extensions of phase AUTHZ. A
- * rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those would
- * then see a changed request.
+ * A rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those
+ * would then see a changed request.
  */
-export function withEarlyAuthentication(route: Route, ofListener: readonly RequestFilter[] = []): Route {
+export function withEarlyAuthentication(route: Route, listenerFilters: readonly RequestFilter[] = []): Route {
   const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (checks.some((filter) => !isFilterOf(keptHeaders, filter)))
     return mapBackends(route, (backend) =>
       withLists(backend, {
-        serviceChecks: withUsersForExtensions(markEarly(serviceChecksOf(backend)), ofListener, route),
+        serviceChecks: withUsersForExtensions(markEarly(serviceChecksOf(backend)), listenerFilters, route),
       }),
     );
   const marked = markEarly(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
-  const all = enclosed(marked, checks.find((filter) => isFilterOf(keptHeaders, filter))?.config);
+  const all = withHeaderRestore(marked, checks.find((filter) => isFilterOf(keptHeaders, filter))?.config);
   return withRuleFilters(route, all);
 }
 
@@ -35,15 +35,18 @@ export function withEarlyAuthentication(route: Route, ofListener: readonly Reque
  * filter that usually saves these headers runs too late for that, so this wraps the early filters in a second pair that
  * saves and restores them.
  */
-function enclosed(filters: readonly RequestFilter[], kept: KeptHeadersConfig | undefined): readonly RequestFilter[] {
+function withHeaderRestore(
+  filters: readonly RequestFilter[],
+  kept: KeptHeadersConfig | undefined,
+): readonly RequestFilter[] {
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
   const origin = filters[end - 1]?.origin;
   if (kept === undefined || origin === undefined) return filters;
-  const [note, restore] = saveAndRestore({
+  const [save, restore] = saveAndRestore({
     place: "early",
     names: kept.names,
     ...(kept.yields && { yields: kept.yields }),
   });
   const own = { origin, isEarly: true } as const;
-  return [{ ...note, ...own }, ...filters.toSpliced(end, 0, { ...restore, ...own })];
+  return [{ ...save, ...own }, ...filters.toSpliced(end, 0, { ...restore, ...own })];
 }

@@ -1,3 +1,5 @@
+// Builds the status conditions of a TrafficExtension (Lua, wasm or a dynamic module). A workload is a Gateway or a
+// Service of the mesh. A trial loads new code in an Envoy that serves no traffic.
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ModuleFailure, ModuleState, ProxyCompatibility } from "../../modules/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
@@ -5,16 +7,16 @@ import { falseCondition, summaryCondition, trueCondition } from "../conditions.t
 import type { TranslationInputs } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
-import { stopConditions } from "../script-stops.ts";
+import { luaLimitConditions } from "../script-stops.ts";
 import type { DesiredCondition } from "../views.ts";
 import { specWarnings } from "./validate.ts";
-import { scriptClosureOf } from "./phase.ts";
+import { failsClosedOn } from "./phase.ts";
 import type { ExtensionPlan } from "./plans.ts";
 import { extensionRejectionOf, failStrategyOf, isOmitted, servingModule } from "./running.ts";
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
 import { captureFailed, programmedOnNodes, whyNoEnvoyRuns } from "../envoy-conditions.ts";
 
-const effects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests get 500" };
+const trafficEffects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests get 500" };
 
 type MatchedWorkload = {
   readonly name: string;
@@ -32,13 +34,13 @@ type ConditionInputs = {
 };
 
 /**
- * The conditions of a TrafficExtension. `sites` are the workloads at which the extension matches a port; `missed` has
- * the problems of its other targets, and `needs` all that it lacks in the classes of those workloads.
+ * `sites` are the workloads at which the extension matches a port, `missed` the problems of its other targets, and
+ * `needs` the permissions and Secrets that it lacks in the classes of those workloads.
  */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites, missed, needs, warnings = [] }: ConditionInputs,
+  { sites: workloads, missed, needs, warnings = [] }: ConditionInputs,
   inputs: TranslationInputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
@@ -47,7 +49,7 @@ export function extensionConditions(
   const problem = joinProblems([...new Map(all.map((each) => [each.message, each])).values()]);
   if (problem !== undefined) {
     const fails = plans.some((plan) => plan.kind !== "valid" && !isOmitted(plan, spec));
-    const effect = effects[fails ? failStrategyOf(spec) : "allow"];
+    const effect = trafficEffects[fails ? failStrategyOf(spec) : "allow"];
     return [
       falseCondition("Accepted", problem),
       summaryCondition("Programmed", "Invalid", `where it is not accepted, ${effect}`),
@@ -55,18 +57,18 @@ export function extensionConditions(
   }
   const accepted = trueCondition("Accepted", "Accepted", [...missed, ...warnings, ...specWarnings(object)]);
   const states = [...(inputs.modules?.get(storeKeyOf(object))?.values() ?? [])];
-  const obstacle = obstacleOf(object, states, sites, inputs);
-  // Commands that only read files fetch no code, so they cannot tell whether the extension would be `Programmed`.
-  if (obstacle === undefined && spec.lua === undefined && states.length === 0) return [accepted];
+  const blocker = whyNotProgrammed(object, states, workloads, inputs);
+  // Commands that only read files fetch no code, so they cannot tell whether it would be `Programmed`.
+  if (blocker === undefined && spec.lua === undefined && states.length === 0) return [accepted];
   return [
     accepted,
-    obstacle ? falseCondition("Programmed", obstacle) : programmedAt(sites, states.flatMap(trialNotes), inputs),
+    blocker ? falseCondition("Programmed", blocker) : programmedAt(workloads, states.flatMap(trialNotes), inputs),
     ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
     ...crashConditions(object, inputs),
-    ...stopConditions(
+    ...luaLimitConditions(
       "TrafficExtension",
       object,
-      effects[scriptClosureOf(spec) ? "error" : failStrategyOf(spec)],
+      trafficEffects[failsClosedOn(spec) ? "error" : failStrategyOf(spec)],
       inputs,
     ),
   ];
@@ -95,21 +97,21 @@ function trialNotes(state: ModuleState): readonly string[] {
 }
 
 function programmedAt(
-  sites: readonly MatchedWorkload[],
+  workloads: readonly MatchedWorkload[],
   notes: readonly string[],
   inputs: TranslationInputs,
 ): DesiredCondition {
   // A Gateway has no listeners until it has an address.
-  const absenceAt = (gateway: string) =>
+  const whyNoEnvoy = (gateway: string) =>
     whyNoEnvoyRuns(inputs, gateway) ??
     (!configurationTraits(gateway).needsAddress || inputs.placements.get(gateway)
       ? undefined
       : `Gateway ${gateway} has no address`);
-  const gapAt = ({ name, gateway, hasListener }: MatchedWorkload) =>
-    absenceAt(gateway) ?? (hasListener ? undefined : `${name} serves no traffic that the extension can act on`);
-  const running = sites.filter((workload) => gapAt(workload) === undefined).map(({ name }) => name);
-  const gaps = sites.flatMap((workload) => gapAt(workload) ?? []);
-  const isInMesh = sites.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
+  const whyNotRunning = ({ name, gateway, hasListener }: MatchedWorkload) =>
+    whyNoEnvoy(gateway) ?? (hasListener ? undefined : `${name} serves no traffic that the extension can act on`);
+  const running = workloads.filter((workload) => whyNotRunning(workload) === undefined).map(({ name }) => name);
+  const gaps = workloads.flatMap((workload) => whyNotRunning(workload) ?? []);
+  const isInMesh = workloads.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
   const nodes = isInMesh ? programmedOnNodes(inputs) : undefined;
   if (nodes?.reason === captureFailed)
     return falseCondition("Programmed", { reason: nodes.reason, message: nodes.message });
@@ -122,28 +124,28 @@ function programmedAt(
         "; ",
       ),
     );
-  const isWaiting = sites.some(({ gateway }) => absenceAt(gateway) !== undefined);
+  const isWaiting = workloads.some(({ gateway }) => whyNoEnvoy(gateway) !== undefined);
   const reason = nodes?.status === "False" ? nodes.reason : isWaiting ? "Pending" : "NoMatchingListener";
   return falseCondition("Programmed", { reason, message: formatList([...new Set(gaps)], "; ") });
 }
 
-function obstacleOf(
+function whyNotProgrammed(
   object: TrafficExtension,
   states: readonly ModuleState[],
-  sites: readonly MatchedWorkload[],
+  workloads: readonly MatchedWorkload[],
   inputs: TranslationInputs,
 ): Problem | undefined {
-  if (sites.length === 0)
+  if (workloads.length === 0)
     return {
       reason: "NoMatchingListener",
       field: "spec.match",
       message: "selects no port of its targets; Gateways have the mode CLIENT",
     };
-  const rejections = sites.map(({ gateway }) => extensionRejectionOf(object, configurationOf(gateway), inputs));
+  const rejections = workloads.map(({ gateway }) => extensionRejectionOf(object, configurationOf(gateway), inputs));
   const rejection = rejections.find((each) => each !== undefined);
-  const fallback = effects[failStrategyOf(object.spec, rejection)];
-  const rejecting = sites.flatMap(({ name }, at) => (rejections[at] === undefined ? [] : [name]));
-  const where = rejecting.length < sites.length ? ` at ${formatList(rejecting)}, so there` : ", so";
+  const fallback = trafficEffects[failStrategyOf(object.spec, rejection)];
+  const rejecting = workloads.flatMap(({ name }, at) => (rejections[at] === undefined ? [] : [name]));
+  const where = rejecting.length < workloads.length ? ` at ${formatList(rejecting)}, so there` : ", so";
   if (rejection !== undefined)
     return { reason: "Rejected", message: `Envoy rejected it${where} ${fallback}: ${rejection}` };
   const failure = joinProblems(states.flatMap(failuresOf));
@@ -153,7 +155,7 @@ function obstacleOf(
   const kept = states.some((state) => servingModule(state)?.isLost)
     ? `Envoys that have the code keep running it, and elsewhere ${fallback}`
     : "the previous code keeps running";
-  const instead = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut) ? effects.allow : fallback;
+  const instead = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut) ? trafficEffects.allow : fallback;
   const runsElsewhere = states.some(({ kind, proxies }) => kind === "ready" && proxies?.some((each) => !each.failure));
   if (failure !== undefined)
     return {
@@ -163,7 +165,7 @@ function obstacleOf(
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {
     const isSlow = inputs.slowModules?.get(storeKeyOf(object));
-    const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : effectsAt(sites)}` : "";
+    const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : downloadEffects(workloads)}` : "";
     return { reason: "Pending", message: progressOf(pending) + meanwhile };
   }
   const [first] = states.flatMap((state) => (state.kind === "ready" && state.first) || []);
@@ -175,14 +177,14 @@ function obstacleOf(
   return inputs.unappliedExtensions?.get(storeKeyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
 }
 
-/**
- * What happens during a first download. Only a guard, or a new listener, applies the fail strategy during that time.
- */
-function effectsAt(sites: readonly MatchedWorkload[]): string {
-  const sentences = sites
+/** Only a guard (phase AUTHN or AUTHZ), or a new listener, applies the fail strategy during a first download. */
+function downloadEffects(workloads: readonly MatchedWorkload[]): string {
+  const sentences = workloads
     .flatMap(({ codes }) => codes())
     .map((kind) =>
-      kind === "allow" || kind === "deny" || kind === "error" ? effects[kind] : "the previous code keeps running",
+      kind === "allow" || kind === "deny" || kind === "error"
+        ? trafficEffects[kind]
+        : "the previous code keeps running",
     );
   return [...new Set(sentences)].toSorted().join(", and at other listeners ");
 }
@@ -197,12 +199,12 @@ const formatEnvoy = ({ envoyVersion, architecture }: Omit<ProxyCompatibility, "p
 
 /** The failures of a module: one for each proxy, version of Envoy and CPU architecture, if they can differ. */
 function failuresOf(state: ModuleState): readonly ModuleFailure[] {
-  const ofProxies = (state.proxies ?? []).flatMap(({ proxy, failure, ...envoy }) =>
+  const proxyFailures = (state.proxies ?? []).flatMap(({ proxy, failure, ...envoy }) =>
     failure ? [{ ...failure, message: `${proxy} (${formatEnvoy(envoy)}): ${failure.message}` }] : [],
   );
-  return state.kind === "failed" && !ofProxies.some(isIncompatibility)
+  return state.kind === "failed" && !proxyFailures.some(isIncompatibility)
     ? [{ reason: state.reason, message: state.message }]
-    : ofProxies;
+    : proxyFailures;
 }
 
 const isIncompatibility = ({ reason }: ModuleFailure): boolean =>

@@ -1,3 +1,5 @@
+// Lists the TrafficExtensions that are guards (phase AUTHN or AUTHZ) at each Gateway or Service of the mesh, for
+// `requireGuards`. One is declared if it has the guard label and fails closed.
 import type { TrafficExtension as Stated } from "@gatewright/crd-types/extensions/v1alpha1";
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -7,16 +9,12 @@ import type { ExtensionGuard } from "../routes/index.ts";
 import { hasGuardPhase } from "./phase.ts";
 import { failStrategyOf, type RunningExtension } from "./running.ts";
 
-/** The label counts only on an extension that refuses requests while its code cannot run. */
 export const isDeclaredGuard = (object: Stated | undefined): boolean =>
   object?.metadata.labels?.[guardLabel] === "true" &&
   hasGuardPhase(object.spec) &&
   failStrategyOf(object.spec) !== "allow";
 
-/**
- * The guards that run at each workload, and which of them have the guard label. A listener may still serve without a
- * module that is being fetched.
- */
+/** A listener may still serve without a module that is being fetched, so that does not count. */
 export const createDeclaredGuards = (
   graph: Graph,
   objects: Table<Stated>,

@@ -1,3 +1,4 @@
+// Translates Istio's EnvoyFilters. We support only patches that override a dynamic module's config for some routes.
 import type { EnvoyFilter, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
 import { type ModuleOverride, parseExtensionName } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -14,10 +15,7 @@ import { asProblems } from "../unread.ts";
 export type RoutePatch = {
   readonly match: PatchMatch;
   readonly override: ModuleOverride;
-  /**
-   * Whether the EnvoyFilter's routes return 500, because it is an invalid override of a guard, or because Envoy rejects
-   * it.
-   */
+  /** Whether the matched routes return 500: the patch is an invalid override of a guard, or Envoy rejects it. */
   readonly isBlocking: boolean;
 };
 
@@ -43,7 +41,7 @@ export const createEnvoyFilters = (
     },
   });
 
-const closing = (problem: Problem): Problem => ({
+const withFailClosedNote = (problem: Problem): Problem => ({
   ...problem,
   message: `${problem.message}; the rules that the patch matches return 500`,
   closesRules: true,
@@ -77,7 +75,8 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: TranslationInputs, gr
         spec !== undefined &&
         (hasGuardPhase(spec) || (rejection ?? failure) !== undefined) &&
         failStrategyOf(spec) === "deny";
-      if (problem !== undefined) report({ field: entriesField, ...(failsClosed ? closing(problem) : problem) });
+      if (problem !== undefined)
+        report({ field: entriesField, ...(failsClosed ? withFailClosedNote(problem) : problem) });
       if (isBad && !failsClosed) return [];
       return [{ match: patch.match ?? {}, override: { ...entry, origin, builds: [] }, isBlocking: isBad }];
     });

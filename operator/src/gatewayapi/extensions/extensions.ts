@@ -1,3 +1,5 @@
+// Translates TrafficExtensions (Lua, wasm or dynamic modules) and their EnvoyFilters, and adds them to listeners and
+// virtual hosts. A site, or workload, is a Gateway or a Service of the mesh.
 import {
   configurationTraits,
   keyOfOrigin,
@@ -32,7 +34,6 @@ export type TranslatedExtensions = WorkloadSelection & {
   readonly extendHost: (host: VirtualHost) => VirtualHost;
 };
 
-/** Translates TrafficExtensions, and the EnvoyFilters that override them for some routes. */
 export function createExtensions(
   graph: Graph,
   inputs: TranslationInputs,

@@ -1,3 +1,5 @@
+// Adds to virtual hosts what TrafficExtensions need: per-route overrides, buffers, and filters that mark which requests
+// run an extension. A site, or workload, is a Gateway or a Service of the mesh.
 import {
   type Cause,
   extensionName,
@@ -56,7 +58,7 @@ type WorkloadPatch = RoutePatch & { readonly services?: readonly string[] };
 const keyOfService = ({ namespace, name }: SelectedWorkload): string => objectKey(namespace, name);
 
 /** Makes the rules that forward to a Service with one of these extensions fail closed. */
-function closedFor(forbidden: readonly string[], host: VirtualHost): VirtualHost {
+function closeRoutesTo(forbidden: readonly string[], host: VirtualHost): VirtualHost {
   if (forbidden.length === 0) return host;
   const routes = host.routes.map((route) => {
     const lacking = routeBackendsOf(route).flatMap(({ serviceExtensions = [] }) =>
@@ -82,7 +84,6 @@ function unusableOverride({ origin, extension }: ModuleOverride, isInvalid: bool
     : { reason: "Pending", message: `${override} has not passed its trial` };
 }
 
-/** Returns a function that adds to a virtual host what the extensions of its listener need. */
 export function createHostExtender(
   graph: Graph,
   { store, sites, running, envoyFilters, patching }: HostExtenderSources,
@@ -134,13 +135,13 @@ export function createHostExtender(
     },
   });
 
-  return (stated) => {
-    const { site, port } = workloadOf(stated.routeTable);
+  return (original) => {
+    const { site, port } = workloadOf(original.routeTable);
     const all = needs.get(site);
-    const open = closedFor(all?.forbidden ?? [], stated);
+    const checked = closeRoutesTo(all?.forbidden ?? [], original);
     const extensions = all?.extensions.filter(({ ports }) => ports.includes(port)) ?? [];
-    if (all === undefined || extensions.length === 0) return open;
-    const host = withGatesAndMarks(open, extensions);
+    if (all === undefined || extensions.length === 0) return checked;
+    const host = withGatesAndMarks(checked, extensions);
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => {
       const own = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
@@ -236,10 +237,7 @@ function isPatched(route: Route, extension: HttpExtension, { match, services }: 
   );
 }
 
-/**
- * Gives a route its overrides of modules. An EnvoyFilter wins over the rule's HTTPFilter, since it belongs to the owner
- * of the proxy.
- */
+/** Gives a route its overrides. An EnvoyFilter belongs to the proxy's owner, so it wins over the rule's HTTPFilter. */
 function withOverrides(route: Route, extensions: readonly HttpExtension[], patches: readonly WorkloadPatch[]): Route {
   const chosen = extensions.flatMap((extension) => {
     const { name, builds, withheld } = extension;

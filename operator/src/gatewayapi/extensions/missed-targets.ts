@@ -1,3 +1,4 @@
+// Reports the `targetRefs` of a TrafficExtension or EnvoyFilter that are missing, or that no Envoy of ours serves.
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { missingObject, type Problem } from "../problem.ts";
 import { isSupportedTarget } from "../refs/index.ts";
@@ -17,16 +18,15 @@ const unserved = {
   GatewayClass: "has no Gateway of this controller, or is targeted from outside its root namespace",
 };
 
-/** The entries of `targetRefs` that name none of the workloads which the object selects. */
 export const missedTargets = (
   object: WorkloadSelector,
-  sites: readonly SelectedWorkload[],
+  workloads: readonly SelectedWorkload[],
   store: Store,
   uses: TranslatedExtensions["uses"],
 ): readonly Problem[] =>
   (object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const { namespace = "" } = object.metadata;
-    if (!isSupportedTarget(ref) || sites.some((site) => namesWorkload(ref, namespace, site))) return [];
+    if (!isSupportedTarget(ref) || workloads.some((workload) => namesWorkload(ref, namespace, workload))) return [];
     const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
     const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
     const field = `spec.targetRefs[${index}]`;

@@ -1,3 +1,4 @@
+// Parses and matches the one supported kind of EnvoyFilter patch: a MERGE of a dynamic module's per-route config.
 import type { ConfigPatch, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
 import {
   configSizeProblem,

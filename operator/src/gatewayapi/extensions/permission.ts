@@ -1,3 +1,4 @@
+// Checks whether the MeshConfig of a class lets a TrafficExtension's namespace run Lua, wasm or dynamic modules.
 import type {
   DynamicModuleConfig,
   TrafficExtension,
@@ -14,7 +15,6 @@ const covers = (patterns: readonly string[], namespace: string): boolean =>
 export const outsideRoot = (root: string): Problem =>
   notAllowed("spec.dynamicModule", `TrafficExtension with dynamic_module must be created in root namespace "${root}"`);
 
-/** Why the administrator does not let the extension run. */
 export function prohibitions(
   { metadata: { namespace = "" }, spec }: TrafficExtension,
   policy: ExtensionPolicy,

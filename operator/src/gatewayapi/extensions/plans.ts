@@ -1,3 +1,5 @@
+// Validates each TrafficExtension for each GatewayClass in which it selects a site (a Gateway or a mesh Service). The
+// result, a plan, says whether it is allowed, and which code to fetch.
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { configSizeProblem, type FilterException, moduleConfigOf, parseExtensionName } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -19,7 +21,6 @@ import { specProblem } from "./validate.ts";
 import { readParameters } from "./values.ts";
 import { wantedModule } from "./wanted-module.ts";
 
-/** How a TrafficExtension is translated for one class, before any code is fetched. */
 export type ExtensionPlan =
   /** The extension is not allowed. It is left out, unless it is a guard. */
   | { readonly kind: "forbidden"; readonly problem: Problem }
@@ -117,10 +118,7 @@ function calloutProblem(
 
 type StatedOverride = { readonly target: string; readonly settings: RouteSettings };
 
-/**
- * Returns a function that gives the overrides of a TrafficExtension by its key, whether or not a route uses them or
- * they have passed a trial.
- */
+/** Returns a lookup of an extension's per-route overrides, even those that are unused or untested. */
 function createStatedOverrides(
   graph: Graph,
   { store: { objects } }: TranslationInputs,
@@ -148,14 +146,14 @@ function createStatedOverrides(
         .flatMap(({ target, settings }) => (target === key ? [settings] : []));
   }
 
-  const ofRules = reader("HTTPFilter", (key, own) => {
+  const fromFilters = reader("HTTPFilter", (key, own) => {
     const { moduleOverride } = objects.HTTPFilter.get(key)?.spec ?? {};
     if (moduleOverride === undefined) return [];
     const { namespace = own, name } = moduleOverride;
     const config = moduleConfigOf(moduleOverride).text;
     return configSizeProblem(config, "") ? [] : [{ target: objectKey(namespace, name), settings: { config } }];
   });
-  const ofPatches = reader("EnvoyFilter", (key) =>
+  const fromPatches = reader("EnvoyFilter", (key) =>
     (objects.EnvoyFilter.get(key)?.spec.configPatches ?? [])
       .map(parsePatch)
       .flatMap((entries) => ("reason" in entries ? [] : entries))
@@ -163,5 +161,5 @@ function createStatedOverrides(
         problem ? [] : [{ target: parseExtensionName(extension) ?? "", settings }],
       ),
   );
-  return (key) => [...ofRules(key), ...ofPatches(key)];
+  return (key) => [...fromFilters(key), ...fromPatches(key)];
 }

@@ -1,3 +1,5 @@
+// Decides which TrafficExtensions run at each workload (a Gateway, or a Service in the mesh), in which order, and with
+// which code or fail strategy. A guard is an extension of phase AUTHN or AUTHZ.
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type {
@@ -13,14 +15,13 @@ import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";
 import { createdAt } from "../created-at.ts";
 import { objectVersionOf, quarantineKeyIn, type TranslationInputs } from "../inputs.ts";
-import { hasGuardPhase, scriptClosureOf } from "./phase.ts";
+import { failsClosedOn, hasGuardPhase } from "./phase.ts";
 import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
 import { matchedPorts, portsForServices, type WorkloadSelection } from "./selection.ts";
 import type { ExtensionWorkload } from "./workloads.ts";
 import { valuesVersionOf } from "./values.ts";
 import { codeOf } from "./wanted-module.ts";
 
-/** An extension as it runs at one workload: a Gateway, or a Service in the mesh. */
 export type RunningExtension = {
   readonly extension: TrafficExtension;
   /**
@@ -46,7 +47,7 @@ export type RunningExtension = {
    * earlier ones.
    */
   readonly builds: readonly NativeCode[];
-  /** The overrides that have not yet passed a trial with each of the `builds`. */
+  /** The overrides that a test Envoy has not yet loaded with each of the `builds`. */
   readonly withheld: readonly RouteSettings[];
 };
 
@@ -88,8 +89,8 @@ export function failStrategyOf(spec: TrafficExtensionSpec, rejection?: string): 
   if (module !== undefined) return module.failStrategy === "FAIL_OPEN" ? "allow" : "deny";
   if (hasGuardPhase(spec)) return "error";
   // Deleting a Secret must not disable a script that refuses requests.
-  if (rejection === undefined) return spec.valuesFrom?.length && scriptClosureOf(spec) === "error" ? "error" : "allow";
-  return scriptClosureOf(spec) === "error" || (scriptClosureOf(spec) === "limit" && isScriptOverLimit(rejection))
+  if (rejection === undefined) return spec.valuesFrom?.length && failsClosedOn(spec) === "error" ? "error" : "allow";
+  return failsClosedOn(spec) === "error" || (failsClosedOn(spec) === "limit" && isScriptOverLimit(rejection))
     ? "error"
     : "allow";
 }
@@ -118,7 +119,6 @@ const withoutCode: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts
 const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
   plan.kind === "valid" ? bytesOfSize(bufferSize) : 0;
 
-/** The extensions of each workload, in the order in which they run. */
 export function createRunningExtensions(
   graph: Graph,
   inputs: TranslationInputs,
@@ -140,7 +140,7 @@ export function createRunningExtensions(
     if (rejection !== undefined) return { kind: failStrategyOf(spec, rejection) };
     if (spec.lua) {
       const { settings } = scriptLimitsIn({ trafficExtensions: workload.policy.trafficExtensions ?? {} });
-      const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), scriptClosureOf(spec)];
+      const [limits, closesAt] = [limitsOfNamespace(settings, metadata.namespace ?? ""), failsClosedOn(spec)];
       return {
         kind: "lua",
         source: spec.lua.inlineCode,

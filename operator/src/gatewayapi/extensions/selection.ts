@@ -1,3 +1,5 @@
+// Matches the `targetRefs` and selectors of TrafficExtensions and EnvoyFilters to workloads, also called sites:
+// Gateways, and Services of the mesh.
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -60,7 +62,6 @@ export const selectedServices = (
       : service.extensions.some(({ key }) => key === storeKeyOf(object)),
   );
 
-/** A Gateway or a Service. */
 export type SelectedWorkload = Omit<ServiceAtGateway, "extensions">;
 
 export function selectsWorkload(object: WorkloadSelector, workload: SelectedWorkload): boolean {

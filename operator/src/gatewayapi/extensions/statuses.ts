@@ -1,3 +1,4 @@
+// Builds the statuses of TrafficExtensions and EnvoyFilters. A site, or workload, is a Gateway or a mesh Service.
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { gatewayOf, keyOfOrigin, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -29,7 +30,7 @@ type ExtensionStatusSources = {
 };
 
 /** Gives the conditions of an extension by its key. Undefined if it selects nothing. */
-type ConditionsOf = (key: string, missed: readonly Problem[]) => readonly DesiredCondition[] | undefined;
+type ConditionsOf = (key: string, targetProblems: readonly Problem[]) => readonly DesiredCondition[] | undefined;
 
 const noRoute: Problem = {
   reason: "TargetNotFound",
@@ -60,10 +61,13 @@ export function createExtensionStatuses(
       .flatMap(({ origin }) => (origin.kind === "EnvoyFilter" ? [keyOfOrigin(origin)] : [])),
   );
   // An extension for HTTP cannot act on connections that Envoy forwards without reading them.
-  const acting = graph.index("listeners by extension and site", listeners, ({ extensions = [], filterChains }, key) =>
-    extensions
-      .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
-      .map(({ origin }) => `${keyOfOrigin(origin)} ${workloadOf(key).site}`),
+  const activeListeners = graph.index(
+    "listeners by extension and site",
+    listeners,
+    ({ extensions = [], filterChains }, key) =>
+      extensions
+        .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
+        .map(({ origin }) => `${keyOfOrigin(origin)} ${workloadOf(key).site}`),
   );
 
   /**
@@ -89,13 +93,13 @@ export function createExtensionStatuses(
    * The condition of an object that selects nothing. It also names what would keep an extension from running once it
    * has a target, under the most permissive class: the extension is most likely meant for that one.
    */
-  function withoutTarget(object: WorkloadSelector, missed: readonly Problem[]): DesiredCondition {
+  function withoutTarget(object: WorkloadSelector, targetProblems: readonly Problem[]): DesiredCondition {
     const byClass = object.kind === "TrafficExtension" ? needsIn(object, classNames.get("any") ?? []) : [];
     const [fewest = []] = byClass.toSorted((one, other) => one.length - other.length);
     const needs = fewest.map(
       (need): Problem => (need.subject?.trouble === "missing" ? need : { ...need, isWarning: true }),
     );
-    const [first = noTarget(object), ...rest] = missed;
+    const [first = noTarget(object), ...rest] = targetProblems;
     return falseCondition("Accepted", joinProblems([first, ...rest, ...needs]) ?? first);
   }
 
@@ -106,11 +110,12 @@ export function createExtensionStatuses(
         const { generation = 0 } = object.metadata;
         const selected = [...selectedBy(kind, key)].flatMap((workload) => sites.get(workload) ?? []);
         const targets = selected.flatMap((workload) => [workload, ...selectedServices(object, workload)]);
-        const missed = [
+        const targetProblems = [
           ...missedTargets(object, targets, store, translated.uses),
           ...(object.kind === "TrafficExtension" ? skippingGateways(object, translated) : []),
         ];
-        const conditions = conditionsOf(key, missed) ?? (isOurs(object) ? [withoutTarget(object, missed)] : undefined);
+        const conditions =
+          conditionsOf(key, targetProblems) ?? (isOurs(object) ? [withoutTarget(object, targetProblems)] : undefined);
         if (conditions === undefined) return undefined;
         return {
           kind,
@@ -123,7 +128,7 @@ export function createExtensionStatuses(
     });
 
   return {
-    TrafficExtension: statuses("TrafficExtension", (key, missed) => {
+    TrafficExtension: statuses("TrafficExtension", (key, targetProblems) => {
       const object = store.objects.TrafficExtension.get(key);
       const byClass = plans.get(key);
       if (object === undefined || byClass === undefined) return undefined;
@@ -132,30 +137,35 @@ export function createExtensionStatuses(
         if (workload === undefined) return [];
         const ports = [...matchedPorts(object, workload), ...portsForServices(object, workload)];
         if (ports.length === 0) return [];
-        const acted = acting.get(`${key} ${name}`);
+        const active = activeListeners.get(`${key} ${name}`);
         const codes = () => {
-          const own = [...(acted ?? [])].flatMap((listener) => listeners.get(listener)?.extensions ?? []);
-          const served = new Set([...(acted ?? [])].map((listener) => workloadOf(listener).port));
+          const own = [...(active ?? [])].flatMap((listener) => listeners.get(listener)?.extensions ?? []);
+          const served = new Set([...(active ?? [])].map((listener) => workloadOf(listener).port));
           const isMissing = !hasGuardPhase(object.spec) && ports.some((port) => !served.has(port));
           return [
             ...own.flatMap(({ origin, code }) => (keyOfOrigin(origin) === key ? [code.kind] : [])),
-            ...(isMissing || acted === undefined ? (["allow"] as const) : []),
+            ...(isMissing || active === undefined ? (["allow"] as const) : []),
           ];
         };
-        return [{ name, gateway: gatewayOf(workload.proxy), hasListener: acted !== undefined, codes }];
+        return [{ name, gateway: gatewayOf(workload.proxy), hasListener: active !== undefined, codes }];
       });
       const needs = needsIn(
         object,
         [...byClass.keys()].filter((name) => byClass.get(name)?.kind !== "valid"),
       ).flat();
       const warnings = warningsOf?.(object) ?? [];
-      return extensionConditions(object, [...byClass.values()], { sites: matched, missed, needs, warnings }, inputs);
+      return extensionConditions(
+        object,
+        [...byClass.values()],
+        { sites: matched, missed: targetProblems, needs, warnings },
+        inputs,
+      );
     }),
-    EnvoyFilter: statuses("EnvoyFilter", (key, missed) => {
+    EnvoyFilter: statuses("EnvoyFilter", (key, targetProblems) => {
       const view = envoyFilters.get(key);
       if (view === undefined) return undefined;
       const problem = joinProblems(view.problems) ?? (patchedHosts.get(key) ? undefined : noRoute);
-      return [conditionFor("Accepted", problem, missed)];
+      return [conditionFor("Accepted", problem, targetProblems)];
     }),
   };
 }

@@ -1,3 +1,4 @@
+// Validates a TrafficExtension's spec, and warns of fields that are ignored.
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import { calloutCluster } from "../backends/index.ts";
 import { translateExceptions } from "../filters/index.ts";
@@ -6,7 +7,7 @@ import { type Problem, warningOf } from "../problem.ts";
 import { configSizeProblem, moduleConfigOf } from "../../core/ir/index.ts";
 import { isOfConnections } from "./of-services.ts";
 import { outsideRoot } from "./permission.ts";
-import { hasGuardPhase, scriptClosureOf } from "./phase.ts";
+import { failsClosedOn, hasGuardPhase } from "./phase.ts";
 import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
 import { parametersProblem } from "./values.ts";
@@ -32,12 +33,12 @@ export function specProblem(spec: TrafficExtensionSpec): Problem | undefined {
   const { lua, wasm, dynamicModule, bufferSize } = spec;
   if ([lua, wasm, dynamicModule].filter(Boolean).length !== 1)
     return invalid("spec", "exactly one of wasm, lua or dynamicModule must be set");
-  const ofBuffer = bufferSizeProblem(bufferSize);
-  if (ofBuffer !== undefined) return invalid(`spec.${ofBuffer.field}`, ofBuffer.message);
+  const bufferError = bufferSizeProblem(bufferSize);
+  if (bufferError !== undefined) return invalid(`spec.${bufferError.field}`, bufferError.message);
   const except = translateExceptions(spec);
   if ("message" in except) return invalid(except.field, except.message);
-  const ofParameters = parametersProblem(spec);
-  if (ofParameters !== undefined) return ofParameters;
+  const parameterError = parametersProblem(spec);
+  if (parameterError !== undefined) return parameterError;
   if (lua !== undefined) return luaProblem(lua.inlineCode);
   if (wasm?.pluginConfig !== undefined && wasm.pluginConfigText !== undefined)
     return invalid("spec.wasm.pluginConfigText", "only one of pluginConfig or pluginConfigText can be set");
@@ -102,7 +103,7 @@ function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): 
   const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: hasGuardPhase(spec) });
   return [
     ...messages.map((message) => ({ reason: "script", field: scriptField, message })),
-    ...(scriptClosureOf(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
+    ...(failsClosedOn(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
   ];
 }
 

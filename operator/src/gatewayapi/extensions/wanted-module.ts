@@ -1,3 +1,4 @@
+// Describes the wasm plugin or dynamic module that the operator must download for a TrafficExtension.
 import { hash } from "node:crypto";
 import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
@@ -33,7 +34,6 @@ type WantedSource = {
   readonly secret: { readonly namespace: string; readonly name: string | undefined; readonly field: string };
 };
 
-/** What the module store must fetch for a valid extension with wasm or a dynamic module. */
 export function wantedModule(
   object: TrafficExtension,
   policy: ExtensionPolicy,
@@ -42,7 +42,7 @@ export function wantedModule(
   const { wasm, dynamicModule = {} } = object.spec;
   const source = wasm ? wasmSource(object, wasm, policy) : nativeSource(object, dynamicModule, policy, inputs);
   if ("reason" in source) return source;
-  // A file needs no credentials, so an example for a registry runs from a file without its Secret.
+  // A file needs no credentials, so it runs without the pull Secret.
   const pullSecret = isFileUrl(source.request.url) ? undefined : readPullSecret(source.secret, inputs);
   if (pullSecret !== undefined && "reason" in pullSecret) return pullSecret;
   const { type, failStrategy, imagePullPolicy: pullPolicy = "UNSPECIFIED_POLICY" } = wasm ?? dynamicModule;
@@ -67,10 +67,7 @@ export function wantedModule(
 }
 
 export const skipAnnotation = "gatewright.dev/skip-first-envoy";
-/**
- * How long a new build runs on the first Envoys alone. It exceeds the 30 s after which Envoy's watchdog ends a worker
- * that hangs.
- */
+/** How long a new build runs on the canary Envoys alone. It exceeds the 30 s of Envoy's watchdog. */
 const defaultFirstEnvoyMs = 45_000;
 
 function firstEnvoyMsOf({ metadata }: TrafficExtension, { modules }: ExtensionPolicy): number {

@@ -1,3 +1,4 @@
+// Lists the workloads, also called sites, at which TrafficExtensions can run: Gateways, and Services of the mesh.
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import {
   configurationTraits,
@@ -16,10 +17,7 @@ import type { AttachmentView, ClassView } from "../views.ts";
 import type { ServiceExtensions } from "./of-services.ts";
 import type { ServiceUse } from "./service-uses.ts";
 
-/**
- * A workload, in Istio's sense, is where extensions run: a Gateway, or a Service in the mesh. By `Gateway
- * namespace/name` or `Service namespace/name`.
- */
+/** Keyed by `Gateway namespace/name` or `Service namespace/name`. */
 export type ExtensionWorkload = {
   readonly kind: "Gateway" | "Service";
   readonly proxy: ConfigurationKey;
@@ -158,8 +156,7 @@ export function createWorkloads(
   return graph.join<ExtensionWorkload>("extensionSites", {
     keysOf: [graph.index("gatewaySites", proxies, (_, key) => [`Gateway ${key}`]), routesOf],
     compute: (site) => {
-      // Without any extension or EnvoyFilter, build no workloads, so that edits of Gateways and Services cost nothing
-      // here.
+      // Without any extension or EnvoyFilter, edits of Gateways and Services must cost nothing here.
       if (inUse.get("any") === undefined) return undefined;
       const [kind, key = ""] = site.split(" ");
       return kind === "Gateway" ? gatewayWorkload(key) : serviceWorkload(key);

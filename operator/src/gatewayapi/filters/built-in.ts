@@ -1,3 +1,4 @@
+// Translates the built-in HTTPFilters, which set a property of their rule, such as `idleTimeout`, and add no filter.
 import type { HTTPFilterSpec, PathRewrite } from "@gatewright/crd-types/config/v1";
 import { configSizeProblem, maxRegexProgramSize, moduleConfigOf, type PathChange } from "../../core/ir/index.ts";
 import {
@@ -21,10 +22,7 @@ export const builtInFields = [
 export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
   builtInFields.filter((field) => fieldOf(spec, field) !== undefined);
 
-/**
- * Translates an HTTPFilter that sets a property of its rule, such as `idleTimeout`, rather than adding an Envoy filter.
- * Returns undefined for any other HTTPFilter. The field of a problem is relative to the spec.
- */
+/** Undefined for any other HTTPFilter. The field of a problem is relative to the spec. */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
   for (const filter of respondingFilters) {
     const response = filter.answerIn?.(spec, values);

@@ -1,3 +1,4 @@
+// A Service's port can have only one HTTPFilter with `scope: chain`. This reports the conflict on the newer ones.
 import { type HTTPFilter, HTTPFilterReasonConflicted } from "@gatewright/crd-types/config/v1";
 import { objectKey } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
@@ -7,7 +8,6 @@ import { backendTargetsOf, type FilterTarget } from "./targets.ts";
 export const hasChainScope = ({ spec }: Pick<HTTPFilter, "spec">): boolean =>
   filterScopeOf(spec) === "chain" && !isInbound(spec);
 
-/** Why a filter of scope `chain` has no effect on the ports where one of the `older` filters has that scope too. */
 export function chainConflicts(filter: HTTPFilter, older: readonly HTTPFilter[]): readonly Problem[] {
   if (!hasChainScope(filter)) return [];
   return backendTargetsOf(filter).flatMap((target) => {

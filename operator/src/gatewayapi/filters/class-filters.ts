@@ -1,3 +1,4 @@
+// Reads which HTTPFilters the MeshConfig of a GatewayClass allows, and says why one is not allowed.
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import {
@@ -12,7 +13,7 @@ import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
 
-/** The filters that a class allows in the opaque form. */
+/** The allow-list for HTTPFilters with raw Envoy config. */
 export function filtersAllowedBy(mesh: ClassView["mesh"]): readonly string[] {
   const { allowed = defaultExtensionFilters, alsoAllowed = [] } = mesh?.spec?.extensionFilters ?? {};
   return [...allowed, ...alsoAllowed];
@@ -58,7 +59,6 @@ export function filterNeedOf(key: string, view: FilterView): FilterNeed | undefi
   return { filter, key, databases, ...(typed && { isAlwaysAllowed: true }) };
 }
 
-/** The problem of an HTTPFilter that a class does not allow. */
 export const notAllowedProblem = (key: string, message: string): Problem => ({
   reason: "NotAllowed",
   subject: { kind: "HTTPFilter", key, trouble: "not-allowed" },

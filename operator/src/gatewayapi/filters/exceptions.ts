@@ -1,3 +1,4 @@
+// Validates and translates `except`, which lists the requests that skip an HTTPFilter or a TrafficExtension.
 import type { ExceptedPath, ExceptedRoute, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import {
   exceptedRouteKey,
@@ -11,10 +12,7 @@ import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../f
 
 type StatedException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
 
-/**
- * The requests that skip an HTTPFilter or a TrafficExtension, or the first mistake in the exceptions. The paths of
- * `oidc.publicPaths` are such requests too.
- */
+/** The exceptions, with those of `oidc.publicPaths`, or the first mistake in them. */
 export function translateExceptions(
   spec: Pick<HTTPFilterSpec, "except" | "oidc">,
   namespace = "",

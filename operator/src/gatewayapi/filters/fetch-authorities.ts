@@ -1,3 +1,4 @@
+// Collects the extra CA certificates that classes trust for outbound HTTPS, from `modules.fetch.caCertificates`.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type Graph, splitCertificates, type Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
@@ -5,7 +6,7 @@ import type { Problem } from "../problem.ts";
 import { faultsOfBundle } from "../trust/index.ts";
 import type { ClassView } from "../views.ts";
 
-/** Returns the CAs in PEM that classes add for fetches. A table that calls this function follows their changes. */
+/** Returns the CAs in PEM. A table that calls this function follows their changes. */
 export type FetchAuthorities = () => string;
 
 export type FilterInputs = TranslationInputs & { readonly fetchAuthorities?: FetchAuthorities };

@@ -1,3 +1,4 @@
+// Translates every HTTPFilter to its Envoy config, with its Secrets, identity providers and servers resolved.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
@@ -21,10 +22,7 @@ import { withUrlServer } from "./url-server.ts";
 import { withoutSecrets } from "./values-from.ts";
 import { createValueReader, type RecordingValueReader } from "./values.ts";
 
-/**
- * Validates every HTTPFilter, used or not, so that its status shows whether Envoy would accept it. The allow-list depends on the
- * GatewayClass, and is checked for each rule or listener.
- */
+/** Unused filters are validated too, for their status. The class's allow-list is checked for each rule or listener. */
 export function createFilters(
   graph: Graph,
   inputs: FilterInputs,
@@ -95,10 +93,10 @@ export function translateFilter(
 ): FilterView {
   const form = parseForm(spec, values);
   // An unresolved reference is reported alone, because it would cause misleading follow-up errors.
-  const [lost] = values.problems;
-  if (lost !== undefined)
+  const [unresolved] = values.problems;
+  if (unresolved !== undefined)
     return invalid(
-      lost.reason,
+      unresolved.reason,
       ...values.problems.map(({ field = "spec", subject, message }) => ({
         field,
         ...(subject && { subject }),

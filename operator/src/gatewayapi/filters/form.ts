@@ -1,3 +1,5 @@
+// Parses an HTTPFilter's spec in its three forms: typed (a field such as `jwt`), opaque (raw Envoy config in
+// `typedConfig`), and built-in (a property of the rule, such as `idleTimeout`).
 import type { HTTPFilterSpec, LuaScript, TargetRef } from "@gatewright/crd-types/config/v1";
 import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import type { ExtensionSpec } from "../../core/ir/index.ts";
@@ -16,16 +18,12 @@ import { selectorProblem } from "./selectors.ts";
 import { fillValuesForCode, fillValuesFrom } from "./values-from.ts";
 import { targetedBackend } from "../backend-objects.ts";
 
-/** The Envoy configuration from an HTTPFilter's spec, in any of its forms. */
 export type ParsedForm =
   | {
       readonly kind: "form";
       readonly spec: ExtensionSpec;
       readonly scope: "route" | "chain";
-      /**
-       * Whether the filter has a typed form. These cannot express anything unsafe, so the allow-list does not apply to
-       * them.
-       */
+      /** Typed forms cannot express anything unsafe, so the allow-list does not apply to them. */
       readonly typed: boolean;
       /** Maps a path in `spec` to the field that the user wrote. */
       readonly authorsPath: (path: string) => string;
@@ -104,34 +102,35 @@ export const formWarnings = (spec: HTTPFilterSpec): readonly Problem[] =>
     })),
   );
 
-export function parseForm(stated: HTTPFilterSpec, values: ValueReader): ParsedForm {
-  const scope = filterScopeOf(stated);
-  if (scope === undefined) return problem("spec.scope", `${JSON.stringify(stated.scope)} is neither route nor chain`);
-  const wrong = selectorProblem(stated);
+export function parseForm(filterSpec: HTTPFilterSpec, values: ValueReader): ParsedForm {
+  const scope = filterScopeOf(filterSpec);
+  if (scope === undefined)
+    return problem("spec.scope", `${JSON.stringify(filterSpec.scope)} is neither route nor chain`);
+  const wrong = selectorProblem(filterSpec);
   if (wrong !== undefined) return problem(wrong.field, wrong.message);
-  return parseTyped(stated, scope, values) ?? parseOpaque(stated, scope, values);
+  return parseTyped(filterSpec, scope, values) ?? parseOpaque(filterSpec, scope, values);
 }
 
 const onlyForRoutes = "can target only routes and their rules";
 
-function parseTyped(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm | undefined {
-  const forms = typedForms(stated);
-  const fields = [...forms.map(({ field }) => field), ...builtInFieldsOf(stated)];
-  if (fields.length > 0 && (stated.filter ?? stated.typedConfig) !== undefined)
+function parseTyped(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm | undefined {
+  const forms = typedForms(filterSpec);
+  const fields = [...forms.map(({ field }) => field), ...builtInFieldsOf(filterSpec)];
+  if (fields.length > 0 && (filterSpec.filter ?? filterSpec.typedConfig) !== undefined)
     return problem("spec", `${fields[0]} cannot be combined with filter and typedConfig`);
   if (fields.length > 1) return problem("spec", `${fields.join(" and ")} cannot be combined`);
   const [typed] = forms;
-  if (typed === undefined) return parseBuiltIn(stated, values);
+  if (typed === undefined) return parseBuiltIn(filterSpec, values);
   const wrong = typed.problem();
   if (wrong !== undefined) return problem(`spec.${typed.field}.${wrong.field}`, wrong.message);
-  const targets = targetsWithFields(stated);
+  const targets = targetsWithFields(filterSpec);
   const backend = targets.find(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).replacesResponses && backend)
     return problem(backend.field, `Services do not support ${typed.field}; refer to the filter from a rule`);
   const isOfBackends = backend !== undefined && targets.every(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
-  const script = stated.lua && withParameters(stated.lua, stated, values);
+  const script = filterSpec.lua && withParameters(filterSpec.lua, filterSpec, values);
   if (script && "message" in script) return problem(script.field, script.message);
   const spec = script ? { filter: typed.filter, typedConfig: script } : typed.specOf(values);
   // The traits of a filter in `knownFilters` are looked up by name alone, because `traitsOf` needs an encoded
@@ -150,16 +149,16 @@ function withParameters(lua: LuaScript, { valuesFrom = [] }: HTTPFilterSpec, val
   return "message" in filled ? filled : { ...lua, filterContext: filled.config };
 }
 
-function parseBuiltIn(stated: HTTPFilterSpec, values: ValueReader): ParsedForm | undefined {
-  const builtIn = translateBuiltIn(stated, values);
+function parseBuiltIn(filterSpec: HTTPFilterSpec, values: ValueReader): ParsedForm | undefined {
+  const builtIn = translateBuiltIn(filterSpec, values);
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
-  const other = targetsWithFields(stated).find(({ isRoute }) => !isRoute);
-  return other ? problem(other.field, `${filterNameOf(stated)} ${onlyForRoutes}`) : { kind: "built-in", builtIn };
+  const other = targetsWithFields(filterSpec).find(({ isRoute }) => !isRoute);
+  return other ? problem(other.field, `${filterNameOf(filterSpec)} ${onlyForRoutes}`) : { kind: "built-in", builtIn };
 }
 
-function parseOpaque(stated: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm {
-  const { filter, typedConfig, valuesFrom = [] } = stated;
+function parseOpaque(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm {
+  const { filter, typedConfig, valuesFrom = [] } = filterSpec;
   if (filter === undefined && typedConfig === undefined)
     return problem(
       "spec",
@@ -168,7 +167,7 @@ function parseOpaque(stated: HTTPFilterSpec, scope: "route" | "chain", values: V
   if (filter === undefined || filter === "") return problem("spec.filter", "must be the name of an Envoy filter");
   if (typedConfig === undefined) return problem("spec.typedConfig", "must be the filter's per-route configuration");
   const known = knownFilters.get(filter);
-  if (known !== undefined && (known.server === undefined) !== (stated.backendRef === undefined))
+  if (known !== undefined && (known.server === undefined) !== (filterSpec.backendRef === undefined))
     return problem("spec.backendRef", known.server ? `must name the server of ${filter}` : `${filter} calls no server`);
   const form = { kind: "form", scope, typed: false, authorsPath: (path: string) => path } as const;
   if (valuesFrom.length === 0) return { ...form, spec: { filter, typedConfig } };

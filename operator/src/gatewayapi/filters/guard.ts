@@ -1,3 +1,5 @@
+// Decides whether an invalid HTTPFilter fails closed, from what its author meant it to be. A guard is a filter that can
+// refuse requests: authentication, authorization, or a rate or body limit.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { originAt, type RouteExtension } from "../../core/ir/index.ts";
@@ -15,18 +17,12 @@ import { filterNameOf } from "./form.ts";
 
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
 
-/**
- * Filters of Envoy that are guards, but that we do not support in an HTTPFilter. An HTTPFilter that names one is
- * invalid, and must still count as a guard, so that it fails closed.
- */
-export const otherGuards = ["oauth2", "rate_limit_quota"].map((name) => `envoy.filters.http.${name}`);
+/** Envoy's guards that we do not support. An HTTPFilter that names one is invalid, and must still fail closed. */
+export const unsupportedGuards = ["oauth2", "rate_limit_quota"].map((name) => `envoy.filters.http.${name}`);
 
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
-/**
- * The names of the filters that an HTTPFilter's author may have meant, even if it is invalid. The `@type` of the
- * configuration counts too, because the name may be misspelled.
- */
+/** The filters that an HTTPFilter's author may have meant. The `@type` counts too, as the name may be misspelled. */
 export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
   const type: unknown = unwrapped(spec.typedConfig)?.["@type"];
   const filter = filterNameOf(spec) ?? "";
@@ -38,18 +34,19 @@ export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
 }
 
 /**
- * Whether an HTTPFilter, valid or not, is meant to be a filter whose traits satisfy `does`. An unknown field in the
+ * Whether an HTTPFilter, valid or not, is meant to be a filter whose traits satisfy `hasTrait`. An unknown field in the
  * spec also gives true, since that field may be a guard of another release.
  */
-export const isMeantTo = (does: (traits: FilterTraits) => boolean, spec: HTTPFilterSpec): boolean =>
+export const mayHaveTrait = (hasTrait: (traits: FilterTraits) => boolean, spec: HTTPFilterSpec): boolean =>
   Object.keys(spec).some((field) => !knownFields.includes(field)) ||
-  namesMeantBy(spec).some((name) => does(otherGuards.includes(name) ? { isGuard: true } : traitsOfName(name)));
+  namesMeantBy(spec).some((name) =>
+    hasTrait(unsupportedGuards.includes(name) ? { isGuard: true } : traitsOfName(name)),
+  );
 
-/** Whether an HTTPFilter is meant to refuse or authenticate requests. */
-export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => isMeantTo(({ isGuard }) => isGuard === true, spec);
+export const isMeantToGuard = (spec: HTTPFilterSpec): boolean => mayHaveTrait(({ isGuard }) => isGuard === true, spec);
 
-/** Whether an HTTPFilter, valid or not, is meant to let only some clients through. */
-export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => isMeantTo(restrictsAccess, spec);
+/** Whether it is meant as a guard that admits only some clients, which a body limit is not. */
+export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => mayHaveTrait(restrictsAccess, spec);
 
 /**
  * Whether an HTTPFilter, valid or not, is meant to add a credential. If it were left out, the backend would get
@@ -58,13 +55,13 @@ export const isMeantToRestrict = (spec: HTTPFilterSpec): boolean => isMeantTo(re
 export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
   typedForms(spec).some(({ filter }) => traitsOfName(filter).runsInCluster);
 
-/** Whether an HTTPFilter, valid or not, is meant to block some or all clients from a backend. */
+/** Whether it is meant as such a guard, or as a direct response with an error status. */
 export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
   isMeantToRestrict(spec) || respondingFilters.some((filter) => filter.refusesIn?.(spec));
 
 /** Whether the targets of an HTTPFilter return 500 while it cannot be used. */
 export const failsClosed = (spec: HTTPFilterSpec): boolean =>
-  isMeantTo(({ isGuard, tagsClients }) => (isGuard ?? tagsClients) === true, spec) ||
+  mayHaveTrait(({ isGuard, tagsClients }) => (isGuard ?? tagsClients) === true, spec) ||
   isMeantToKeepOut(spec) ||
   removesByPattern(spec);
 

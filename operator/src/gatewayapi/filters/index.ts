@@ -19,10 +19,10 @@ export {
   failsClosed,
   fallbackFilterOf,
   isMeantAsCredential,
-  isMeantTo,
   isMeantToGuard,
   isMeantToKeepOut,
   isMeantToRestrict,
+  mayHaveTrait,
 } from "./guard.ts";
 export {
   backendTargetsOf,

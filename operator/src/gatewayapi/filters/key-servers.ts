@@ -1,4 +1,4 @@
-// The servers from which Envoy itself fetches an identity provider's new key if no operator responds.
+// Builds the fallback clusters from which Envoy itself fetches a provider's JWKS if no operator responds.
 //
 // Envoy gets only a URL at which the operator has found keys, and only one that a route could reach too. Filters with
 // equal settings share a cluster, since each would load its own copy of the CAs.
@@ -10,16 +10,12 @@ import type { FilterInputs } from "./fetch-authorities.ts";
 import { providersOf } from "./providers.ts";
 import { translateUrlServer } from "./url-server.ts";
 
-/**
- * Adds the URL from which Envoy itself may fetch a provider's keys. That is only a URL at which the operator has found
- * keys. If Envoy may not call it, the HTTPFilter `filter` stays valid, and only lacks this fallback.
- */
+/** Adds the fallback URL. If Envoy may not call it, the HTTPFilter `filter` stays valid without one. */
 export function withKeyFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
   const { field, order, backend } = use;
   const url = inputs.providers?.get(providerStateKey(order))?.provider?.keysUrl;
   if (url === undefined) return use;
   if (backend !== undefined) return { ...use, fallback: { ...backend, url } };
-  // Filters that share a fetch also share the cluster, since Envoy loads the CAs for each cluster.
   const key = urlBackendKey(order.id);
   const cluster = translateUrlServer(filter, { field, url, authorities: order.authorities }, inputs, key);
   return "reason" in cluster ? { ...use, noFallback: cluster.message } : { ...use, fallback: { key, cluster, url } };
@@ -28,9 +24,7 @@ export function withKeyFallback(filter: string, use: ProviderUse, inputs: Filter
 const withoutService = (view: FilterView | undefined) =>
   providersOf(view).flatMap(({ backend, fallback }) => (backend === undefined && fallback ? [fallback] : []));
 
-/**
- * Extends a reader of backends, so that it also knows the servers of keys that are named by a URL and not by a Service.
- */
+/** Extends a reader of backends with the JWKS servers that are named by a URL and not by a Service. */
 export function withKeyServers(graph: Graph, read: BackendReader, filters: Table<FilterView>): BackendReader {
   const users = graph.index("keyServers", filters, (view) => withoutService(view).map(({ key }) => key));
   return (key) => {

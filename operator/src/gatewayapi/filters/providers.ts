@@ -1,3 +1,5 @@
+// Resolves the identity providers of `jwt` and `oidc` filters, lists the JWKS that the operator must fetch, and limits
+// them for each namespace. The `order` of a use is its request for that fetch.
 import { hash } from "node:crypto";
 import { type HTTPFilter, HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1";
 import {
@@ -30,10 +32,7 @@ type ProviderSources = {
   readonly states: TranslationInputs["providers"];
 };
 
-/**
- * Extends a reader of values so that it also resolves identity providers. It records each provider in `uses`, and adds
- * any problems to `values.problems`.
- */
+/** Extends a reader of values with providers. It records them in `uses`, and their problems in `values.problems`. */
 export function withProviders(
   values: RecordingValueReader,
   sources: ProviderSources,
@@ -130,10 +129,7 @@ export const providersOf = (view: FilterView | undefined): readonly ProviderUse[
 export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
   providersOf(view).length > 0 ? [namespaceOf(key)] : [];
 
-/**
- * How long each of a namespace's providers must wait between fetches, so that together they make at most four fetches a
- * second.
- */
+/** The delay between fetches with which a namespace's providers together make at most four a second. */
 export const minDelayMsOf = (providers: number): number => providers * 250;
 
 /**
@@ -168,8 +164,7 @@ export function createWantedProviders(
   });
 }
 
-// One thread fetches the keys of all tenants, so each namespace may use only a share of it:
-// docs/reference/filters/jwt.md#limits
+// One thread fetches the keys of all tenants, so each has a quota: docs/reference/filters/jwt.md#limits
 
 const maxProviders = 100;
 
@@ -183,7 +178,7 @@ export function withinProviderLimits(
   stated: Table<FilterView>,
 ): Table<FilterView> {
   const fetching = graph.index("statedFetchingFilters", stated, namespaceIfFetching);
-  const shares = graph.map("providerShares", {
+  const quotas = graph.map("providerShares", {
     from: fetching,
     compute: (keys) => {
       let ids = new Set<string>();
@@ -202,16 +197,16 @@ export function withinProviderLimits(
     compute: (view, key): FilterView => {
       if (view.kind === "built-in") return view;
       const [namespace] = namespaceIfFetching(view, key);
-      const share = namespace === undefined ? undefined : shares.get(namespace);
-      if (share === undefined) return view;
+      const quota = namespace === undefined ? undefined : quotas.get(namespace);
+      if (quota === undefined) return view;
       const uses = providersOf(view);
-      if (share.beyond.includes(key)) {
+      if (quota.beyond.includes(key)) {
         const message = `namespace ${namespace} may have ${maxProviders} identity providers whose keys the operator fetches, and older HTTPFilters have reached that limit; remove some, or use keysFrom`;
         return { kind: "invalid", reason: "NotAllowed", problems: [{ field: uses[0]?.field ?? "spec", message }] };
       }
       const paced = uses.map((use) => ({
         ...use,
-        order: { ...use.order, refreshMs: Math.max(use.order.refreshMs, share.minPauseMs) },
+        order: { ...use.order, refreshMs: Math.max(use.order.refreshMs, quota.minPauseMs) },
       }));
       return { ...view, providers: paced };
     },

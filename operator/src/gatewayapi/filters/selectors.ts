@@ -1,3 +1,4 @@
+// Validates an HTTPFilter's `targetSelectors`, and finds the objects whose labels they match.
 import type { HTTPFilter, HTTPFilterSpec, TargetSelector } from "@gatewright/crd-types/config/v1";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds } from "../../core/store/index.ts";
@@ -48,7 +49,7 @@ export function createSelectors(
   const selecting = graph.index("selectingFilters", filters, ({ spec }, key) =>
     (spec.targetSelectors ?? []).map(({ kind }) => `${kind} ${namespaceOf(key)}`),
   );
-  // A table of the selectors alone, so that an edit of a filter's configuration does not repeat the label matching.
+  // A table of the selectors alone, so that an edit of a filter's configuration repeats no label matching.
   const selectors = graph.map("selectorsOfKind", {
     from: selecting,
     compute: (keys, scope) =>

@@ -1,3 +1,4 @@
+// Resolves the servers that an HTTPFilter calls, such as an authorization server or the rate limit service.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { type Cluster, type FilterServer, hostOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -8,7 +9,6 @@ import type { GrantFrom, Grants } from "../refs/index.ts";
 import type { FilterView } from "../views.ts";
 import type { RateLimitService } from "./rate-limit-service.ts";
 
-/** The servers that an HTTPFilter refers to, with the paths of their fields. */
 function serverRefsOf({ spec }: HTTPFilter): readonly ServerRef[] {
   const { filter = "", typedConfig = {}, backendRef: ref } = spec;
   const transport = knownFilters.get(filter)?.server?.transportOf(unwrapped(typedConfig));

@@ -1,3 +1,5 @@
+// Collects the HTTPFilters that target each Service or other backend, and resolves their conflicts. A guard is an
+// authentication or other filter without which requests must not be served.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { type FilterServer, maxWaitingOfService, type RouteExtension } from "../../core/ir/index.ts";
@@ -20,7 +22,6 @@ export type ServiceFilter = {
   readonly key: string;
   /** The ports that the filter applies to. If undefined, it applies to all. */
   readonly ports?: readonly number[];
-  /** Whether the filter is a guard: if it is unusable, requests must not be served without it. */
   readonly isGuard: boolean;
   /** The fallback that runs if the filter is unusable and is not a guard. */
   readonly standIn?: RouteExtension;
@@ -36,7 +37,7 @@ export type ServiceFilter = {
 };
 
 export type ServiceFilters = {
-  /** The filters, oldest first. Invalid ones are omitted, unless they are guards or credentials, or have a fallback. */
+  /** Oldest first. Invalid ones are omitted, unless they are guards or credentials, or have a fallback. */
   readonly filters: readonly ServiceFilter[];
   /** Keys of HTTPFilters that have no effect, each with the reason. */
   readonly conflicts: ReadonlyMap<string, string>;
@@ -74,7 +75,7 @@ export function createServiceFilters(
 ): Table<ServiceFilters> {
   const { HTTPFilter } = store.objects;
 
-  function statedAt(service: string): readonly TargetingHttpFilter[] {
+  function filtersAt(service: string): readonly TargetingHttpFilter[] {
     const targets = Map.groupBy(atBackend.get(service) ?? [], ({ filter }) => filter);
     return byAge(HTTPFilter, targets.keys()).flatMap((key) => {
       const [object, view] = [HTTPFilter.get(key), filters.get(key)];
@@ -85,11 +86,11 @@ export function createServiceFilters(
   return graph.join<ServiceFilters>("serviceFilters", {
     keysOf: [atBackend],
     compute: (service) => {
-      const stated = statedAt(service);
-      const conflicts = conflictsAmong(stated);
-      const object = stated.some(({ ports }) => ports !== undefined) ? asService(store, service) : undefined;
+      const targeting = filtersAt(service);
+      const conflicts = conflictsAmong(targeting);
+      const object = targeting.some(({ ports }) => ports !== undefined) ? asService(store, service) : undefined;
       return {
-        filters: stated.flatMap((each) => {
+        filters: targeting.flatMap((each) => {
           const conflict = conflicts.get(each.key);
           const found = serviceFilter(each, service, object);
           if (conflict === noRoomForGuard)
@@ -116,11 +117,11 @@ function portNamesOf(targets: readonly { readonly port?: string }[]): readonly s
   return named.length < ports.length ? undefined : named;
 }
 
-/** Finds the filters that lose a conflict, with the reason. `stated` is sorted by age, and the oldest wins. */
-function conflictsAmong(stated: readonly TargetingHttpFilter[]): ReadonlyMap<string, string> {
+/** Finds the filters that lose a conflict, with the reason. `targeting` is sorted by age, and the oldest wins. */
+function conflictsAmong(targeting: readonly TargetingHttpFilter[]): ReadonlyMap<string, string> {
   const conflicts = new Map<string, string>();
-  for (const [index, filter] of stated.entries()) {
-    const older = stated.slice(0, index).filter((other) => !conflicts.has(other.key) && sharesPort(other, filter));
+  for (const [index, filter] of targeting.entries()) {
+    const older = targeting.slice(0, index).filter((other) => !conflicts.has(other.key) && sharesPort(other, filter));
     const conflict = conflictWith(older, filter);
     if (conflict !== undefined) conflicts.set(filter.key, conflict);
   }
@@ -137,7 +138,7 @@ function conflictWith(older: readonly TargetingHttpFilter[], filter: TargetingHt
   const conflicting = header === undefined ? undefined : older.find((other) => credentialHeaderOf(other) === header);
   if (conflicting !== undefined)
     return `the older HTTPFilter ${conflicting.key} has a credential for the header ${header}`;
-  const isFull = mayHoldBack(filter) && older.filter(mayHoldBack).length >= maxWaitingOfService;
+  const isFull = mayPause(filter) && older.filter(mayPause).length >= maxWaitingOfService;
   if (!isFull) return undefined;
   return isMeantToGuard(filter.object.spec) ? noRoomForGuard : noRoom;
 }
@@ -150,7 +151,7 @@ const credentialHeaderOf = ({ view }: TargetingHttpFilter): string | undefined =
 
 const isChain = ({ object }: TargetingHttpFilter): boolean => hasChainScope(object);
 
-const mayHoldBack = ({ view }: TargetingHttpFilter): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
+const mayPause = ({ view }: TargetingHttpFilter): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
 
 const sharesPort = ({ ports: left }: TargetingHttpFilter, { ports: right }: TargetingHttpFilter): boolean =>
   left === undefined || right === undefined || left.some((port) => right.includes(port));

@@ -1,3 +1,5 @@
+// Parses an HTTPFilter's `targetRefs`, and reports targets that are missing or unsupported. A guard is an
+// authentication or other fail-closed filter.
 import {
   type HTTPFilter,
   type TargetRef,
@@ -93,10 +95,7 @@ export const routeTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilte
 
 export const hasTargets = ({ spec }: Pick<HTTPFilter, "spec">): boolean => targetsWithFields(spec).length > 0;
 
-/**
- * Extends the problem of a guard's target to say which requests stay unprotected. The problems of other filters are
- * unchanged.
- */
+/** Extends the problem of a guard's target to say which requests stay unprotected. */
 export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFilter, problem: Problem): Problem {
   if (!isMeantToGuard(spec)) return problem;
   const ref = spec.targetRefs?.find((_, index) => problem.field?.startsWith(`spec.targetRefs[${index}]`));
@@ -146,9 +145,7 @@ export function unenforceableTargets({ spec }: HTTPFilter): readonly Problem[] {
     }));
 }
 
-/**
- * Why a filter cannot have any effect on its targets, regardless of which Services exist. Undefined if it can have one.
- */
+/** Why a filter cannot have any effect on its targets, regardless of which Services exist. */
 export function misplacement(filter: HTTPFilter): Problem | undefined {
   const field = "spec.targetRefs";
   const targets = targetsWithFields(filter.spec);

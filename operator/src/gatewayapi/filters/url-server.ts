@@ -1,4 +1,4 @@
-// A server that a filter calls by its URL has no Service, so the HTTPFilter's key identifies that backend.
+// Builds the cluster for a server that a filter calls by URL and not by a Service, such as an OAuth token endpoint.
 import { isIP } from "node:net";
 import { type Cluster, originAt, type UpstreamTls } from "../../core/ir/index.ts";
 import { type Graph, hostAndPortOf, type ProxyChoice, type Table } from "../../core/lib/index.ts";
@@ -20,10 +20,7 @@ import { providersOf } from "./providers.ts";
 const isLoopback = (host: string): boolean =>
   host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 
-/**
- * Builds the cluster for a URL that the HTTPFilter `key` calls. The host must satisfy the rules for ExternalNames, but
- * objects from files may also name loopback.
- */
+/** `key` is the HTTPFilter's. The host must satisfy the rules for ExternalNames, but files may name loopback. */
 export function translateUrlServer(
   key: string,
   { field, url, authorities }: ServerUrl,

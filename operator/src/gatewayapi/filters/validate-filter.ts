@@ -10,7 +10,7 @@ import { misplacement, unenforceableTargets, unsupportedTargets, withOpenRequest
 import { isOfFilledField } from "./values-from.ts";
 import type { RecordingValueReader } from "./values.ts";
 
-/** The result of validating an HTTPFilter without Services, Secrets and classes. */
+/** The result of validating an HTTPFilter alone, without Services, Secrets and classes. */
 export type FilterValidation = {
   /** The problems that make the HTTPFilter unusable for every Gateway. */
   readonly problems: readonly Omit<Problem, "reason">[];
@@ -27,19 +27,19 @@ export function validateFilter(
   older: readonly HTTPFilter[],
 ): FilterValidation {
   const { spec } = filter;
-  const elsewhere = new Set<string>();
-  const view = translateFilter(filter, check, unreadValues(elsewhere));
+  const externalFields = new Set<string>();
+  const view = translateFilter(filter, check, stubReader(externalFields));
   const isOfValue = (field = "") =>
-    elsewhere.has(field) || (spec.valuesFrom ?? []).some((value) => isOfFilledField(value, field));
-  const ofConfig = view.kind === "invalid" ? view.problems.filter(({ field }) => !isOfValue(field)) : [];
+    externalFields.has(field) || (spec.valuesFrom ?? []).some((value) => isOfFilledField(value, field));
+  const configProblems = view.kind === "invalid" ? view.problems.filter(({ field }) => !isOfValue(field)) : [];
   const unsupported = [
     ...unsupportedTargets(filter).map((problem) => withOpenRequests(filter, problem)),
     ...unenforceableTargets(filter),
   ];
   const isWithoutTarget = unsupported.length > 0 && unsupported.length === targetsWithFields(spec).length;
-  const ofTargets = [...(isWithoutTarget ? unsupported : []), ...chainConflicts(filter, older)];
+  const targetProblems = [...(isWithoutTarget ? unsupported : []), ...chainConflicts(filter, older)];
   return {
-    problems: [...ofConfig, ...ofTargets, misplacement(filter) ?? []].flat(),
+    problems: [...configProblems, ...targetProblems, misplacement(filter) ?? []].flat(),
     warnings: [...(isWithoutTarget ? [] : unsupported), ...formWarnings(spec)],
     ...(view.kind === "valid" && isEnvoyFilter(view) && { config: view.config }),
   };
@@ -49,7 +49,7 @@ export function validateFilter(
  * A reader of values that reads nothing, and only records the fields that ask for one. Secrets and ConfigMaps can be
  * created or changed later, so only the filter's status reports their problems.
  */
-const unreadValues = (fields: Set<string>): RecordingValueReader => ({
+const stubReader = (fields: Set<string>): RecordingValueReader => ({
   problems: [],
   provider: placeholderProvider,
   text: (_, field) => {

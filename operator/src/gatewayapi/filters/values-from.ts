@@ -1,3 +1,4 @@
+// Implements `valuesFrom`, which fills fields of a filter's or an extension's config from Secrets and ConfigMaps.
 import { isUtf8 } from "node:buffer";
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
 import { configSizeProblem, configText } from "../../core/ir/index.ts";
@@ -66,10 +67,7 @@ export function isOfFilledField({ field }: ValueFrom, problemField: string): boo
 
 const namesOf = (path: string): readonly string[] => path.match(/[^.[\]"]+/g) ?? [];
 
-/**
- * Keeps the values of Secrets out of a problem's message, which may quote the value that it is about, and ends up in
- * statuses and logs.
- */
+/** Keeps the values of Secrets out of a problem's message, which ends up in statuses and logs. */
 export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, message: string): string {
   const source = valuesFrom.find((each) => (each.kind ?? "Secret") === "Secret" && isOfFilledField(each, field));
   return source === undefined

@@ -1,3 +1,4 @@
+// Translates the access log settings of a MeshConfig.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { AccessLog } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
@@ -7,10 +8,7 @@ import { routePrefixes } from "../route-prefixes.ts";
 
 const defaultPath = "/dev/stdout";
 
-/**
- * The log format that replaces an invalid one. It has no client details, since the invalid format may have been meant
- * to omit them.
- */
+/** Replaces an invalid format. It has no client details, since that format may have been meant to omit them. */
 const fallback = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
 
 /** The access log, if any. The path in the settings overrides the class's MeshConfig, which also sets the format. */

@@ -1,3 +1,4 @@
+// Parses the addresses that a Gateway requests in `spec.addresses`.
 import {
   type Gateway,
   GatewayAddressRoutabilityCluster,
@@ -18,7 +19,6 @@ import { formatList } from "../messages.ts";
  */
 const sentinel = "testing.x-k8s.io/sentinel";
 
-/** A parsed entry of `spec.addresses`. */
 export type AddressRequest =
   | (RequestedAddress & {
       readonly kind: "supported";
@@ -70,14 +70,14 @@ export function requestedAddresses({ addresses = [] }: Gateway["spec"]): readonl
 }
 
 /**
- * Invents addresses for a Gateway whose placement is not known, as if every supported request were met. `any` is the IP
- * address for a Gateway that requests none, or for its first request of an IP address without a value.
+ * Invents addresses for a Gateway whose placement is not known, as if every supported request were met. `defaultIp` is
+ * the IP address for a Gateway that requests none, or for its first request of an IP address without a value.
  */
 export function assumedAddresses(
   { addresses: entries = [] }: Gateway["spec"],
-  any: string,
+  defaultIp: string,
 ): Required<Pick<Placement, "addresses" | "furtherAddresses">> {
-  const addresses: PlacedAddress[] = entries.length === 0 ? [{ type: IPAddressType, value: any }] : [];
+  const addresses: PlacedAddress[] = entries.length === 0 ? [{ type: IPAddressType, value: defaultIp }] : [];
   const furtherAddresses: PlacedAddress[] = [];
   for (const [index, entry] of entries.entries()) {
     const request = addressRequest(entry);
@@ -86,8 +86,8 @@ export function assumedAddresses(
     if (routability === "Cluster") furtherAddresses.push({ type, value: value || `assumed-${index}`, routability });
     else if (type === HostnameAddressType) addresses.push({ type, value: value || `assumed-${index}` });
     else {
-      const isFirst = addresses.every((address) => address.value !== any);
-      addresses.push({ type, value: value || (isFirst ? any : `assumed-${index}`) });
+      const isFirst = addresses.every((address) => address.value !== defaultIp);
+      addresses.push({ type, value: value || (isFirst ? defaultIp : `assumed-${index}`) });
     }
   }
   return { addresses, furtherAddresses };

@@ -1,6 +1,7 @@
-// One assigned address is enough for `Programmed`, because one late address must not make the others unreachable. Where
-// GEP-5093 contradicts the conformance suite or the released types, we follow the suite and the types: clients compare
-// reasons with their constants, so the reason is `AddressesAssigned` and not the GEP's `Assigned`.
+// Matches a Gateway's `spec.addresses` to those that it got, for its status. One assigned address is enough for
+// `Programmed`, because one late address must not make the others unreachable. Where GEP-5093 contradicts the
+// conformance suite or the released types, we follow the suite and the types: clients compare reasons with their
+// constants, so the reason is `AddressesAssigned` and not the GEP's `Assigned`.
 //
 // Further addresses get further Services. A Service can ask for only one static address, the API server rejects the
 // whole Service if it cannot assign it, and `clusterIP` is immutable. With a Service for each, a wrong address affects
@@ -107,7 +108,9 @@ function assign(
   const assigned = new Map<number, PlacedAddress>();
   const taken = new Set<string>();
   const candidates = requests.keys().toArray();
-  for (const candidate of candidates.toSorted((left, right) => choiceOf(requests[left]) - choiceOf(requests[right]))) {
+  for (const candidate of candidates.toSorted(
+    (left, right) => priorityOf(requests[left]) - priorityOf(requests[right]),
+  )) {
     const request = requests[candidate];
     if (request?.kind !== "supported") continue;
     const isCluster = request.routability === "Cluster";
@@ -125,7 +128,7 @@ function assign(
   return assigned;
 }
 
-function choiceOf(request: AddressRequest | undefined): number {
+function priorityOf(request: AddressRequest | undefined): number {
   if (request?.kind !== "supported") return 3;
   return request.value !== "" ? 0 : request.routability === "Cluster" ? 1 : 2;
 }

@@ -8,8 +8,8 @@ import { withUnresolved } from "../conditions.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
 
-// A class may forbid some backends, such as external names. Rules are translated without regard to a class, so the
-// limits are applied for each Gateway: its Envoys do not get a forbidden cluster, whoever refers to it.
+// A GatewayClass may forbid backends with external names or unverified TLS. Rules are translated without regard to a
+// class, so the limits are applied for each Gateway: its Envoys do not get a forbidden cluster, whoever refers to it.
 
 export type BackendLimits = {
   readonly className: string;

@@ -9,7 +9,7 @@ import type { TlsCertificate } from "../../core/ir/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 
 export type ListenerCertificates = {
-  /** The names of the usable certificates, each once: those that are valid now first, in the listener's order. */
+  /** The usable certificates, each once: those that are valid now first, in the listener's order. */
   readonly names: readonly string[];
   /** Set if any reference is invalid, even if others are served. */
   readonly problem?: Problem;
@@ -28,7 +28,7 @@ export function resolveCertificates(
   { certificates, ages, lapsed }: CertificateTables,
   entryOf = (secret: string) => secret,
 ): ListenerCertificates {
-  const [valid, others] = [new Set<TlsCertificate>(), new Set<TlsCertificate>()];
+  const [valid, outdated] = [new Set<TlsCertificate>(), new Set<TlsCertificate>()];
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
   if (refs.length === 0)
@@ -60,17 +60,18 @@ export function resolveCertificates(
     if (view === undefined) invalid(`Secret ${key} does not exist`, "missing");
     else if (view.kind === "unusable") invalid(`Secret ${key}: ${view.message}`, "invalid");
     else {
-      (lapsed?.get(entry) ? others : valid).add(view.certificate);
+      (lapsed?.get(entry) ? outdated : valid).add(view.certificate);
       if (view.fault !== undefined)
         invalid(`Secret ${key}: ${view.fault}; its last usable certificate stays in effect`, "invalid");
-      const age = ages.get(entry);
-      if (age !== undefined) warnings.push({ reason: "certificate", field, message: `Secret ${key}: ${age}` });
+      const expiryWarning = ages.get(entry);
+      if (expiryWarning !== undefined)
+        warnings.push({ reason: "certificate", field, message: `Secret ${key}: ${expiryWarning}` });
     }
   }
 
   const problem = joinProblems(problems);
   // Envoy chooses by name and key type, even a certificate that has expired. Without a server name, it takes the first.
-  const unreplaced = [...others].filter((other) => !valid.values().some((each) => sharesName(each, other)));
+  const unreplaced = [...outdated].filter((other) => !valid.values().some((each) => sharesName(each, other)));
   return { names: [...valid, ...unreplaced].map(({ name }) => name), ...(problem && { problem }), warnings };
 }
 

@@ -1,3 +1,4 @@
+// Parses and validates a `kubernetes.io/tls` Secret.
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
 import { ed25519Mark } from "../../core/ir/index.ts";
@@ -15,7 +16,6 @@ import {
 } from "../trust/index.ts";
 import { firstToExpire, orderChain } from "./chain-order.ts";
 
-/** A Secret, read as a server certificate. */
 export type CertificateView =
   | UsableCertificate
   /** The message never quotes the Secret. */
@@ -37,7 +37,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   const key = readKey(entryText(secret, keyField));
   if (key.kind === "unusable") return key;
   const leaf = chain.certificates.find((certificate) => attempt(() => certificate.checkPrivateKey(key.key)) === true);
-  const weakness = weaknessOf(leaf ?? chain.certificates[0]) ?? (leaf && keyUsageProblem(leaf));
+  const weakness = keyProblem(leaf ?? chain.certificates[0]) ?? (leaf && keyUsageProblem(leaf));
   if (weakness !== undefined || leaf === undefined)
     return unusable(weakness ?? `${keyField} does not match the certificate`);
   const ending = firstToExpire(leaf, chain.certificates);
@@ -99,7 +99,7 @@ const curves = new Set(["prime256v1", "secp384r1", "secp521r1"]);
  * Why Envoy would reject the certificate's key. Each case below was tried with Envoy 1.40.2; its messages are in
  * https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/context_impl.cc
  */
-function weaknessOf(leaf: X509Certificate): string | undefined {
+function keyProblem(leaf: X509Certificate): string | undefined {
   const key = attempt(() => leaf.publicKey);
   const details = key?.asymmetricKeyDetails ?? {};
   switch (key?.asymmetricKeyType) {
@@ -133,10 +133,7 @@ const objectIdentifierTag = 0x06;
 const namesItsCurve = (key: KeyObject, der: Buffer): boolean =>
   key.asymmetricKeyType !== "ec" || der[der.indexOf(ecPublicKey) + ecPublicKey.length] === objectIdentifierTag;
 
-/**
- * Returns undefined where `read` throws. OpenSSL throws for what it cannot parse, and its messages about ASN.1 do not
- * help users.
- */
+/** Undefined where `read` throws. OpenSSL's messages about ASN.1 do not help users. */
 function attempt<T>(read: () => T): T | undefined {
   try {
     return read();

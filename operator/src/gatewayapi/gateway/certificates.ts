@@ -1,3 +1,5 @@
+// Builds the tables of the TLS Secrets in use, with expiry warnings. If a Secret becomes invalid or Envoy NACKs it, its
+// last good certificate stays in effect.
 import type { Gateway, ListenerSet } from "@gatewright/crd-types/gateway/v1";
 import { secretOfCertificate } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -5,14 +7,14 @@ import { indexTlsRefs } from "../backends/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastGoodCertificates, lastKnownGood, type UsableCertificate } from "../last-known-good.ts";
 import { formatTime } from "../messages.ts";
-import { certificateSuspect, type CertificateUse, describeRejection } from "../rejections.ts";
+import { type CertificateUse, certQuarantineKey, describeRejection } from "../rejections.ts";
 import { warningTimeOf } from "../trust/index.ts";
 import type { ListenerSetAdmission } from "./admissions.ts";
 import { type CertificateView, parseTlsSecret } from "./certificate.ts";
 import { secretKeysOf } from "./secret-refs.ts";
 
 export type CertificateTables = {
-  /** The Secrets that our Gateways, their ListenerSets and backends refer to, by Secret key. Each version is parsed once. */
+  /** The Secrets that Gateways, ListenerSets and backends refer to, by Secret key. Each version is parsed once. */
   readonly certificates: Table<CertificateView>;
   /** Warnings about a certificate's validity period, by Secret key. */
   readonly ages: Table<string>;
@@ -55,19 +57,19 @@ export function createCertificates(
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
     ),
   );
-  const ofBackends = [
+  const backendRefs = [
     graph.index("clientCertificateRefs", gateways, ({ metadata, spec }) =>
       secretKeysOf(metadata.namespace ?? "", [spec.tls?.backend?.clientCertificateRef ?? []].flat()),
     ),
     ...indexTlsRefs(graph, store, "certificateRefs", (refs, namespace) => secretKeysOf(namespace, refs.certificates)),
   ];
-  const apart = ofBackends.map((table) =>
+  const backendCopies = backendRefs.map((table) =>
     graph.index(`${table.name} apart`, table, (_, key) => [backendSecretKeyOf(key)]),
   );
   const isOfListener = (key: string) => (named.get(key) ?? namedBySets.get(key)) !== undefined;
 
   const rejectionOf = ({ certificate }: UsableCertificate, use: CertificateUse) =>
-    describeRejection(quarantine, certificateSuspect(certificate, use), "the certificate");
+    describeRejection(quarantine, certQuarantineKey(certificate, use), "the certificate");
   const listenerFaultOf = (view: UsableCertificate) => view.listenerFault ?? rejectionOf(view, "listener");
 
   /** The certificate of the Secret `key`, or else the last one without a fault of those that `entry` remembers. */
@@ -89,7 +91,7 @@ export function createCertificates(
   }
 
   const certificates = graph.join<CertificateView>("certificates", {
-    keysOf: [named, namedBySets, ...ofBackends, ...apart],
+    keysOf: [named, namedBySets, ...backendRefs, ...backendCopies],
     compute: (entry) => {
       const key = secretOfCertificate(entry);
       if (entry === key) return viewOf(key, entry, () => isOfListener(key));
@@ -109,7 +111,7 @@ export function createCertificates(
     });
   return {
     certificates,
-    ages: byTime("certificateAges", ageOf),
+    ages: byTime("certificateAges", expiryWarning),
     lapsed: byTime(
       "lapsedCertificates",
       (view, nowMs) => nowMs < view.notBeforeMs || nowMs > view.notAfterMs || undefined,
@@ -120,7 +122,7 @@ export function createCertificates(
   };
 }
 
-function ageOf(view: UsableCertificate, nowMs: number): string | undefined {
+function expiryWarning(view: UsableCertificate, nowMs: number): string | undefined {
   const { notBeforeMs, notAfterMs, endingIssuer } = view;
   const what = endingIssuer === undefined ? "the certificate" : `the intermediate CA ${endingIssuer} in its chain`;
   if (nowMs > notAfterMs) return `${what} expired at ${formatTime(notAfterMs)}`;

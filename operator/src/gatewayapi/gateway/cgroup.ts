@@ -1,6 +1,7 @@
-// Only its cgroup shows an Envoy what the kernel holds for paused downloads: docs/reference/proxies.md#memory
-// But Envoy's monitor reads `memory.current`, which includes the page cache, and Linux reclaims that only at the limit.
-// So an Envoy that keeps writing files would seem to be full for good, and would accept no more connections.
+// Decides whether Envoy's overload manager can watch the container's cgroup memory. Only its cgroup shows an Envoy what
+// the kernel holds for paused downloads: docs/reference/proxies.md#memory But Envoy's monitor reads `memory.current`,
+// which includes the page cache, and Linux reclaims that only at the limit. So an Envoy that keeps writing files would
+// seem to be full for good, and would accept no more connections.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { parseQuantity } from "../../core/lib/index.ts";
@@ -10,7 +11,7 @@ import { grantsPrivileges } from "../proxy-patches.ts";
 const minLimitBytes = 512 * 1024 ** 2;
 
 /** What keeps an Envoy from watching its cgroup, as part of a sentence. */
-export function cgroupObstacle(deployment: ProxyDeployment, mesh: MeshConfig | undefined): string | undefined {
+export function whyNoCgroupWatch(deployment: ProxyDeployment, mesh: MeshConfig | undefined): string | undefined {
   const { resources, volumeMounts = [], patches = [] } = deployment;
   const { telemetry, modules } = mesh?.spec ?? {};
   if ((parseQuantity(resources?.limits?.["memory"] ?? "") ?? 0) < minLimitBytes)
@@ -24,4 +25,4 @@ export function cgroupObstacle(deployment: ProxyDeployment, mesh: MeshConfig | u
 }
 
 export const canWatchCgroup = (deployment: ProxyDeployment, mesh: MeshConfig | undefined): boolean =>
-  cgroupObstacle(deployment, mesh) === undefined;
+  whyNoCgroupWatch(deployment, mesh) === undefined;

@@ -1,3 +1,4 @@
+// Resolves port and hostname conflicts between the listeners of a Gateway and of its ListenerSets (its parents).
 import { ListenerReasonHostnameConflict, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { anyHost } from "../attach/index.ts";
@@ -14,26 +15,26 @@ export type ConflictsOf = (parent: string) => ReadonlyMap<string, Problem>;
 type SocketClaim = { readonly parent: string; readonly transports: readonly string[] };
 
 /**
- * Resolves conflicts between the parents of one Gateway's listeners. The parent with precedence wins even if it cannot serve right now:
- * replacing a certificate must not hand a host to another tenant. `findConflicts` handles conflicts within a parent.
+ * The parent with precedence wins even if it cannot serve right now: replacing a certificate must not hand a host to
+ * another tenant. `findConflicts` handles conflicts within a parent.
  * https://gateway-api.sigs.k8s.io/geps/gep-1713/#listener-precedence
  */
-export function createListenerClaims(graph: Graph, stated: Table<StatedListeners>): ConflictsOf {
+export function createListenerClaims(graph: Graph, declared: Table<StatedListeners>): ConflictsOf {
   const socketKey = (gateway: string, contender: ContendingListener) => `${gateway} ${socketOf(contender)}`;
   const hostKey = (gateway: string, contender: ContendingListener) =>
     `${socketKey(gateway, contender)} ${contender.hostname}`;
   const claimsOf = (keyOf: typeof socketKey) => (view: StatedListeners) =>
     claiming(view).map((listener) => keyOf(view.gateway, listener));
-  const socketClaimants = graph.index("socketClaimants", stated, claimsOf(socketKey));
-  const hostClaimants = graph.index("hostClaimants", stated, claimsOf(hostKey));
+  const socketClaimants = graph.index("socketClaimants", declared, claimsOf(socketKey));
+  const hostClaimants = graph.index("hostClaimants", declared, claimsOf(hostKey));
 
   const inOrder = (parents: ReadonlySet<string> | undefined) =>
     [...(parents ?? [])]
       .flatMap((parent) => {
-        const view = stated.get(parent);
+        const view = declared.get(parent);
         return view === undefined ? [] : [{ parent, view }];
       })
-      .toSorted((left, right) => compareText(left.view.precedence, right.view.precedence));
+      .toSorted((remaining, right) => compareText(remaining.view.precedence, right.view.precedence));
 
   const sockets = graph.map("claimedSockets", {
     from: socketClaimants,
@@ -68,19 +69,19 @@ export function createListenerClaims(graph: Graph, stated: Table<StatedListeners
   });
 
   return (parent) => {
-    const view = stated.get(parent);
+    const view = declared.get(parent);
     const conflicts = new Map<string, Problem>();
     if (view === undefined) return conflicts;
-    const left = [];
+    const remaining = [];
     for (const listener of claiming(view)) {
       const socket = sockets.get(socketKey(view.gateway, listener));
       const owner = hosts.get(hostKey(view.gateway, listener));
       if (socket !== undefined && !fitsSocket(parent, view.gateway, listener))
         conflicts.set(listener.name, protocolConflict(listener, socket));
       else if (owner !== undefined && owner !== parent) conflicts.set(listener.name, hostnameConflict(listener, owner));
-      else left.push(listener);
+      else remaining.push(listener);
     }
-    for (const [name, problem] of findConflicts(left.filter(({ serves }) => serves))) conflicts.set(name, problem);
+    for (const [name, problem] of findConflicts(remaining.filter(({ serves }) => serves))) conflicts.set(name, problem);
     return conflicts;
   };
 }

@@ -1,3 +1,4 @@
+// Translates a MeshConfig's settings for downstream connections, such as timeouts, trusted proxies and HTTP/3.
 import {
   type ClientPolicy,
   type MeshConfig,
@@ -23,7 +24,7 @@ export type ClientSources = {
   readonly parameters: Table<GatewayParameters>;
 };
 
-/** The client settings of each Gateway, by its key: those of its own MeshConfig, with those of its class as defaults. */
+/** By Gateway key. The settings of its own MeshConfig, with those of its class as defaults. */
 export const createClientSettings = (
   graph: Graph,
   { inEffect }: TranslationInputs,
@@ -57,7 +58,7 @@ export function clientSettings(
   const tcpIdleTimeoutMs = milliseconds(policy.tcpIdleTimeout);
   const paths = keptSlashes(pathPolicy);
   const settings: ClientSettings = {
-    ...(trustedProxies && { trustedProxies: trusted(trustedProxies) }),
+    ...(trustedProxies && { trustedProxies: translateProxyTrust(trustedProxies) }),
     ...(proxyProtocol !== ProxyProtocolDisabled && {
       proxyProtocol: proxyProtocol === ProxyProtocolRequired ? "required" : "optional",
     }),
@@ -151,7 +152,7 @@ export const keptSlashes = ({ escapedSlashes, repeatedSlashes }: PathPolicy = {}
 const milliseconds = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : parseDurationMs(text);
 
-const trusted = ({
+const translateProxyTrust = ({
   addresses = [],
   hops,
   header,
@@ -165,7 +166,7 @@ const trusted = ({
       }
     : { kind: "hops", count: hops };
 
-const listOf = (config: MeshConfig | undefined) =>
+const hostOwnersOf = (config: MeshConfig | undefined) =>
   config?.spec?.hostOwners?.length ? config.spec.hostOwners : undefined;
 
 /** A Gateway has the `hostOwners` of its class and those of its own MeshConfig. Both must allow the use of a host. */
@@ -174,10 +175,10 @@ export const createSharesOfGateways = (graph: Graph, { own, classes, parameters 
     // The key of a Gateway has a slash, so it is never the name of a class.
     uses: graph.index("ownerListUses", own, ({ spec }, key) => [`${key} ${spec.gatewayClassName}`, `${key} ${key}`]),
     lists: [
-      graph.map("ownersOfClass", { from: classes, compute: ({ mesh }) => listOf(mesh) }),
+      graph.map("ownersOfClass", { from: classes, compute: ({ mesh }) => hostOwnersOf(mesh) }),
       graph.map("ownersOfGateway", {
         from: parameters,
-        compute: (stated) => (stated.kind === "valid" ? listOf(stated.config) : undefined),
+        compute: (stated) => (stated.kind === "valid" ? hostOwnersOf(stated.config) : undefined),
       }),
     ],
   });

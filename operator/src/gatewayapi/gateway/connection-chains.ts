@@ -1,3 +1,4 @@
+// Builds the L4 filter chains of TCP and TLS listeners, and the proxy of UDP ones, from the routes that win each host.
 import { TLSProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { type FilterChain, gatewayOf, parseRouteTableKey, type TcpProxy, type UdpProxy } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
@@ -7,7 +8,7 @@ import { type RequiredGuards, targetWithCertificate } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
-/** Gives a list for a route that does not fit into its namespace's budget. */
+/** Returns a list only for a route that exceeds its namespace's quota of configuration. */
 export type StandInsAt = (routeKey: string, gateway: string, isCopy: boolean) => readonly unknown[] | undefined;
 
 type ConnectionChainSources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
@@ -17,7 +18,6 @@ type ConnectionChainSources = Pick<GatewaySide, "attachments" | "clientCertifica
   readonly borders?: HostBorders;
 };
 
-/** The filter chains of a listener that proxies connections. */
 export type ConnectionChains = {
   readonly chainsOf: (listener: ListenerView) => readonly FilterChain[];
   /** The destination of a UDP listener's datagrams. */
@@ -36,7 +36,7 @@ type ConnectionCandidate = {
 
 const noBackends: TcpProxy = { backends: [], failingWeight: 0 };
 
-/** A route that lacks a required guard, or room in its budget, keeps its hosts, so that no other route gets its connections. */
+/** A route that lacks a required filter or exceeds its quota keeps its hosts, so no other gets its connections. */
 const closed = { tcp: noBackends, reencrypted: noBackends, udp: {} };
 
 export function createConnectionChains(
@@ -104,7 +104,7 @@ export function createConnectionChains(
     return [...hosts].toSorted().map((host): FilterChain => {
       // The hosts of a route that is over its budget must not cost a copy of the listener's address lists.
       const winner = winners.get(host)?.isOverBudget ? undefined : winners.get(host);
-      const tcp = winner ? guardedAt(listener, winner.tcp) : noBackends;
+      const tcp = winner ? withAddressLists(listener, winner.tcp) : noBackends;
       const certificate = clientCertificates.get(gatewayOf(parseRouteTableKey(routeTable).proxy));
       if (protocol !== TLSProtocolType)
         return { name: id, serverNames: [], tcp: tcpWithClientCertificate(tcp, certificate) };
@@ -113,7 +113,10 @@ export function createConnectionChains(
       if (passthrough) return { ...chain, tcp, passthrough: true };
       return {
         ...chain,
-        tcp: tcpWithClientCertificate(winner ? guardedAt(listener, winner.reencrypted) : noBackends, certificate),
+        tcp: tcpWithClientCertificate(
+          winner ? withAddressLists(listener, winner.reencrypted) : noBackends,
+          certificate,
+        ),
         tls: downstreamTlsOf(listener, []),
       };
     });
@@ -123,13 +126,13 @@ export function createConnectionChains(
     chainsOf,
     datagramsOf: (listener) =>
       listener.protocol === UDPProtocolType && listener.routeTable !== undefined
-        ? guardedAt(listener, winnersOf(listener.routeTable).get(anyHost)?.udp ?? {})
+        ? withAddressLists(listener, winnersOf(listener.routeTable).get(anyHost)?.udp ?? {})
         : undefined,
   };
 }
 
 /** Puts the address lists of a listener before those of its route. */
-function guardedAt<Proxy extends TcpProxy | UdpProxy>({ addressLists }: ListenerView, proxy: Proxy): Proxy {
+function withAddressLists<Proxy extends TcpProxy | UdpProxy>({ addressLists }: ListenerView, proxy: Proxy): Proxy {
   if (addressLists === undefined) return proxy;
   return { ...proxy, addressLists: proxy.addressLists ? [...addressLists, ...proxy.addressLists] : addressLists };
 }

@@ -1,3 +1,4 @@
+// Translates a Gateway's `spec.tls.frontend`, the validation of client certificates. Authorities are CAs.
 import type { FrontendTLSValidation as OverlaidValidation } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
 import {
   AllowInsecureFallback,
@@ -23,7 +24,7 @@ import type { Grants } from "../refs/index.ts";
 import { type Authorities, authorityKey, type AuthorityProblem, type AuthorityRef } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
 
-/** A Gateway's client certificate validation for one port. */
+/** The validation for one port. */
 export type FrontendView = {
   /** How client certificates are validated. Undefined without a usable CA, and then all clients are refused. */
   readonly clients?: ClientValidation;
@@ -40,10 +41,7 @@ export type Frontend = {
   readonly perPort: ReadonlyMap<number, FrontendView | undefined>;
 };
 
-/**
- * The client validation of a port. An entry in `perPort` replaces the default, even if that entry is empty. Undefined
- * if clients need no certificate.
- */
+/** An entry in `perPort` replaces the default, even if it is empty. Undefined if clients need no certificate. */
 export const frontendAt = ({ fallback, perPort }: Frontend, port: number): FrontendView | undefined =>
   perPort.has(port) ? perPort.get(port) : fallback;
 
@@ -52,7 +50,7 @@ export const indexFrontendAuthorities = (graph: Graph, gateways: Table<Gateway>)
   graph.index("frontendAuthorities", gateways, (gateway) => frontendAuthorityRefs(gateway).map(authorityKey));
 
 export const frontendAuthorityRefs = (gateway: Gateway): readonly AuthorityRef[] =>
-  statedBy(gateway).flatMap((validation) => refsOf(validation, gateway.metadata.namespace ?? "", ""));
+  validationsOf(gateway).flatMap((validation) => refsOf(validation, gateway.metadata.namespace ?? "", ""));
 
 export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: Authorities): Frontend {
   const { default: fallback, perPort = [] } = gateway.spec.tls?.frontend ?? {};
@@ -69,7 +67,7 @@ export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: A
 /**
  * Says in a problem's message that its field belongs to the Gateway, since listeners of a ListenerSet report it too.
  */
-const ofGateway = ({ field = "", message, ...problem }: Problem): Problem => ({
+const withGatewayField = ({ field = "", message, ...problem }: Problem): Problem => ({
   ...problem,
   message: `${field} of the Gateway: ${message}`,
 });
@@ -78,7 +76,7 @@ function viewOf(validation: FrontendTLSValidation, field: string, owner: Clients
   const refs = refsOf(validation, owner.namespace, `${field}.validation`);
   const accept = validation.mode === AllowInsecureFallback ? "any" : "valid";
   const { clients, problems, warnings } = resolveClients(refs, accept, owner);
-  const problem = joinProblems(problems.map(ofGateway));
+  const problem = joinProblems(problems.map(withGatewayField));
   const unresolved = problem && { unresolved: problem };
   if (clients === undefined)
     return {
@@ -90,7 +88,7 @@ function viewOf(validation: FrontendTLSValidation, field: string, owner: Clients
       },
       ...unresolved,
     };
-  return { clients, ...unresolved, ...(warnings.length > 0 && { warnings: warnings.map(ofGateway) }) };
+  return { clients, ...unresolved, ...(warnings.length > 0 && { warnings: warnings.map(withGatewayField) }) };
 }
 
 /** The Gateway or ListenerSet that refers to the CAs of clients. */
@@ -120,7 +118,7 @@ export function resolveClients(
 
 /** The condition `InsecureFrontendValidationMode`, if some port accepts clients without a valid certificate. */
 export function insecureFrontendCondition(gateway: Gateway): readonly DesiredCondition[] {
-  return statedBy(gateway).some(({ mode }) => mode === AllowInsecureFallback)
+  return validationsOf(gateway).some(({ mode }) => mode === AllowInsecureFallback)
     ? [
         trueCondition(
           GatewayConditionInsecureFrontendValidationMode,
@@ -131,7 +129,7 @@ export function insecureFrontendCondition(gateway: Gateway): readonly DesiredCon
     : [];
 }
 
-function statedBy({ spec }: Gateway): readonly FrontendTLSValidation[] {
+function validationsOf({ spec }: Gateway): readonly FrontendTLSValidation[] {
   const frontend = spec.tls?.frontend;
   return [frontend?.default, ...(frontend?.perPort ?? []).map(({ tls }) => tls)].flatMap(
     (config) => config?.validation ?? [],

@@ -1,3 +1,4 @@
+// Finds the Gateways of our classes, decides whether each is served, and builds its listeners and conditions.
 import {
   type Gateway,
   GatewayConditionAccepted,
@@ -46,7 +47,7 @@ export const createOwnGateways = (graph: Graph, inputs: TranslationInputs, class
     equal: Object.is,
   });
 
-/** Gateways whose class does not exist, by Gateway key. We cannot know which controller such a class would name. */
+/** Gateways whose class does not exist, by key. We cannot know which controller such a class would name. */
 export const createUnclaimedGateways = (graph: Graph, { store }: TranslationInputs): Table<true> =>
   graph.map("unclaimedGateways", {
     from: store.objects.Gateway,

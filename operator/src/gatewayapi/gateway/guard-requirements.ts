@@ -3,7 +3,10 @@ import { placeholderUid } from "../route-objects.ts";
 import type { GuardRequirement } from "../views.ts";
 import type { ClientSources } from "./client-settings.ts";
 
-/** The Gateways that require guards, by key. A Gateway can add the requirement, but cannot remove its class's. */
+/**
+ * The Gateways with `requireGuards`, by key. Their routes must be marked as public, or have a guard, such as an
+ * authentication filter. A Gateway can add the requirement, but cannot remove its class's.
+ */
 export const createGuardRequirements = (
   graph: Graph,
   { own, classes, parameters }: ClientSources,

@@ -1,6 +1,7 @@
-// Decides whether a listener that cannot be served has a route that has or needs a guard, and that the wider listeners
-// lack. Attachments and rules depend on the result, so this reads the stored routes directly. It runs only for such
-// listeners, so only their Gateways depend on routes.
+// Decides whether a broken listener must keep its hostname from wildcard listeners, because one of its routes has or
+// needs a guard (authentication or another fail-closed filter) and is not attached to those. Attachments and rules
+// depend on the result, so this reads the stored routes directly. It runs only for such listeners, so only their
+// Gateways depend on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -58,7 +59,7 @@ export function createGuardedRoutes(
   }));
 
   /** A filter that is missing may have been a guard. */
-  function keepsOut(filter: string): boolean {
+  function mayBlock(filter: string): boolean {
     const spec = objects.HTTPFilter.get(filter)?.spec;
     return spec === undefined || isMeantToKeepOut(spec);
   }
@@ -67,7 +68,7 @@ export function createGuardedRoutes(
     rules
       .flatMap((rule) => [rule, ...(rule.backendRefs ?? [])].flatMap(({ filters = [] }) => filters))
       .some(({ type, extensionRef: ref }) =>
-        ref ? keepsOut(objectKey(namespace, ref.name)) : type === "ExternalAuth",
+        ref ? mayBlock(objectKey(namespace, ref.name)) : type === "ExternalAuth",
       );
 
   const atBackends = ({ spec: { rules = [] } }: StoredRoute, namespace: string) =>
@@ -93,28 +94,33 @@ export function createGuardedRoutes(
   const admits = (parent: string, { allowedNamespaces }: CheckedListener, route: string) =>
     allowsNamespace(allowedNamespaces, namespaceOf(parseParentKey(parent).key), namespaceOf(route), labels);
 
-  return (parent, own, gateway) =>
+  return (parent, broken, gateway) =>
     indexes.some(({ kind, bySection }) => {
-      const wider = widerThan(own, gateway);
+      const wider = widerThan(broken, gateway);
       const isOnWider = (key: string) =>
         wider.length > 0 &&
         wider.every(
-          ({ parent: its, listener }) =>
-            listener.protocol === own.protocol &&
+          ({ parent: widerParent, listener }) =>
+            listener.protocol === broken.protocol &&
             listener.supportedKinds.some((each) => each.kind === kind) &&
-            admits(its, listener, key) &&
-            sectionsAt(its, listener).some((section) => bySection.get(section)?.has(key)),
+            admits(widerParent, listener, key) &&
+            sectionsAt(widerParent, listener).some((section) => bySection.get(section)?.has(key)),
         );
-      return sectionsAt(parent, own)
+      return sectionsAt(parent, broken)
         .flatMap((section) => [...(bySection.get(section) ?? [])])
         .some((key) => {
           const [route, namespace] = [objects[kind].get(key), namespaceOf(key)];
-          if (route === undefined || !wantsHost(route, own.hostname) || !admits(parent, own, key) || isOnWider(key))
+          if (
+            route === undefined ||
+            !wantsHost(route, broken.hostname) ||
+            !admits(parent, broken, key) ||
+            isOnWider(key)
+          )
             return false;
           return (
             (requirements.get(gateway) !== undefined && route.metadata.labels?.[publicLabel] !== "true") ||
             listsGuard(route, namespace) ||
-            [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => keepsOut(filter))
+            [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => mayBlock(filter))
           );
         });
     });

@@ -55,7 +55,7 @@ export function createHttp3(
   tcp: Table<Listener>,
   proxies: Table<Proxy>,
 ): Http3 {
-  function obstacleOfPort(listener: Listener): Http3View | undefined {
+  function portRefusal(listener: Listener): Http3View | undefined {
     const { proxy, port, clients } = listener;
     if (clients?.proxyProtocol === "required")
       return refused("Unsupported", "clients.proxyProtocol is Required, and QUIC has no PROXY header");
@@ -66,7 +66,7 @@ export function createHttp3(
       : refused(ListenerReasonProtocolConflict, `a UDP listener has port ${port}`);
   }
 
-  function obstacleOfChain({ tls }: FilterChain, { clients }: Listener): Http3View | undefined {
+  function chainRefusal({ tls }: FilterChain, { clients }: Listener): Http3View | undefined {
     if (tls?.certificates.some((name) => name.endsWith(ed25519Mark)))
       return refused("Unsupported", "a certificate has an Ed25519 key, and Envoy's QUIC needs RSA or ECDSA");
     const { minVersion, maxVersion = minVersion === "1.3" ? "1.3" : clients?.tls?.maxVersion } = tls?.parameters ?? {};
@@ -92,15 +92,15 @@ export function createHttp3(
   const wanted = graph.index("http3Ports", tcp, ({ proxy, port, clients, filterChains }) =>
     clients?.http3 && filterChains.some(isHttps) ? [listenerKey(proxy, port, "quic")] : [],
   );
-  const besideOf = (key: string) => tcp.get([...(wanted.get(key) ?? [])][0] ?? "");
+  const tcpListenerOf = (key: string) => tcp.get([...(wanted.get(key) ?? [])][0] ?? "");
 
   const listeners = graph.join<Listener>("quicListeners", {
     keysOf: [wanted],
     compute: (key) => {
-      const beside = besideOf(key);
-      if (beside === undefined || obstacleOfPort(beside) !== undefined) return undefined;
+      const beside = tcpListenerOf(key);
+      if (beside === undefined || portRefusal(beside) !== undefined) return undefined;
       const { extensions: _extensions, awaits: _awaits, ...shared } = beside;
-      const filterChains = beside.filterChains.filter((chain) => isHttps(chain) && !obstacleOfChain(chain, beside));
+      const filterChains = beside.filterChains.filter((chain) => isHttps(chain) && !chainRefusal(chain, beside));
       return filterChains.length === 0
         ? undefined
         : { ...shared, name: `quic-${beside.port}`, filterChains, quic: { beside: beside.name } };
@@ -110,11 +110,11 @@ export function createHttp3(
   const viewsByPort = graph.join<ReadonlyMap<string, Http3View>>("http3ViewsByPort", {
     keysOf: [wanted],
     compute: (key) => {
-      const beside = besideOf(key);
+      const beside = tcpListenerOf(key);
       if (beside === undefined) return undefined;
-      const ofPort = obstacleOfPort(beside) ?? viewOfPort(beside);
+      const portView = portRefusal(beside) ?? viewOfPort(beside);
       const chains = beside.filterChains.filter(isHttps);
-      return new Map(chains.map((chain) => [chain.http?.routeTable ?? "", obstacleOfChain(chain, beside) ?? ofPort]));
+      return new Map(chains.map((chain) => [chain.http?.routeTable ?? "", chainRefusal(chain, beside) ?? portView]));
     },
     equal: Object.is,
   });

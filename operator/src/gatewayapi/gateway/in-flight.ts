@@ -1,9 +1,10 @@
-// Limits each namespace's requests in flight and their buffers: docs/reference/budgets.md
+// Enforces each namespace's budget, a quota of concurrent requests and their buffers, by circuit breakers:
+// docs/reference/budgets.md
 //
 // Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
 // whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill. Rules
-// whose filters have large buffers use clusters of their own (`routes/forwarding/defaults.ts`), so other requests do not count
-// against the buffer budget.
+// whose filters have large buffers use clusters of their own (`routes/forwarding/defaults.ts`), so other requests do
+// not count against the buffer budget.
 import {
   type Cluster,
   type ClusterBounds,
@@ -34,7 +35,7 @@ export type InFlightLimits = {
 
 const mebibyte = 2 ** 20;
 /** Without a budget, buffers beyond `bytes` get a warning if they can exceed `budget`. */
-const advised = { bytes: 8 * mebibyte, budget: initialBudget("bufferedBytes") };
+const warningLevels = { bytes: 8 * mebibyte, budget: initialBudget("bufferedBytes") };
 const maxLoopingConnections = 1_000;
 
 type RequestBuffer = { readonly owner: string; readonly bytes: number };
@@ -81,7 +82,7 @@ export function createInFlightLimits(
   );
   const ruleBuffersAt = graph.index("ruleBuffersAt", ruleBuffers, (_, key) => key.split("\n", 1));
   /** A rule's buffer must not limit a cluster that other rules share. Without a budget, it only gets a warning. */
-  function ofRules(use: string, isApart: boolean): readonly RequestBuffer[] {
+  function buffersOfRules(use: string, isApart: boolean): readonly RequestBuffer[] {
     if (!isApart && budgetAt(use).bufferedBytes !== undefined) return [];
     return [...(ruleBuffersAt.get(use) ?? [])].toSorted().map((key) => {
       const [, owner = "", bytes] = key.split("\n");
@@ -106,7 +107,7 @@ export function createInFlightLimits(
       const isTcp = cluster.protocol === "tcp";
       const { buffer, namespace = cluster.origin.namespace } = parseVariant(name);
       const connects = cluster.endpoints.kind === "eds" || cluster.endpoints.kind === "dns";
-      const buffers = connects ? [bufferOf(cluster), ...ofRules(use, buffer !== undefined)].filter(isLarge) : [];
+      const buffers = connects ? [bufferOf(cluster), ...buffersOfRules(use, buffer !== undefined)].filter(isLarge) : [];
       const isCounted = connects && budgetAt(use).requests !== undefined && (isTcp || isBackend(name, users));
       const loops = mayLoop(gatewayOf(proxy), cluster, users) && (isTcp || isBackend(name, users));
       if (!isCounted && !loops && buffers.length === 0) return undefined;
@@ -138,10 +139,10 @@ export function createInFlightLimits(
     breaker ? [`${breaker.group}\n${breaker.bytes}`] : [],
   );
   const sizesOf = graph.index("bufferSizesOf", sizes, (_, key) => key.split("\n", 1));
-  const allowed = ({ breaker }: ClusterDemand) =>
+  const breakerLimit = ({ breaker }: ClusterDemand) =>
     breaker ? atLeastOne(breaker.limit / (sizesOf.get(breaker.group)?.size ?? 1)) : Infinity;
 
-  const fitting = (budget: number, { account, buffers }: ClusterDemand) =>
+  const bufferLimit = (budget: number, { account, buffers }: ClusterDemand) =>
     atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestOf(buffers));
 
   const bounds = graph.map("clusterBounds", {
@@ -151,8 +152,8 @@ export function createInFlightLimits(
       const share = demand.isCounted ? atLeastOne(requests / (requestShares.get(demand.account) ?? 1)) : Infinity;
       const maxInFlight = Math.min(
         share,
-        fitting(bufferedBytes, demand),
-        allowed(demand),
+        bufferLimit(bufferedBytes, demand),
+        breakerLimit(demand),
         demand.loop?.maxInFlight ?? Infinity,
       );
       return maxInFlight < 2 ** 32 ? { ...demand.loop, maxInFlight } : demand.loop;
@@ -163,10 +164,11 @@ export function createInFlightLimits(
     const { proxy, name } = parseUseKey(use);
     const [demand, cluster, { bufferedBytes }] = [demands.get(use), ir.clusters.get(name), budgetAt(use)];
     if (demand === undefined || cluster === undefined) return [];
-    const [bytes, budget] = [largestOf(demand.buffers), bufferedBytes ?? advised.budget];
-    const most = fitting(budget, demand);
+    const [bytes, budget] = [largestOf(demand.buffers), bufferedBytes ?? warningLevels.budget];
+    const most = bufferLimit(budget, demand);
     const field = cluster.protocol === "tcp" ? "maxConnections" : "maxRequests";
-    if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= advised.bytes)) return [];
+    if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= warningLevels.bytes))
+      return [];
     const { buffer } = parseVariant(name);
     const which = buffer ? ` with this buffer from a rule of ${buffer.namespace}` : "";
     const cost = `at ${proxy}, each request${which} to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;

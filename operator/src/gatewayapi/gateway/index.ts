@@ -9,7 +9,7 @@ export { createGatewayTls } from "./gateway-tls.ts";
 export { createGateways, createOwnGateways, createUnclaimedGateways, createWaitingGateways } from "./gateways.ts";
 export { createHttp3, type Http3View, withHttp3 } from "./http3.ts";
 export { createListeners, listenerKeyOf } from "./listeners.ts";
-export { cgroupObstacle } from "./cgroup.ts";
+export { whyNoCgroupWatch } from "./cgroup.ts";
 export { createClientSettings, createSharesOfGateways, keptSlashes } from "./client-settings.ts";
 export { createParameters, type GatewayParameters } from "./parameters.ts";
 export { createBackendSecretUses, createClusterUses, createListenerNeeds, translateProxies } from "./proxies.ts";

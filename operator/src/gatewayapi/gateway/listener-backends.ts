@@ -1,3 +1,4 @@
+// Resolves the servers that the filters of listeners call, such as authorization servers, and lists their clusters.
 import type { Gateway, Listener, ListenerEntry } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -20,7 +21,6 @@ export type ListenerBackends = {
   readonly listenerBackendKeys: readonly Table<unknown>[];
 };
 
-/** The servers that the listener filters of our Gateways and ListenerSets call. */
 export function createListenerBackends(
   graph: Graph,
   { objects }: Store,
@@ -58,18 +58,18 @@ export function createListenerClusters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,
 ): Table<readonly string[]> {
-  const asking = graph.index("askingListeners", listenerGroups, (group, parent) =>
-    clustersAsked(group).length > 0 ? [parent] : [],
+  const calling = graph.index("askingListeners", listenerGroups, (group, parent) =>
+    clustersCalled(group).length > 0 ? [parent] : [],
   );
   return graph.join<readonly string[]>("listenerClusters", {
-    keysOf: [asking],
+    keysOf: [calling],
     compute: (parent) => {
       const group = listenerGroups.get(parent);
       const certificate = group && clientCertificates.get(group.gateway);
-      return group && clustersAsked(group).map((name) => withClientCertificate(name, certificate));
+      return group && clustersCalled(group).map((name) => withClientCertificate(name, certificate));
     },
   });
 }
 
-const clustersAsked = ({ listeners }: ListenerGroup): readonly string[] =>
+const clustersCalled = ({ listeners }: ListenerGroup): readonly string[] =>
   listeners.flatMap(({ filters = [] }) => serversCalledBy(filters));

@@ -1,3 +1,5 @@
+// Resolves, validates and orders a listener's filters (GEP-5224), and the HTTPFilters that target it. If a guard (an
+// authentication or other fail-closed filter) is unusable, the listener refuses all requests.
 import {
   type HTTPExternalAuthFilter,
   HTTPProtocolType,
@@ -19,7 +21,7 @@ import type { BackendView } from "../backends/index.ts";
 import { flattenProblem, joinProblems, type Problem, unusableFilter } from "../problem.ts";
 import { type ClassFilters, guardConnections, whyNotAllowed, withCounterOf } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
-import { lacksClaims, limitsLast, obstaclesIn, orderFilters, swapsIn, writtenAs } from "../order/index.ts";
+import { lacksClaims, limitsLast, orderFilters, orderProblemsIn, swapsIn, writtenAs } from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
 import {
   createReferences,
@@ -31,7 +33,6 @@ import {
 import type { FilterView, ListenerView, WrittenFilter } from "../views.ts";
 import type { AttachedFilter, AttachedFilters } from "./attached-filters.ts";
 
-/** The translated filters of a listener. https://gateway-api.sigs.k8s.io/geps/gep-5224/ */
 export type CheckedFilters = {
   /**
    * The request filters, in the listener's order. If one is invalid, a single filter that refuses all requests replaces
@@ -80,7 +81,6 @@ export type ParentOfListener = {
 export const statedFiltersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
   filters?.requests ?? [];
 
-/** Resolves, validates and orders the filters of a listener. */
 export function checkListenerFilters(
   listener: Pick<Listener | ListenerEntry, "filters" | "hostname"> & Partial<Pick<Listener, "name" | "protocol">>,
   owner: ParentOfListener,
@@ -107,9 +107,9 @@ export function checkListenerFilters(
     const own = checkFilter(filter, field, context);
     if (own.kind !== "filter") return [own];
     // A filter that the listener names, and that also targets it by `targetRefs`, runs only once.
-    const twin = attachedAs(filter);
-    entries.push(writtenAs(twin?.filter ?? own.filter, field));
-    return twin ? [] : [own];
+    const duplicate = attachedAs(filter);
+    entries.push(writtenAs(duplicate?.filter ?? own.filter, field));
+    return duplicate ? [] : [own];
   });
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
 
@@ -123,18 +123,18 @@ export function checkListenerFilters(
   const unresolved = joinProblems([...attached.flat().flatMap(unusableGuard), ...problemsOf("unresolved")]);
   const isBlocked = (refusal ?? unresolved) !== undefined;
   return {
-    requests: isBlocked ? refusing(refusal, unresolved) : requests,
+    requests: isBlocked ? refuseAllFor(refusal, unresolved) : requests,
     ...(isBlocked && { blocked: true }),
     ...(hasOwnGuard(lists.flat(), owner) && { hasOwnGuard: true }),
     ...(outcomes.length > 0 && { attached: outcomes }),
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
-    ...(!isBlocked && closedByClaims(requests)),
+    ...(!isBlocked && blockIfNoClaims(requests)),
     swaps,
   };
 }
 
-const refusing = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
+const refuseAllFor = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
   { ...refuseAll, causes: problems.flatMap((problem) => (problem ? flattenProblem(problem) : [])) },
 ];
 
@@ -162,7 +162,7 @@ function checkConnectionGuards(
   };
 }
 
-/** What keeps a listener's filters from running as written or, in a class with the fixed order, how they run instead. */
+/** What keeps a listener's filters from running as written or, with the fixed order, how they run instead. */
 function problemsOfOrder(
   entries: readonly WrittenFilter[],
   running: readonly RequestFilter[],
@@ -170,7 +170,7 @@ function problemsOfOrder(
 ) {
   if (settings?.isAsWritten)
     return {
-      obstacles: obstaclesIn(entries, running, true).map((note) => ({ reason: invalidOrder, ...note })),
+      obstacles: orderProblemsIn(entries, running, true).map((note) => ({ reason: invalidOrder, ...note })),
       swaps: [],
     };
   const always = swapsIn(entries, running);
@@ -184,14 +184,14 @@ function problemsOfOrder(
  * Blocks a listener if one of its guards checks token claims, but no `jwt` or `oidc` filter runs before it. The guard's
  * replacement stays in the list of filters, so that the guard's own status can report the problem.
  */
-function closedByClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
+function blockIfNoClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
   const [cause] = requests.find(lacksClaims)?.causes ?? [];
   return cause ? { blocked: true, unresolved: { ...cause, message: `${cause.message}; requests get 500` } } : {};
 }
 
 /** If there is a problem, replaces a listener's filters by one that refuses all requests. */
 export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
-  refusal === undefined ? filters : { ...filters, requests: refusing(refusal), blocked: true, refusal };
+  refusal === undefined ? filters : { ...filters, requests: refuseAllFor(refusal), blocked: true, refusal };
 
 const none: CheckedFilters = { requests: [] };
 
@@ -226,8 +226,8 @@ function checkFilter(
 
 function checkExtension(ref: LocalObjectReference, at: string, context: FilterCheckContext): CheckedFilter {
   const target = context.references.filter(ref);
-  if (target.kind === "unresolved") return unfollowed(target, at);
-  const filter = usable(target, `listener ${context.hostname}`, context);
+  if (target.kind === "unresolved") return unresolvedRef(target, at);
+  const filter = filterOrProblem(target, `listener ${context.hostname}`, context);
   return "reason" in filter ? refused(at, filter) : { kind: "filter", filter };
 }
 
@@ -235,7 +235,11 @@ function checkExtension(ref: LocalObjectReference, at: string, context: FilterCh
  * The filter as a listener runs it, or why it cannot. `counter` identifies the requests that share a rate limit
  * counter.
  */
-function usable(target: FoundFilter, counter: string, { allowed }: FilterCheckContext): RequestFilter | Problem {
+function filterOrProblem(
+  target: FoundFilter,
+  counter: string,
+  { allowed }: FilterCheckContext,
+): RequestFilter | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
   if (traitsOf(target.extension).rewritesPath)
@@ -255,7 +259,7 @@ function checkAttached(attached: AttachedFilter, context: FilterCheckContext): C
     const { kind: _, ...problem } = target;
     return { ...attached, problem };
   }
-  const filter = usable(target, attached.target, context);
+  const filter = filterOrProblem(target, attached.target, context);
   return "reason" in filter
     ? { ...attached, problem: filter }
     : { ...attached, filter: { ...filter, isTargeting: true } };
@@ -274,7 +278,7 @@ const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] 
  * Reports a reference that cannot be followed. A filter that exists but is invalid makes the listener not `Accepted`;
  * any other cause counts against `ResolvedRefs`.
  */
-function unfollowed({ reason, subject, message }: Unresolved, at: string): CheckedFilter {
+function unresolvedRef({ reason, subject, message }: Unresolved, at: string): CheckedFilter {
   const problem = { reason, ...(subject && { subject }), message };
   if (reason === "InvalidFilter") return refused(at, problem);
   const isForbidden = reason === ListenerReasonRefNotPermitted;
@@ -287,7 +291,7 @@ function unfollowed({ reason, subject, message }: Unresolved, at: string): Check
 function checkExternalAuth(auth: HTTPExternalAuthFilter, at: string, references: References): CheckedFilter {
   const filter = translateExternalAuth(auth, references, "listenerAuthorization");
   if (filter.kind === "filter") return filter;
-  if (filter.kind === "unresolved") return unfollowed(filter, `${at}.backendRef`);
+  if (filter.kind === "unresolved") return unresolvedRef(filter, `${at}.backendRef`);
   const { field, message, isUnknown } = filter;
   return refused(`${at}.${field}`, message, isUnknown && ListenerReasonUnsupportedValue);
 }

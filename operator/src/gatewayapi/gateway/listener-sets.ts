@@ -1,3 +1,4 @@
+// Translates ListenerSets, and lists the listeners of each Gateway or ListenerSet as a group.
 import {
   GatewayConditionAccepted,
   type ListenerSet,

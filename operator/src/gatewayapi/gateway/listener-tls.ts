@@ -1,3 +1,4 @@
+// Combines a listener's `tls.options` with the Gateway's client certificate validation. Authorities are CAs.
 import {
   type Gateway,
   type Listener,
@@ -11,7 +12,6 @@ import { authorityKey, type AuthorityRef } from "../trust/index.ts";
 import { type ClientsOwner, type FrontendView, resolveClients } from "./frontend.ts";
 import { optionProblem, parseTlsOptions } from "./tls-options.ts";
 
-/** The Gateway's settings for a listener's port, with the listener's own options. */
 export type ListenerTls = FrontendView & {
   readonly hasOwnAuthority?: true;
   readonly parameters?: TlsParameters;
@@ -33,21 +33,21 @@ export const listenerAuthorityRefs = ({ metadata, spec }: Gateway | ListenerSet)
 
 export function resolveListenerTls(
   listener: Pick<Listener, "tls" | "protocol">,
-  ofPort: FrontendView | undefined,
+  portTls: FrontendView | undefined,
   owner: ClientsOwner,
 ): ListenerTls {
   const options = parseTlsOptions(listener, owner.namespace);
-  if (options === undefined) return ofPort ?? {};
-  const hasOwn = options.authorities.length > 0;
+  if (options === undefined) return portTls ?? {};
+  const hasOwnCa = options.authorities.length > 0;
   // The author of a ListenerSet must not weaken what the Gateway requires.
   const clash =
-    hasOwn && ofPort
+    hasOwnCa && portTls
       ? [optionProblem("client-ca", "cannot be combined with spec.tls.frontend of the Gateway for this port")]
       : [];
   const invalid = joinProblems([...options.problems, ...clash]);
-  if (invalid !== undefined) return { ...ofPort, invalid };
+  if (invalid !== undefined) return { ...portTls, invalid };
   const parameters = options.parameters && { parameters: options.parameters };
-  if (!hasOwn) return { ...ofPort, ...parameters };
+  if (!hasOwnCa) return { ...portTls, ...parameters };
   const accept = options.isCertificateOptional ? "valid-or-none" : "valid";
   const { clients, problems, warnings } = resolveClients(options.authorities, accept, owner);
   const unresolved = joinProblems(problems);

@@ -1,3 +1,4 @@
+// Builds the final state and the conditions of a listener, once its conflicts with others are known.
 import {
   HTTPProtocolType,
   HTTPSProtocolType,
@@ -63,7 +64,7 @@ export function viewListener(checked: CheckedListener, context: ListenerContext)
 
 /**
  * Whether a listener that cannot be served still reserves its host, so that a listener with a wider hostname does not
- * serve that host without its guards, or those of its routes. A listener that has lost its port to another protocol
+ * serve that host without its access controls, or its routes'. A listener that has lost its port to another protocol
  * does not.
  */
 const closesHost = (

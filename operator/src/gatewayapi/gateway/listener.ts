@@ -1,3 +1,4 @@
+// Validates one listener of a Gateway or ListenerSet, before conflict detection: its protocol, TLS, kinds and filters.
 import {
   GroupName,
   HTTPProtocolType,
@@ -45,7 +46,6 @@ import { foreignOptions } from "./tls-options.ts";
 import { asProblems } from "../unread.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 
-/** A listener that was validated by itself, before conflict detection. */
 export type CheckedListener = {
   readonly name: string;
   readonly port: number;
@@ -91,15 +91,15 @@ export function checkListener(
   unread?: readonly UnreadField[],
 ): CheckedListener {
   const { name, port, protocol } = listener;
-  const terminates = endsTls(listener);
+  const terminates = terminatesTls(listener);
   const stated = resolveListenerTls(listener, frontendOf(listener, owner), {
     ...owner,
     grants,
     authorities: tables.authorities,
   });
-  const frontend = closedBy(unread, stated);
-  const misstated = listenerProblem(listener, owner);
-  const refusal = misstated ?? tlsProblem(frontend, protocol) ?? rejectedByEnvoy(name, owner);
+  const frontend = invalidIfUnread(unread, stated);
+  const specProblem = listenerProblem(listener, owner);
+  const refusal = specProblem ?? tlsProblem(frontend, protocol) ?? rejectedByEnvoy(name, owner);
   const kinds = kindsOf(listener);
   const needsCertificate = terminates && refusal === undefined;
   const certificates: ListenerCertificates = needsCertificate
@@ -127,24 +127,24 @@ export function checkListener(
       ...unprotectedHeaders(listener),
     ],
     isGuarded: filters.hasOwnGuard ?? isGuarded(listener, frontend, owner),
-    claims: misstated === undefined,
+    claims: specProblem === undefined,
     serves: refusal === undefined && kinds.supported.length > 0 && (!terminates || certificates.names.length > 0),
   };
 }
 
-const changeable =
+const overwriteWarning =
   "the headers that a gRPC authorization server sets are not known in advance, so routes in other namespaces can overwrite them; " +
   "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders";
 
 const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Problem[] =>
   statedFiltersOf(listener).flatMap(({ externalAuth }, index) =>
     externalAuth?.protocol === "GRPC" && (listener.allowedRoutes?.namespaces?.from ?? "Same") !== "Same"
-      ? warningOf("unprotected-header", changeable, `filters.requests[${index}].externalAuth.protocol`)
+      ? warningOf("unprotected-header", overwriteWarning, `filters.requests[${index}].externalAuth.protocol`)
       : [],
   );
 
 /** Makes a listener invalid if it has fields that we cannot read, since one of them may ask for client certificates. */
-const closedBy = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
+const invalidIfUnread = (unread: readonly UnreadField[] | undefined, tls: ListenerTls): ListenerTls =>
   unread === undefined || unread.length === 0
     ? tls
     : {
@@ -198,7 +198,7 @@ function listenerProblem(listener: Listener | ListenerEntry, owner: ListenerOwne
   return hostnameProblem(listener, owner);
 }
 
-/** A guest gets no listener, since the filters and the certificate of a listener apply to all paths. */
+/** A namespace that has only some paths of a host gets no listener, whose filters and certificate cover all. */
 function hostnameProblem(
   { protocol, hostname }: Listener | ListenerEntry,
   { shares, gateway, namespace }: ListenerOwner,
@@ -223,12 +223,12 @@ const protocols: ReadonlySet<string> = new Set([
 /** Whether a listener passes TLS through to the backend. */
 const isPassthrough = ({ tls }: Pick<Listener, "tls">): boolean => tls?.mode === TLSModePassthrough;
 
-const endsTls = (listener: Pick<Listener, "protocol" | "tls">): boolean =>
+const terminatesTls = (listener: Pick<Listener, "protocol" | "tls">): boolean =>
   listener.protocol === HTTPSProtocolType || (listener.protocol === TLSProtocolType && !isPassthrough(listener));
 
 /** Client certificate validation, which applies wherever TLS is terminated. */
 const frontendOf = (listener: Listener | ListenerEntry, { gatewayTls }: ListenerOwner): FrontendView | undefined =>
-  gatewayTls && endsTls(listener) ? frontendAt(gatewayTls.frontend, listener.port) : undefined;
+  gatewayTls && terminatesTls(listener) ? frontendAt(gatewayTls.frontend, listener.port) : undefined;
 
 type SupportedKinds = { readonly supported: readonly GroupKind[]; readonly problem?: Problem };
 

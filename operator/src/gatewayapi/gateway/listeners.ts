@@ -14,7 +14,7 @@ import {
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { type HostBorders, isHttp } from "../attach/index.ts";
-import { chainSuspect } from "../rejections.ts";
+import { chainQuarantineKey } from "../rejections.ts";
 import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
 import { transportOf } from "./conflicts.ts";
@@ -99,7 +99,7 @@ export function createListeners(graph: Graph, inputs: TranslationInputs, sources
         bind: placement.bind(port),
         filterChains: [
           ...chainsOf(sharing, clients?.paths).filter(
-            ({ name, tcp }) => tcp === undefined || !inputs.quarantine.get(chainSuspect(view.proxy, name)),
+            ({ name, tcp }) => tcp === undefined || !inputs.quarantine.get(chainQuarantineKey(view.proxy, name)),
           ),
           ...(transportOf(protocol) === "TLS" ? closingChains(onPort) : []),
         ],

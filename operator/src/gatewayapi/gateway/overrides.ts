@@ -1,4 +1,4 @@
-// Finds the protections that are lost when one MeshConfig replaces or overrides another: docs/reference/meshconfig.md
+// Finds the security settings that are lost when one MeshConfig overrides another: docs/reference/meshconfig.md
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { switchedOff } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";

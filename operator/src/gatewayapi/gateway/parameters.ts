@@ -1,3 +1,4 @@
+// Resolves a Gateway's `spec.infrastructure.parametersRef` to a MeshConfig, and merges that with its class's.
 import type {
   ClientPolicy,
   MeshConfig,
@@ -21,7 +22,6 @@ import type { ClassView } from "../views.ts";
 import { fieldsNeedingHostAccess } from "./host-access.ts";
 import { droppedProtections } from "./overrides.ts";
 
-/** The resolved `spec.infrastructure.parametersRef` of a Gateway. */
 export type GatewayParameters =
   | {
       readonly kind: "valid";
@@ -102,14 +102,14 @@ function resolveParameters(
   const problem = meshConfigProblem(mesh, rootNamespace);
   if (problem !== undefined)
     return invalid(`MeshConfig ${key}: ${describeProblem(problem)}`, { kind: "MeshConfig", key, trouble: "invalid" });
-  return overriding(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName));
+  return gatewayParametersOf(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName));
 }
 
 const mergedWith = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
   mergeSettings({ defaults: view?.defaults, ofClass: statedConfigOf(view)?.spec, ofGateway });
 
 /** The parameters that a valid MeshConfig gives a Gateway of this class. */
-function overriding(stated: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
+function gatewayParametersOf(stated: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
   const { metadata, spec: own = {} } = stated;
   const key = storeKeyOf(stated);
   const ofClass = view?.mesh;
@@ -211,7 +211,7 @@ export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
   };
 }
 
-/** Converts quantities to text, since they may be written as numbers: `cpu: 2`. */
+/** Quantities may be written as numbers: `cpu: 2`. */
 const quantities = (amounts: Readonly<Record<string, string | number>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 

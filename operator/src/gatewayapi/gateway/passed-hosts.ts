@@ -1,6 +1,6 @@
-// A team's listener for `*.example.com` must not get `shop.example.com` if another team owns that host. The listener
-// that would get the host otherwise keeps it, through a copy of itself with that hostname. Later steps treat a copy like
-// any listener with a more specific hostname, and no status shows it.
+// Enforces `hostOwners` on wildcard listeners: a team's `*.example.com` must not get another team's `shop.example.com`.
+// The listener that would get the host otherwise keeps it, through a copy of itself with that hostname. Later steps
+// treat a copy like any listener with a more specific hostname, and no status shows it.
 import { HTTPProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf, routeTableKey } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -52,12 +52,12 @@ export function createPassedHosts(
       if (!shares.hasOwners(gateway)) return undefined;
       const all = listenersOn(gateway, Number(port));
       // Of two listeners with one hostname, one has lost the conflict and can at most close the host.
-      const stated = new Map(
+      const byHostname = new Map(
         all
           .toSorted((left, right) => Number(left.listener.programmable) - Number(right.listener.programmable))
           .map((each) => [each.listener.hostname ?? anyHost, each]),
       );
-      return copiesAmong(stated, gateway, shares);
+      return copiesAmong(byHostname, gateway, shares);
     },
   });
   const portsOfParent = graph.index("passedHostsOfParent", copies, (all) => all.map(({ parent }) => parent));
@@ -69,18 +69,18 @@ export function createPassedHosts(
       .flatMap((copy) => (copy.parent === parent ? copy.listener : []));
 }
 
-/** `stated` has the listeners of a port by hostname. */
+/** `byHostname` has the listeners of a port by hostname. */
 function copiesAmong(
-  stated: ReadonlyMap<string, ParentListener>,
+  byHostname: ReadonlyMap<string, ParentListener>,
   gateway: string,
   shares: HostShares,
 ): readonly ParentListener[] {
   /** The listener that gets each hostname, copies included. Undefined if the hostname is closed. */
-  const listenerByHost = new Map<string, ParentListener | undefined>(stated);
+  const listenerByHost = new Map<string, ParentListener | undefined>(byHostname);
   const widestFirst = shares.listedWithin(gateway, anyHost).toSorted((left, right) => compareSpecificity(right, left));
   return widestFirst.flatMap((host) => {
     const hostnames = [host, ...widerHostnames(host)];
-    const covering = hostnames.flatMap((hostname) => stated.get(hostname) ?? []);
+    const covering = hostnames.flatMap((hostname) => byHostname.get(hostname) ?? []);
     const mayUse = ({ namespace }: ParentListener) => shares.shareOf(gateway, namespace, host) === "all";
     const first = covering.find(mayUse);
     // Over HTTP, a listener that only closes its host leaves the requests to the filters of a wider one.
@@ -93,7 +93,10 @@ function copiesAmong(
     )
       return [];
     listenerByHost.set(host, receiver);
-    return { ...template, listener: withHostname(receiver?.listener ?? closing(template.listener), host, gateway) };
+    return {
+      ...template,
+      listener: withHostname(receiver?.listener ?? emptyListener(template.listener), host, gateway),
+    };
   });
 }
 
@@ -106,7 +109,7 @@ function withHostname(listener: ListenerView, hostname: string, gateway: string)
 }
 
 /** A listener without routes, filters or certificates. It returns 404 over HTTP, and closes connections with TLS. */
-const closing = ({ name, id, port, protocol, programmable, routeTable }: ListenerView): ListenerView => ({
+const emptyListener = ({ name, id, port, protocol, programmable, routeTable }: ListenerView): ListenerView => ({
   name,
   id,
   port,

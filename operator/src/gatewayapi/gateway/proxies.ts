@@ -1,3 +1,4 @@
+// Describes the Envoy deployment (proxy) of each Gateway, and which Secrets and clusters each proxy must get.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import {
@@ -73,10 +74,7 @@ export function translateProxies(
   });
 }
 
-/**
- * Whether the Envoys of a class need an agent: to deliver modules, or because only an agent can give Envoy a database
- * as a file.
- */
+/** An agent runs beside Envoy. It delivers modules, and only it can give Envoy a GeoIP database as a file. */
 const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || namesDatabases(mesh);
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {
@@ -100,18 +98,18 @@ export function createListenerNeeds(
 ): ListenerNeeds {
   const certificatesOf = ({ filterChains }: Listener) => filterChains.flatMap(({ tls }) => tls?.certificates ?? []);
   const needed = graph.index("neededSecrets", listeners, certificatesOf);
-  const shown = graph.index("shownSecrets", clientCertificates, (name) => [name]);
+  const clientSecrets = graph.index("shownSecrets", clientCertificates, (name) => [name]);
   const usesOfListeners = graph.index("listenerSecretUses", listeners, (listener) =>
     certificatesOf(listener).map((name) => useKey(listener.proxy, name)),
   );
   const usesOfGateways = graph.index("gatewaySecretUses", clientCertificates, (name, gateway) => [
     useKey(configurationOf(gateway), name),
   ]);
-  const shownToBackends = graph.index("backendSecrets", ofBackends, (use) => [parseUseKey(use).name]);
+  const backendSecrets = graph.index("backendSecrets", ofBackends, (use) => [parseUseKey(use).name]);
   const usesOfBackends = graph.index("backendSecretUses", ofBackends, (use) => [use]);
   return {
     secrets: graph.join<TlsCertificate>("secrets", {
-      keysOf: [needed, shown, shownToBackends],
+      keysOf: [needed, clientSecrets, backendSecrets],
       compute: (name) => {
         const view = certificates.get(name.replace(ed25519Mark, ""));
         return view?.kind === "usable" ? view.certificate : undefined;

@@ -5,7 +5,7 @@ import { createdAt } from "../created-at.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import type { Grants } from "../refs/index.ts";
-import { describeRejection, listenerSuspect } from "../rejections.ts";
+import { describeRejection, listenerQuarantineKey } from "../rejections.ts";
 import type { Authorities } from "../trust/index.ts";
 import type { ListenerSetAdmission } from "./admissions.ts";
 import type { CertificateTables } from "./certificates.ts";
@@ -15,7 +15,7 @@ import { type CheckedListener, checkListener } from "./listener.ts";
 import type { FilterTables } from "./listener-filters.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
-/** The listeners that one object declares, each checked by itself. By `parentKey`. */
+/** The listeners in the spec of one Gateway or ListenerSet, validated before conflict detection. By `parentKey`. */
 export type StatedListeners = {
   /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
@@ -79,7 +79,7 @@ export function createStatedListeners(
         gatewayTls: gatewayTls.get(gateway),
         shares,
         rejectionOf: (listener: string) =>
-          describeRejection(quarantine, listenerSuspect(parent, listener), "the listener"),
+          describeRejection(quarantine, listenerQuarantineKey(parent, listener), "the listener"),
       };
       const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
       const tables = { ...certificates, ...filterTables, authorities, listenerBackends };

@@ -1,10 +1,10 @@
+// Parses our `tls.options` of a listener: ALPN, ciphers, TLS versions, and the CAs of client certificates.
 import { type Listener, ListenerReasonUnsupportedValue } from "@gatewright/crd-types/gateway/v1";
 import { tlsCiphers, type TlsParameters, tlsVersions } from "../../core/ir/index.ts";
 import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { type AuthorityRef, bundleRefOf } from "../trust/index.ts";
 
-/** A listener's parsed `tls.options`. */
 export type TlsOptions = {
   readonly parameters?: TlsParameters;
   /** The CAs for client certificates. If empty, only the Gateway's `spec.tls.frontend` can ask for a certificate. */
@@ -53,41 +53,41 @@ export const optionProblem = (name: string, message: string): Problem => ({
   message,
 });
 
-/** Reads our `tls.options` of a listener. Returns undefined if it has none. */
+/** Undefined if the listener has none of our options. */
 export function parseTlsOptions(
   { tls, protocol }: Pick<Listener, "tls" | "protocol">,
   namespace: string,
 ): TlsOptions | undefined {
-  const stated = new Map(
+  const options = new Map(
     Object.entries(tls?.options ?? {}).flatMap(([name, value]) =>
       name.startsWith(prefix) ? [[name.slice(prefix.length), value] as const] : [],
     ),
   );
-  if (stated.size === 0) return undefined;
-  const problems = [...stated].flatMap(([name, value]) => {
+  if (options.size === 0) return undefined;
+  const problems = [...options].flatMap(([name, value]) => {
     const check = name === "alpn" && protocol === "HTTPS" ? eachOf(oneOf(["h2", "http/1.1"])) : checks.get(name);
     const message = tls?.mode === "Passthrough" ? "is not supported with mode Passthrough" : (check ?? unknown)(value);
     return message === undefined ? [] : [optionProblem(name, message)];
   });
-  const parameters = parametersOf(stated);
+  const parameters = parametersOf(options);
   if ((parameters.minVersion ?? "1.0") > (parameters.maxVersion ?? "1.3"))
     problems.push(optionProblem("min-version", "must not be above max-version"));
-  if (stated.has("client-certificate") && !stated.has("client-ca"))
+  if (options.has("client-certificate") && !options.has("client-ca"))
     problems.push(optionProblem("client-certificate", `needs ${prefix}client-ca`));
   return {
     ...(Object.keys(parameters).length > 0 && { parameters }),
-    authorities: itemsOf(stated.get("client-ca")).map((text) => authorityOf(text, namespace)),
-    isCertificateOptional: stated.get("client-certificate") === "Optional",
+    authorities: itemsOf(options.get("client-ca")).map((text) => authorityOf(text, namespace)),
+    isCertificateOptional: options.get("client-certificate") === "Optional",
     problems,
   };
 }
 
-function parametersOf(stated: ReadonlyMap<string, string>): TlsParameters {
+function parametersOf(options: ReadonlyMap<string, string>): TlsParameters {
   const [minVersion, maxVersion] = ["min-version", "max-version"].map((name) =>
-    tlsVersions.find((version) => version === stated.get(name)),
+    tlsVersions.find((version) => version === options.get(name)),
   );
-  const ciphers = itemsOf(stated.get("ciphers"));
-  const alpnProtocols = itemsOf(stated.get("alpn"));
+  const ciphers = itemsOf(options.get("ciphers"));
+  const alpnProtocols = itemsOf(options.get("alpn"));
   return {
     ...(minVersion && { minVersion }),
     ...(maxVersion && { maxVersion }),

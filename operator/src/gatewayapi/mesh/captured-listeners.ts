@@ -1,3 +1,5 @@
+// Builds the mesh's listeners for captured connections: those from pods to a Service, which the node's Envoy
+// intercepts.
 import {
   type CapturedConnections,
   capturedListenerKey,
@@ -34,7 +36,7 @@ const clients: ClientSettings = { trustedProxies: { kind: "pods" } };
 
 const everyone = "everyone";
 
-const passedOn: FilterChain = {
+const passthrough: FilterChain = {
   name: passedOnChain,
   serverNames: [],
   tcp: { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },
@@ -100,7 +102,7 @@ export function createCapturedListeners(
         bind: { address, port },
         filterChains: [
           ...consumers.map((namespace) => chain(consumerChain(namespace), namespace)),
-          isForAll ? chain(everyone) : passedOn,
+          isForAll ? chain(everyone) : passthrough,
         ],
         clients,
         captures,

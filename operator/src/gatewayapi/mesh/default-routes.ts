@@ -1,3 +1,4 @@
+// Gives a Service port in the mesh a default route if it has filters or mTLS ("enrolled"), but no route of its own.
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { MtlsPayload } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -40,11 +41,7 @@ type RoutedPorts = {
   readonly claims: PortClaims;
 };
 
-/**
- * Adds a default route for each port that has filters or mTLS, and has no route from the Service's own namespace. The
- * route forwards everything to that same port, so filters and mTLS apply as they do for any backend. Its name is
- * `service:port`, which no stored route can have.
- */
+/** Adds the default routes. Each forwards to its own port, and is named `service:port`, as no stored route can be. */
 export function withDefaultRoutes(
   graph: Graph,
   { objects }: Store,

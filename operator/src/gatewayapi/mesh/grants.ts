@@ -7,11 +7,10 @@ import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import { parentServiceOf } from "./service-ports.ts";
 
 /**
- * What a route may refer to. A route that attaches to a Service of another namespace may send requests to that Service
- * without a grant, because they were going there anyway. This does not hold if the route also has a Gateway as a
- * parent, which would open the Service to the Gateway's clients.
+ * Exempts a mesh consumer route from needing a ReferenceGrant for its parent Service, where its requests were going
+ * anyway. A route that also has a Gateway as a parent is not exempt: it would open the Service to that Gateway.
  */
-export const createNodesGrants =
+export const createMeshGrants =
   (grants: Grants, mesh: Table<MeshView>) =>
   ({ object: { metadata, spec } }: RouteObject): Grants => {
     const { namespace = "" } = metadata;

@@ -1,6 +1,6 @@
 export { createCapturedListeners, indexCapturedTables } from "./captured-listeners.ts";
-export { createNodesGrants } from "./grants.ts";
-export { createMesh, meshSettingsOf, type MeshView, withNodes } from "./mesh.ts";
+export { createMeshGrants } from "./grants.ts";
+export { createMesh, meshSettingsOf, type MeshView, withMeshEntry } from "./mesh.ts";
 export { createMeshRoutes, type FilteredPorts } from "./mesh-routes.ts";
 export { createXMeshes, type XMeshView } from "./xmeshes.ts";
 export { carriesRequests } from "./port-protocol.ts";

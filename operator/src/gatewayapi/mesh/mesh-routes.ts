@@ -1,3 +1,4 @@
+// Wires up routing in the mesh: the routes whose parent is a Service (GAMMA), and the default routes of ports.
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
@@ -13,7 +14,6 @@ import { createPortClaims } from "./service-ports.ts";
 /** The ports that filters target, by Service key. */
 export type FilteredPorts = Table<readonly ServicePort[]>;
 
-/** All routes, with the default routes of Services, and how they attach to Services. */
 export function createMeshRoutes(
   graph: Graph,
   inputs: Pick<TranslationInputs, "store" | "settings">,

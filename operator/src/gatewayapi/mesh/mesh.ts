@@ -1,8 +1,8 @@
+// Finds the settings of the service mesh. All nodes' Envoys share one configuration, keyed `nodesConfiguration`.
 import { ConsumerRoutePolicyAllow, type MeshConfig, MeshFailureModeClosed } from "@gatewright/crd-types/config/v1";
 import { type CapturedConnections, type GatewayKey, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { classFiltersOf } from "../filters/index.ts";
-import type { ClassFilters } from "../filters/index.ts";
+import { type ClassFilters, classFiltersOf } from "../filters/index.ts";
 import type { ClassView } from "../views.ts";
 import type { XMeshView } from "./xmeshes.ts";
 
@@ -55,11 +55,8 @@ export function createMesh(
   });
 }
 
-/**
- * Extends a table that is keyed by Gateway with an entry for the mesh, under the key `nodesConfiguration`. Routes of
- * the mesh can then be translated like those of a Gateway.
- */
-export const withNodes = <V>(
+/** Adds an entry for the mesh to a table that is keyed by Gateway, so that its routes translate like a Gateway's. */
+export const withMeshEntry = <V>(
   graph: Graph,
   table: Table<V, GatewayKey>,
   mesh: Table<MeshView>,

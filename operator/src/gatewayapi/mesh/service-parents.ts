@@ -1,3 +1,4 @@
+// Attaches a route to the ports of a Service that is its parentRef (GAMMA), or says why it is not accepted.
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import {
   type ParentReference,
@@ -78,47 +79,47 @@ export function createServiceParents(
       listeners,
       accepted,
     });
-    const refuse = (reason: string, message: string, subject?: CauseSubject) =>
+    const notAccepted = (reason: string, message: string, subject?: CauseSubject) =>
       result(falseCondition(RouteConditionAccepted, { reason, ...(subject && { subject }), message }));
 
     if (kind === "UDPRoute")
-      return refuse(
+      return notAccepted(
         RouteReasonUnsupportedValue,
         `a ${kind} cannot have a Service as its parent; HTTPRoutes, GRPCRoutes, TLSRoutes and TCPRoutes can`,
       );
     const isConsumer = namespaceOf(service) !== namespace;
     if (isConsumer && !settings.allowsConsumerRoutes)
-      return refuse(
+      return notAccepted(
         RouteReasonNotAllowedByListeners,
         `${describeClass(settings.className)} does not allow routes for Services of other namespaces: set spec.mesh.consumerRoutes to Allow in its MeshConfig`,
       );
     const unwatched = isConsumer ? whyUnwatched(inputs.store, inputs.settings, namespaceOf(service)) : undefined;
-    if (unwatched !== undefined) return refuse(RouteReasonNoMatchingParent, `Service ${service}: ${unwatched}`);
+    if (unwatched !== undefined) return notAccepted(RouteReasonNoMatchingParent, `Service ${service}: ${unwatched}`);
     const object = inputs.store.objects.Service.get(service);
     if (object === undefined)
-      return refuse(RouteReasonNoMatchingParent, `Service ${service} does not exist`, {
+      return notAccepted(RouteReasonNoMatchingParent, `Service ${service} does not exist`, {
         kind: "Service",
         key: service,
         trouble: "missing",
       });
     if (object.spec?.type === "ExternalName" || isHeadless(object))
-      return refuse(
+      return notAccepted(
         RouteReasonNoMatchingParent,
         `Service ${service} has no cluster IP, so nodes cannot capture its connections`,
       );
 
     const all = tcpPortsOf(object);
     const selected = selectedPorts(all, ref);
-    if (selected.length === 0) return refuse(RouteReasonNoMatchingParent, noMatch(service, all, ref));
+    if (selected.length === 0) return notAccepted(RouteReasonNoMatchingParent, noSuchPort(service, all, ref));
     const fitting = fittingPorts(kind, all, ref);
-    if (fitting.length === 0) return refuse(RouteReasonNoMatchingParent, notDeclared(kind, service, selected));
+    if (fitting.length === 0) return notAccepted(RouteReasonNoMatchingParent, notDeclared(kind, service, selected));
     const conflicts = fitting.map((port) => conflictAt(service, port, route));
-    const free = fitting.filter((_, index) => conflicts[index] === undefined);
-    if (free.length === 0)
-      return refuse(reasonConflicted, `${conflicts[0]} precedence on ${portList(fitting)} of Service ${service}`);
+    const attachable = fitting.filter((_, index) => conflicts[index] === undefined);
+    if (attachable.length === 0)
+      return notAccepted(reasonConflicted, `${conflicts[0]} precedence on ${portList(fitting)} of Service ${service}`);
     return result(
       trueCondition(RouteConditionAccepted, RouteReasonAccepted),
-      free.map(({ port }) => ({
+      attachable.map(({ port }) => ({
         proxy: nodesConfiguration,
         listener: String(port),
         port,
@@ -137,7 +138,7 @@ const notDeclared = (kind: RouteKindName, service: string, ports: readonly Servi
 const portList = (ports: readonly ServicePort[]): string =>
   `port${ports.length === 1 ? "" : "s"} ${formatList(ports.map(({ port }) => String(port)))}`;
 
-function noMatch(service: string, all: readonly ServicePort[], { port, sectionName }: ParentReference): string {
+function noSuchPort(service: string, all: readonly ServicePort[], { port, sectionName }: ParentReference): string {
   const wanted = [port, sectionName && `named ${sectionName}`].filter(Boolean).join(" ");
   return `Service ${service} has no TCP port ${wanted}; it has ${all.length === 0 ? "none" : portList(all)}`;
 }

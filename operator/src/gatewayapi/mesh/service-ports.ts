@@ -1,3 +1,4 @@
+// Selects the Service ports that a mesh route's parentRef means, and decides which route has precedence at each.
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
@@ -43,9 +44,9 @@ export function fittingPorts(
 ): readonly ServicePort[] {
   const selected = selectedPorts(all, ref);
   if (kind === "TCPRoute") return selected;
-  const isMeant = ref.port !== undefined || (ref.sectionName ?? "") !== "" || all.length === 1;
+  const isExplicit = ref.port !== undefined || (ref.sectionName ?? "") !== "" || all.length === 1;
   return selected.filter((port) =>
-    kind === "TLSRoute" ? isMeant || carriesTls(port) : (carriesRequests(port) ?? isMeant),
+    kind === "TLSRoute" ? isExplicit || carriesTls(port) : (carriesRequests(port) ?? isExplicit),
   );
 }
 

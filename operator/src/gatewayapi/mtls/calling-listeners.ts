@@ -1,3 +1,4 @@
+// Makes the mesh's outbound listeners identify the calling pod wherever they lead to a port with mTLS.
 import {
   type Cluster,
   enrolledPortKey,
@@ -17,9 +18,8 @@ import type { Enrolments } from "./enrolments.ts";
 type CallerSources = { readonly virtualHosts: Table<VirtualHost>; readonly clusters: Table<Cluster> };
 
 /**
- * Sets `identifiesPods` on each captured filter chain that leads to a port with mTLS, so that it finds out which pod is
- * calling. Other chains stay as they are, because a change drains their connections. A port with mTLS also stays
- * captured while Envoy is down, since its pods would refuse a direct connection.
+ * Sets `identifiesPods` only on such filter chains, because a change drains a chain's connections. A port with mTLS
+ * also stays captured while Envoy is down, since its pods would refuse a direct connection.
  */
 export function withCallerIdentity(
   graph: Graph,
@@ -31,7 +31,7 @@ export function withCallerIdentity(
    * Whether a cluster leads to a port with mTLS. This is true from the first step of the switch to mTLS, so that
    * connections whose pod was not identified have drained by the time the routes switch to mTLS.
    */
-  function isEnrolled(cluster: string): boolean {
+  function leadsToMtls(cluster: string): boolean {
     if (!cluster.includes("|")) return false;
     const backend = backendOfCluster(cluster);
     if (backend === undefined) return clusters.get(cluster)?.mtls !== undefined;
@@ -49,13 +49,13 @@ export function withCallerIdentity(
     compute: (listener, key): Listener => {
       if (listener.captures === undefined || trust.get(nodesConfiguration) === undefined) return listener;
       const [, port, service = ""] = key.split("|");
-      const isOwn = ports.get(enrolledPortKey({ service, port: Number(port) })) !== undefined;
+      const hasMtls = ports.get(enrolledPortKey({ service, port: Number(port) })) !== undefined;
       return {
         ...listener,
         filterChains: listener.filterChains.map((chain) =>
-          clustersOf(chain).some(isEnrolled) ? { ...chain, identifiesPods: true } : chain,
+          clustersOf(chain).some(leadsToMtls) ? { ...chain, identifiesPods: true } : chain,
         ),
-        ...(isOwn && { captures: { ...listener.captures, failureMode: "closed" } }),
+        ...(hasMtls && { captures: { ...listener.captures, failureMode: "closed" } }),
       };
     },
   });

@@ -1,3 +1,4 @@
+// Finds the "enrolled" pods, those that a Service with mTLS selects, and resolves the target ports of each.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type EnrolledPodPort, nodesConfiguration, serverNameOf } from "../../core/ir/index.ts";
 import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -18,7 +19,6 @@ export type EnrolledPod = {
   readonly ports: readonly (EnrolledPodPort & { readonly rival?: string })[];
 };
 
-/** The pods that Services with mTLS select, by their keys. */
 export type EnrolledPods = Table<EnrolledPod>;
 
 type PortClaim = { readonly enrolled: EnrolledPort; readonly targetPort: number; readonly guards: readonly string[] };
@@ -50,7 +50,7 @@ export function createEnrolledPods(
         .toSorted()
         .flatMap((port) => ports.get(port) ?? [])
         .flatMap((enrolled): readonly PortClaim[] => {
-          const targetPort = numberOf(enrolled.targetPort, pod);
+          const targetPort = portNumberOf(enrolled.targetPort, pod);
           return targetPort === undefined ? [] : [{ enrolled, targetPort, guards: guardsOf(enrolled) }];
         });
       if (claims.length === 0) return undefined;
@@ -62,7 +62,9 @@ export function createEnrolledPods(
           const { enrolled, targetPort } = claim;
           const sharing = claims.filter((other) => other.targetPort === targetPort);
           const conflict =
-            accountOf(pod) === undefined ? `Pod ${key} is static, so it has no identity` : conflictOf(claim, sharing);
+            serviceAccountOf(pod) === undefined
+              ? `Pod ${key} is static, so it has no identity`
+              : conflictOf(claim, sharing);
           return {
             service: enrolled.service,
             port: enrolled.port,
@@ -84,7 +86,7 @@ export function createEnrolledPods(
  * any labels, so its node must get no key for it.
  * https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction
  */
-export const accountOf = ({ spec }: Pod): string | undefined => spec?.serviceAccountName || undefined;
+export const serviceAccountOf = ({ spec }: Pod): string | undefined => spec?.serviceAccountName || undefined;
 
 export const addressesOf = ({ status }: Pod): readonly string[] =>
   status?.podIPs?.map(({ ip }) => ip) ?? (status?.podIP ? [status.podIP] : []);
@@ -92,7 +94,7 @@ export const addressesOf = ({ status }: Pod): readonly string[] =>
 const selectorOf = ({ service, labels }: EnrolledPort): PodSelector | undefined =>
   Object.keys(labels).length === 0 ? undefined : { namespace: namespaceOf(service), labels };
 
-const numberOf = (targetPort: number | string, { spec }: Pod): number | undefined =>
+const portNumberOf = (targetPort: number | string, { spec }: Pod): number | undefined =>
   typeof targetPort === "number"
     ? targetPort
     : spec?.containers.flatMap(({ ports = [] }) => ports).find(({ name }) => name === targetPort)?.containerPort;
@@ -110,9 +112,9 @@ function conflictOf({ enrolled, guards }: PortClaim, sharing: readonly PortClaim
     return `the older ServicePolicy ${oldest.policy} enables mTLS for the same port of these pods; let that policy target both Services`;
   for (const { enrolled: other, guards: others } of sharing) {
     if (other.policy !== enrolled.policy) continue;
-    const missed = others.find((guard) => !guards.includes(guard));
-    if (missed !== undefined)
-      return `requests would bypass HTTPFilter ${missed}, which guards the same port of these pods for Service ${other.service}; let that filter target both Services`;
+    const bypassed = others.find((guard) => !guards.includes(guard));
+    if (bypassed !== undefined)
+      return `requests would bypass HTTPFilter ${bypassed}, which guards the same port of these pods for Service ${other.service}; let that filter target both Services`;
     if (other.carries === "requests" && enrolled.carries === "connections")
       return `Service ${other.service} declares the same port of these pods as HTTP; set appProtocol here too`;
   }

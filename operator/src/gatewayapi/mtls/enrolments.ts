@@ -1,3 +1,5 @@
+// Tracks which Service ports use mTLS. An enrolment is one port for which a ServicePolicy sets `mtls`. A port switches
+// to mTLS and back in steps, so that its callers keep working.
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import { PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
@@ -45,19 +47,19 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
     if (key === undefined || policy === undefined) return undefined;
     const trust = meshTrust.get(nodesConfiguration);
     const isImported = parseBackendName(service).kind === "ServiceImport";
-    const ofTarget = isImported ? undefined : unsupported(service, object, servicePort);
+    const ofTarget = isImported ? undefined : whyUnsupported(service, object, servicePort);
     const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? ofTarget : noMesh);
-    const isSaidToBeHttp = policy.spec.protocol !== undefined || filteredByName.get(`${service}|${name}`) !== undefined;
+    const isDeclaredHttp = policy.spec.protocol !== undefined || filteredByName.get(`${service}|${name}`) !== undefined;
     return {
       service,
       port,
       portName: name,
       policy: key,
       createdAt: createdAt(policy),
-      carries: (carriesRequests(servicePort) ?? isSaidToBeHttp) ? "requests" : "connections",
+      carries: (carriesRequests(servicePort) ?? isDeclaredHttp) ? "requests" : "connections",
       targetPort: targetPort || port,
       labels: object.spec?.selector ?? {},
-      ...(isImported ? { isImported, callers: [], refusesPlaintext: false } : admission(policy, trust, problem)),
+      ...(isImported ? { isImported, callers: [], refusesPlaintext: false } : allowedCallers(policy, trust, problem)),
       ...(problem && { problem }),
     };
   }
@@ -105,7 +107,7 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
   };
 }
 
-const admission = (policy: ServicePolicy, trust: MeshTrust | undefined, problem: Problem | undefined) =>
+const allowedCallers = (policy: ServicePolicy, trust: MeshTrust | undefined, problem: Problem | undefined) =>
   trust === undefined || problem !== undefined
     ? { callers: [], refusesPlaintext: true }
     : { callers: callersOf(policy, trust.trustDomain), refusesPlaintext: policy.spec.mtls?.plaintext !== "Allow" };
@@ -120,7 +122,7 @@ const noMesh: Problem = {
  * Says why a port cannot use mTLS. A Service needs a selector, by which nodes find its pods: an EndpointSlice comes too
  * late to protect a new pod, and its author could claim any pod.
  */
-function unsupported(service: string, object: Service, { port, targetPort }: ServicePort): Problem | undefined {
+function whyUnsupported(service: string, object: Service, { port, targetPort }: ServicePort): Problem | undefined {
   const invalid = (why: string) => ({
     reason: PolicyReasonInvalid,
     field: "spec.mtls",

@@ -1,12 +1,13 @@
+// Computes what each node needs for mTLS: its pods with their identities, and the state of the ports with mTLS.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table, sumOf } from "../../core/lib/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
+import { addressesOf, type EnrolledPods, serviceAccountOf } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
-/** What each node needs for mTLS, by its name. Empty while no port uses mTLS. */
+/** Keyed by the name of the node. Empty while no port uses mTLS. */
 export function createMeshNodes(
   graph: Graph,
   { store: { objects }, settings }: TranslationInputs,
@@ -21,17 +22,17 @@ export function createMeshNodes(
   const refusedNumbers = graph.join("refusedNumbers", { keysOf: [refusingAt], compute: () => true });
   const allNumbers = graph.index("allRefusedNumbers", refusedNumbers, () => [nodesConfiguration]);
 
-  const ofAll = graph.map("enrolmentsOfAllNodes", {
+  const commonSettings = graph.map("enrolmentsOfAllNodes", {
     from: trust,
     compute: (meshTrust, key): Omit<MeshNode, "pods"> => {
       const all = [...(allPorts.get(key) ?? [])].toSorted().flatMap((each) => {
         const port = ports.get(each);
         return port ? [[each, port] as const] : [];
       });
-      const stated = all.flatMap(([, { step, refusesPlaintext, targetPort }]) =>
+      const numericPorts = all.flatMap(([, { step, refusesPlaintext, targetPort }]) =>
         step === "enforced" && refusesPlaintext && typeof targetPort === "number" ? [targetPort] : [],
       );
-      const numbers = new Set([...stated, ...[...(allNumbers.get(key) ?? [])].map(Number)]);
+      const numbers = new Set([...numericPorts, ...[...(allNumbers.get(key) ?? [])].map(Number)]);
       // Nodes hold back connections to these ports of a new pod until the operator has told them about that pod. The
       // operator's own xDS port must be exempt, or nodes could never reach a new operator pod to learn of it.
       if (settings.adsPort !== undefined) numbers.delete(settings.adsPort);
@@ -48,22 +49,22 @@ export function createMeshNodes(
   function nodePodsOf(pod: Pod, trustDomain: string): readonly NodePod[] {
     const { metadata, status: { containerStatuses = [] } = {} } = pod;
     const { uid = storeKeyOf(pod), namespace = "" } = metadata;
-    const own = enrolledPods.get(storeKeyOf(pod))?.ports.map(({ rival: _conflict, ...port }) => port);
-    const account = accountOf(pod);
+    const mtlsPorts = enrolledPods.get(storeKeyOf(pod))?.ports.map(({ rival: _conflict, ...port }) => port);
+    const account = serviceAccountOf(pod);
     const restarts = sumOf(containerStatuses, ({ restartCount }) => restartCount);
     return addressesOf(pod).map((address) => ({
       address,
       uid,
       incarnation: `${uid}/${restarts}`,
       ...(account !== undefined && { account: accountId(trustDomain, namespace, account) }),
-      ...(own && { ports: own }),
+      ...(mtlsPorts && { ports: mtlsPorts }),
     }));
   }
 
   return graph.map("meshNodeViews", {
     from: podsOf,
     compute: (podKeys): MeshNode | undefined => {
-      const shared = ofAll.get(nodesConfiguration);
+      const shared = commonSettings.get(nodesConfiguration);
       if (shared === undefined) return undefined;
       // A pod's object can outlive its address, so an address that several pods report belongs to the one that started last.
       const claims = [...podKeys]

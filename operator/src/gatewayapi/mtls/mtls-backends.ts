@@ -1,4 +1,5 @@
-// A port with mTLS, as its callers see it.
+// Builds the clusters with which Envoys call a port with mTLS. They connect to its receiver: the Envoy on the pod's
+// node.
 //
 // A ServiceImport with `mtls` sets up only the caller, with the server name and identity of a local Service, so the
 // exporting cluster enforces its own guards. Exported filters would need their Secrets, and would rely on each
@@ -38,8 +39,8 @@ export const withMtls =
     const enrolled = ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
     if (enrolled === undefined) return view;
     const meshTrust = trust.get(nodesConfiguration);
-    const refusal = refusalOf(enrolled, view.cluster);
-    if (refusal !== undefined || meshTrust === undefined) return refused(enrolled, refusal);
+    const refusal = whyUnusable(enrolled, view.cluster);
+    if (refusal !== undefined || meshTrust === undefined) return invalidBackend(enrolled, refusal);
     const anyNode = nodeId(meshTrust.trustDomain, "");
     return {
       ...view,
@@ -66,7 +67,7 @@ export const withReceivedImports = (bypasses: BackendBypasses, { portsOf }: Enro
   },
 });
 
-function refusalOf(
+function whyUnusable(
   { problem, carries }: EnrolledPort,
   { protocol, tls, endpoints, traffic }: Cluster,
 ): string | undefined {
@@ -79,7 +80,7 @@ function refusalOf(
   return undefined;
 }
 
-const refused = ({ service, port, policy }: EnrolledPort, why = ""): BackendView => ({
+const invalidBackend = ({ service, port, policy }: EnrolledPort, why = ""): BackendView => ({
   kind: "invalid",
   reason: "InvalidBackend",
   message: `port ${port} of ${describeBackend(service)} cannot be used with the mtls of ServicePolicy ${policy}: ${why}`,

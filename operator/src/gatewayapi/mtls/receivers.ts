@@ -1,5 +1,5 @@
-// The receivers: what the node of a pod does with the mTLS connections to that pod. All nodes share this configuration;
-// `mesh-nodes.ts` says which pods each has.
+// Builds the inbound side of mesh mTLS. A receiver is the filter chain and cluster with which a node's Envoy terminates
+// mTLS for one Service port, and forwards to its pod. All nodes share this configuration.
 import { isIP } from "node:net";
 import {
   closingChain,
@@ -27,7 +27,7 @@ import { keptSlashes } from "../gateway/index.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { everybodyIn } from "../policies/index.ts";
 import { receivedRule, type ReceivedRule, withBackendCredentials } from "../routes/index.ts";
-import { accountOf, addressesOf, type EnrolledPods } from "./enrolled-pods.ts";
+import { addressesOf, type EnrolledPods, serviceAccountOf } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 export type Receivers = {
@@ -61,10 +61,10 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
   const { ports, trust } = enrolments;
   // A numeric `targetPort` gets its filter chain even before there is a pod. For a named one, the pods give the
   // numbers.
-  const stated = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
+  const numericPorts = graph.index("statedReceivers", ports, ({ service, port, targetPort, isImported }) =>
     typeof targetPort === "number" && !isImported ? [receivedPortKey({ service, port, targetPort })] : [],
   );
-  const found = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(receivedPortKey));
+  const podPorts = graph.index("foundReceivers", enrolledPods, (pod) => pod.ports.map(receivedPortKey));
   const conflicting = graph.index("rivalledReceivers", enrolledPods, (pod) =>
     pod.ports.filter(({ rival: conflict }) => conflict !== undefined).map(receivedPortKey),
   );
@@ -76,7 +76,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
   const unservedPodsOf = (received: ReceivedPort): readonly string[] =>
     [...(conflicting.get(receivedPortKey(received)) ?? [])]
       .flatMap((key) => objects.Pod.get(key) ?? [])
-      .flatMap((pod) => (accountOf(pod) === undefined ? [] : addressesOf(pod)))
+      .flatMap((pod) => (serviceAccountOf(pod) === undefined ? [] : addressesOf(pod)))
       .filter((address) => isIP(address) !== 0)
       .toSorted();
 
@@ -119,7 +119,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
   }
 
   const receivers = graph.join<PortReceiver>("receivers", {
-    keysOf: [stated, found],
+    keysOf: [numericPorts, podPorts],
     compute: (key) => {
       const [targetPort, port = ""] = key.split(" ");
       const [enrolled, meshTrust] = [ports.get(port), trust.get(nodesConfiguration)];

@@ -1,3 +1,4 @@
+// Builds the mesh's SPIFFE trust bundle from its own root CA and the ClusterTrustBundles in `peerBundles`.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -9,7 +10,7 @@ import { readClusterTrustBundle } from "../trust/index.ts";
 
 export const defaultTrustDomain = "cluster.local";
 
-/** The mesh's trust domain and roots, under the key `nodesConfiguration`, while the mesh is enabled. */
+/** Has one entry, under the key `nodesConfiguration`, while the mesh is enabled. */
 export const createMeshTrust = (
   graph: Graph,
   { store, meshRoots }: TranslationInputs,

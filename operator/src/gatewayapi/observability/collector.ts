@@ -1,3 +1,4 @@
+// Resolves the backendRef and headers of an OpenTelemetry collector, to which Envoy sends spans or access logs.
 import type { TracingProvider } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Collector } from "../../core/ir/index.ts";
 import { tokenClusterOf } from "../../filters/index.ts";
@@ -5,7 +6,6 @@ import type { ResolveBackend } from "../backends/index.ts";
 import { serverAt } from "../filters/index.ts";
 import type { Problem } from "../problem.ts";
 
-/** The result of resolving a collector: either the collector or a problem. */
 export type ResolvedCollector = { readonly collector?: Collector; readonly problem?: Problem };
 
 export function resolveCollector(

@@ -1,4 +1,4 @@
-// What the Envoys of each Gateway, and those of the mesh, report.
+// Translates the settings for tracing, access logs and metrics, for each Gateway and for the mesh.
 //
 // Envoy's stats access logger counts requests, because a `stat_prefix` would miss Envoy's local replies, such as a
 // guard's 403. Its counters have one label with the route's name, which the PodMonitor splits: Envoy extracts no
@@ -141,7 +141,7 @@ function translate(
       accessLog: {
         ...inheritedSelection(configs),
         ...accessLog,
-        ...(switchOf(configs, "failureDetails") && { hasAttempts: true }),
+        ...(flagOf(configs, "failureDetails") && { hasAttempts: true }),
       },
     }),
     ...metricsOf(configs, inputs),
@@ -158,7 +158,7 @@ function withLogs(configs: readonly MeshConfig[]): readonly MeshConfig[] {
   return enabled[0] === stating[0] ? enabled : [];
 }
 
-const switchOf = (
+const flagOf = (
   configs: readonly MeshConfig[],
   field: "routeMetrics" | "backendResponseMetrics" | "failureDetails" | "dropIdleMetrics",
 ) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
@@ -173,14 +173,14 @@ const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
   ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};
 
 function metricsOf(configs: readonly MeshConfig[], { settings }: TranslationInputs): Telemetry {
-  const counts = switchOf(configs, "routeMetrics");
+  const counts = flagOf(configs, "routeMetrics");
   const observation = counts === false ? undefined : (settings.observation ?? (counts && {}));
-  const hasDetails = switchOf(configs, "failureDetails");
-  const dropsIdleMetrics = switchOf(configs, "dropIdleMetrics");
+  const hasDetails = flagOf(configs, "failureDetails");
+  const dropsIdleMetrics = flagOf(configs, "dropIdleMetrics");
   const options = { ...(hasDetails && { hasDetails }), ...(dropsIdleMetrics && { dropsIdleMetrics }) };
   return {
     ...(observation && { observation: { ...observation, ...options } }),
-    ...(switchOf(configs, "backendResponseMetrics") === false && { countsOnlyErrors: true }),
+    ...(flagOf(configs, "backendResponseMetrics") === false && { countsOnlyErrors: true }),
   };
 }
 
@@ -240,7 +240,7 @@ function unknownLoggedRoutes({ metadata, spec }: MeshConfig, { objects }: Store)
     "accessLog.exceptRoutes": accessLog?.exceptRoutes,
     untracedRoutes,
   };
-  function lackOf({ kind, name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
+  function whyMissing({ kind, name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
     const key = `${namespace}/${name}`;
     const routes = (kind ? [kind] : (["HTTPRoute", "GRPCRoute"] as const)).flatMap(
       (each) => objects[each].get(key) ?? [],
@@ -251,7 +251,7 @@ function unknownLoggedRoutes({ metadata, spec }: MeshConfig, { objects }: Store)
   }
   return Object.entries(lists).flatMap(([field, routes = []]) =>
     routes.flatMap((route, index) => {
-      const lack = lackOf(route);
+      const lack = whyMissing(route);
       const fieldPath = `spec.telemetry.${field}[${index}]`;
       return lack === undefined ? [] : warningOf("unknown-logged-route", `has no effect: ${lack}`, fieldPath);
     }),

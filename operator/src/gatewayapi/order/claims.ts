@@ -1,4 +1,4 @@
-// A guard that checks claims needs an authentication filter before it.
+// Makes a guard (here, an authorization filter) that checks JWT claims fail closed if no authentication runs first.
 //
 // Without one, an `rbac` that denies by claims would admit everybody, and a warning would not prevent that. So its
 // requests get 500. A route's authentication filter does not count for a Service's `rbac`, since the route's team could
@@ -14,10 +14,7 @@ export function refusalInPlaceOf<F extends RequestFilter>(guard: F): F {
   return { ...guard, ...refuseAll, causes: [cause] };
 }
 
-/**
- * Whether the filter is the replacement for a guard that gets no claims. The replacement refuses all requests, since
- * the guard itself would let through clients that it is meant to refuse.
- */
+/** Whether the filter is the replacement, which refuses all requests, for a guard that gets no claims. */
 export const lacksClaims = ({ filter, origin }: RequestFilter): boolean =>
   filter === refuseAll.filter && origin !== undefined;
 
@@ -25,8 +22,8 @@ export const lacksClaims = ({ filter, origin }: RequestFilter): boolean =>
  * Whether an authentication filter stores its claims under a key that the guard reads. A filter in the opaque form
  * (`typedConfig`) stores them under the key that its author chose, or not at all.
  */
-export const givesClaims = (login: RequestFilter, guard: RequestFilter): boolean =>
-  traitsOf(login).provides === "claims" && claimKeysOf(guard).some((key) => claimKeysOf(login).includes(key));
+export const givesClaims = (authn: RequestFilter, guard: RequestFilter): boolean =>
+  traitsOf(authn).provides === "claims" && claimKeysOf(guard).some((key) => claimKeysOf(authn).includes(key));
 
 /**
  * Whether `guard` knows the claims of every request that gets past these filters. That also holds if one of them

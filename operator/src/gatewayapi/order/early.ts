@@ -1,3 +1,5 @@
+// Chooses the "early" filters of a route: authentication and what prepares it, which must run before the
+// TrafficExtensions of phase AUTHZ. They share a slot: one position in Envoy's filter chain.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
   authenticates,
@@ -11,11 +13,9 @@ import {
 } from "../../filters/index.ts";
 
 /**
- * Sets `isEarly` on the filters that run before the extensions of phase AUTHZ: those up to the last one that
- * authenticates, since they may prepare its credentials. Of these, it marks only the HTTPFilters that can share one slot
- * (they neither wait nor choose the route again), and a local limit that must precede the authentication. If a filter
- * reads a header of `geoIP`, or metadata that cannot be written early, that filter and those after it stay unmarked,
- * unless they authenticate or are such a limit.
+ * Sets `isEarly` on the filters up to the last one that authenticates, if they can share the slot (they neither wait
+ * nor choose the route again), and on a local limit that must precede the authentication. From the `firstLateReader`
+ * on, only authentication filters and such limits are marked.
  */
 export function markEarly(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   if (filters.some(isLoginServer)) return filters;

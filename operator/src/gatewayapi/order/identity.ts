@@ -1,4 +1,5 @@
-// A client must never be able to forge a header that an authentication filter sets: docs/reference/filter-laws.md
+// Keeps clients from forging the identity headers that an authentication filter (`login`) sets: a guard, such as
+// `rbac`, that checks such a header too early runs again afterwards. docs/reference/filter-laws.md
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
 
@@ -31,7 +32,7 @@ export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earl
 export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
 
 /** The guards among `earlier` that have checked the client's value of a header that `login`, the next filter, sets. */
-const misledBefore = (login: RequestFilter, earlier: FilterList): FilterList =>
+const checkedTooEarly = (login: RequestFilter, earlier: FilterList): FilterList =>
   earlier.filter((guard) => !guard.isRepeated && isRepeatable(guard) && forgeableHeader(guard, login, earlier));
 
 /**
@@ -45,7 +46,7 @@ export function withRepeatedChecks(
   isOwn: (guard: RequestFilter) => boolean = () => true,
 ): FilterList {
   if (![...before, ...list].some((filter) => traitsOf(filter).comparedHeaders)) return list;
-  const misled = list.map((login, at) => misledBefore(login, [...before, ...list.slice(0, at)]).filter(isOwn));
+  const misled = list.map((login, at) => checkedTooEarly(login, [...before, ...list.slice(0, at)]).filter(isOwn));
   return list.flatMap((filter, at) => [
     filter,
     ...(misled[at] ?? [])

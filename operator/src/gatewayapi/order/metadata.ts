@@ -1,5 +1,5 @@
-// A guard that checks metadata or filter state needs the filter that writes it to run first. Otherwise a policy that
-// denies by it would admit everybody.
+// Finds which filters depend on the dynamic metadata or filter state that others write. A guard, such as `rbac`, must
+// run after the writer: otherwise a policy that denies by that entry would admit everybody.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import {
   claimKeysOf,

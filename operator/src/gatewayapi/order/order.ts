@@ -1,7 +1,8 @@
-// Puts filters into the order in which they run, so `xds` only lays out what it is given. The fixed order remains the
-// default for classes without named defaults, because an upgrade to `AsWritten` would change what their guards see.
-// With `AsWritten`, a list that cannot run is refused instead of reordered: the Gateway API forbids moving a listener's
-// filters, and a reordered list would no longer say what happens.
+// Sorts the HTTP filters of a listener, rule or backend into running order. A "login" is an authentication filter, and
+// a guard is any filter that fails closed. The fixed order is the default for classes without named defaults, because
+// an upgrade to `AsWritten` would change what their guards see. With `AsWritten`, a list that cannot run is refused
+// instead of reordered: the Gateway API forbids moving a listener's filters, and a reordered list would no longer say
+// what happens.
 import type { FilterList, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
 import {
   authenticates,
@@ -18,7 +19,7 @@ import {
 import type { ClassFilters } from "../views.ts";
 import { givesClaims, providesClaimsFor, refusalInPlaceOf } from "./claims.ts";
 import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
-import { holdsRequests } from "./swaps.ts";
+import { pausesRequests } from "./swaps.ts";
 import { forgeableHeader } from "./identity.ts";
 import { awaitedMetadata } from "./metadata.ts";
 
@@ -45,7 +46,7 @@ export type OrderContext = {
 /**
  * Returns the filters in the order in which they run. It ranks them, and then moves each to where it gets what it
  * needs. With `ordering: AsWritten`, the written filters keep their order wherever Envoy can run them that way. The
- * caller rejects a list for which `obstaclesIn` finds that this is not enough.
+ * caller rejects a list for which `orderProblemsIn` finds that this is not enough.
  */
 export function orderFilters(lists: FilterLists, { place: level, settings, before = [] }: OrderContext): FilterList {
   const { inherited = [], targeting = [] } = lists;
@@ -58,15 +59,15 @@ export function orderFilters(lists: FilterLists, { place: level, settings, befor
     ...unlisted,
     ...(isAsWritten || level === "listener" ? written : (level === "rule" ? byRankOfRule : byRank)(written, order)),
   ];
-  const stays: FilterTest = (filter) => isAsWritten && written.includes(filter);
+  const isPinned: FilterTest = (filter) => isAsWritten && written.includes(filter);
   const first = afterTheirInputs(
     inPhases(byRankOfTargets(inherited, order)),
     before,
     () => true,
     () => false,
   );
-  const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), stays);
-  const all = orderByNeeds([...first, ...own], stays);
+  const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), isPinned);
+  const all = orderByNeeds([...first, ...own], isPinned);
   // CORS has its own entry at the start of Envoy's chain, directly after the listener's filters.
   return level === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
@@ -92,16 +93,16 @@ function afterTheirInputs(
   filters: FilterList,
   before: FilterList,
   isUnlisted: FilterTest,
-  stays: FilterTest,
+  isPinned: FilterTest,
 ): FilterList {
   const withMetadata = afterWriters(
     filters,
     before,
-    (each) => metadataReadBy(each).length > 0 && !stays(each),
+    (each) => metadataReadBy(each).length > 0 && !isPinned(each),
     // Several filters may write one entry, such as from a header and from a cookie. The guard waits for all of them.
     (guard, writer, earlier) => awaitedMetadata(guard, writer, earlier.slice(0, earlier.lastIndexOf(guard))),
   );
-  return afterTheirClaims(afterWriters(withMetadata, before, isUnlisted, forgeableHeader), before, stays);
+  return afterTheirClaims(afterWriters(withMetadata, before, isUnlisted, forgeableHeader), before, isPinned);
 }
 
 /** Moves each guard that `moves` after the last filter of its list from which it `awaits` something. */
@@ -128,33 +129,35 @@ function afterWriters(
 export function afterTheirClaims<F extends RequestFilter>(
   filters: readonly F[],
   before: FilterList,
-  stays: FilterTest = () => false,
+  isPinned: FilterTest = () => false,
 ): readonly F[] {
   const isGuard = (filter: RequestFilter) => decidesByClaims(traitsOf(filter));
   const waiting = filters.filter((filter) => isGuard(filter) && !providesClaimsFor(before, filter));
   if (waiting.length === 0) return filters;
   const loginOf = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
-  const opens = (guard: F) => waiting.includes(guard) && loginOf(guard) < 0 && traitsOf(guard).opensWithoutClaims;
-  const closed = filters.map((each) => (opens(each) ? refusalInPlaceOf(each) : each));
-  return movedToEnd(closed, (each) => isGuard(each) && !stays(each), Math.max(...waiting.map(loginOf)) + 1);
+  const failsOpen = (guard: F) => waiting.includes(guard) && loginOf(guard) < 0 && traitsOf(guard).opensWithoutClaims;
+  const closed = filters.map((each) => (failsOpen(each) ? refusalInPlaceOf(each) : each));
+  return movedToEnd(closed, (each) => isGuard(each) && !isPinned(each), Math.max(...waiting.map(loginOf)) + 1);
 }
 
 /** Moves the filters that need authentication or the whole body to a position where they get it. */
-export const orderByNeeds = (filters: FilterList, stays: FilterTest = () => false): FilterList =>
-  withBodyFirst(afterTheirLogins(filters, stays), stays);
+export const orderByNeeds = (filters: FilterList, isPinned: FilterTest = () => false): FilterList =>
+  withBodyFirst(afterTheirLogins(filters, isPinned), isPinned);
 
 /** Moves the limits that count by client identity after all authentication filters. */
-const afterTheirLogins = (filters: FilterList, stays: FilterTest): FilterList =>
+const afterTheirLogins = (filters: FilterList, isPinned: FilterTest): FilterList =>
   movedToEnd(
     filters,
-    (filter) => countsByIdentity(traitsOf(filter)) && !stays(filter),
+    (filter) => countsByIdentity(traitsOf(filter)) && !isPinned(filter),
     filters.findLastIndex(authenticates) + 1,
   );
 
 /** Moves the filters that need the whole body ahead of all others that may pause a request. */
-function withBodyFirst(filters: FilterList, stays: FilterTest): FilterList {
+function withBodyFirst(filters: FilterList, isPinned: FilterTest): FilterList {
   const needsBody = (filter: RequestFilter) => needs(traitsOf(filter), "wholeBody");
-  const start = filters.findIndex((filter) => (stays(filter) ? holdsRequests : mayWait)(filter) && !needsBody(filter));
+  const start = filters.findIndex(
+    (filter) => (isPinned(filter) ? pausesRequests : mayWait)(filter) && !needsBody(filter),
+  );
   if (start === -1) return filters;
   return [...filters.slice(0, start), ...movedToEnd(filters.slice(start), (filter) => !needsBody(filter))];
 }

@@ -1,5 +1,5 @@
-// The fixed order, for filters that have no written order, and for all filters of rules in a class with
-// `ordering: Fixed`. Stored objects rely on each detail of it, so test/golden/filter-order records it.
+// Sorts filters into the fixed order, which applies to those without a written order, and to all filters of rules with
+// `ordering: Fixed`. Stored objects rely on each detail, so test/golden/filter-order records it.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../../filters/index.ts";

@@ -1,4 +1,5 @@
-// Describes the effect when two filters run in the opposite of their written order.
+// Compares two filters of a list, for status messages: why the second must run first (`orderNeedOf`), and what changes
+// if they run in the opposite of their written order (`swapEffectOf`).
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
   type FilterTraits,
@@ -28,7 +29,7 @@ const writesOf = (filter: RequestFilter): readonly string[] => headerUseOf(filte
 const reads = (filter: RequestFilter, header: string): boolean => headerUseOf(filter)?.reads(header) === true;
 
 /** Whether part of a body may be missed while the filter pauses the request. A local rate limit decides at once. */
-export function holdsRequests(filter: RequestFilter): boolean {
+export function pausesRequests(filter: RequestFilter): boolean {
   const { limit, isGuard } = traitsOf(filter);
   return mayWait(filter) && !(limit === "local" && isGuard);
 }
@@ -37,7 +38,7 @@ export function holdsRequests(filter: RequestFilter): boolean {
 export function orderNeedOf(first: WrittenFilter, second: WrittenFilter, earlier: readonly RequestFilter[]) {
   if (first.filter === undefined || second.filter === undefined) return undefined;
   const [one, other] = [named(first, first.filter), named(second, second.filter)];
-  if (needs(other.traits, "wholeBody") && !needs(one.traits, "wholeBody") && holdsRequests(one.filter))
+  if (needs(other.traits, "wholeBody") && !needs(one.traits, "wholeBody") && pausesRequests(one.filter))
     return `${other.title} must get the whole body, and ${one.title} may hold the request while it arrives`;
   const changesPath = one.traits.changesMessages && !one.traits.reselectsRoute && !keepsPath(one.filter);
   if (other.traits.reselectsRoute && changesPath)
@@ -94,10 +95,10 @@ function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filt
   const seesAll = traits.changesAnyHeader === true;
   const isRules = restrictsAccess(traits) && traits.isInstant && !traits.authenticates;
   const seesUrl = seesAll || isRules || (filter.servers !== undefined && traits.limit === undefined);
-  const missed = headers.find((name) => seesAll || reads(filter, name) || (name.startsWith(":") && seesUrl));
-  if (missed !== undefined) return `it sees ${missed.replace(":", "the ")} as the client sent it`;
-  const lost = headers.find((name) => writesOf(filter).includes(name));
-  return lost && `${title} overrides its change of ${lost}`;
+  const unseen = headers.find((name) => seesAll || reads(filter, name) || (name.startsWith(":") && seesUrl));
+  if (unseen !== undefined) return `it sees ${unseen.replace(":", "the ")} as the client sent it`;
+  const overridden = headers.find((name) => writesOf(filter).includes(name));
+  return overridden && `${title} overrides its change of ${overridden}`;
 }
 
 function effectOnResponses(first: NamedEntry, second: NamedEntry): string | undefined {
@@ -117,8 +118,8 @@ function effectOnResponses(first: NamedEntry, second: NamedEntry): string | unde
 function effectOnHeaders(first: NamedEntry, second: NamedEntry): string | undefined {
   const uses = ({ filter, traits }: NamedEntry, header: string) =>
     traits.changesAnyHeader ?? (reads(filter, header) || writesOf(filter).includes(header));
-  const missed = writesOf(first.filter).find((header) => uses(second, header));
-  if (missed !== undefined) return `it sees ${missed} as the client sent it`;
+  const unseen = writesOf(first.filter).find((header) => uses(second, header));
+  if (unseen !== undefined) return `it sees ${unseen} as the client sent it`;
   const changed = writesOf(second.filter).find((header) => uses(first, header));
   if (changed !== undefined) return `${first.title} sees ${changed} as ${second.title} leaves it`;
   // We do not know which names a script or metadata uses, so we assume that a guard may depend on them.

@@ -1,4 +1,5 @@
-// Compares the written order of a list with its running order.
+// Compares the order in which a user has listed filters with the order in which Envoy runs them, and reports the
+// differences as warnings (`swapsIn`) or, for `ordering: AsWritten`, as errors.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { FieldNote } from "../problem.ts";
@@ -53,7 +54,7 @@ export const swapsIn = (written: readonly WrittenFilter[], running: FilterList):
  * Says which filters must move before a list can run as it is written. A swap without observable effect is allowed,
  * except on a listener, where the Gateway API forbids any reordering.
  */
-export function obstaclesIn(written: readonly WrittenFilter[], running: FilterList, isOfListener = false) {
+export function orderProblemsIn(written: readonly WrittenFilter[], running: FilterList, isOfListener = false) {
   const notes = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): FieldNote | [] => {
     const effect = isSwapped ? swapEffectOf(first, second) : undefined;
     const isForbidden = isSwapped && isOfListener && positionOf(first, running) < Infinity;

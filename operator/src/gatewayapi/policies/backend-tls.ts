@@ -1,3 +1,4 @@
+// Translates BackendTLSPolicies into upstream TLS settings and status conditions. An "authority" is a CA.
 import type { BackendTLSPolicyValidation as OverlaidValidation } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
 import {
   type BackendTLSPolicy,
@@ -66,8 +67,8 @@ export function createBackendTls(
       const { parameters, warnings, problem: ofOptions } = parseBackendTlsOptions(policy);
       const unusable = unreadProblem(policy, PolicyReasonInvalid) ?? ofOptions;
       const own = unusable === undefined ? translateValidation(policy.spec.validation, trust, validationField) : {};
-      const lost = missing.length === targets.length ? joinProblems(missing) : undefined;
-      const problem = unusable ?? own.problem ?? conflictOf(key, targets) ?? lost;
+      const noTarget = missing.length === targets.length ? joinProblems(missing) : undefined;
+      const problem = unusable ?? own.problem ?? conflictOf(key, targets) ?? noTarget;
       return {
         tls: own.tls && parameters ? { ...own.tls, parameters } : own.tls,
         conditions: [conditionFor(PolicyConditionAccepted, problem, [...missing, ...warnings]), resolvedRefs(trust)],
@@ -137,7 +138,6 @@ function authoritiesOf(
   return problems.length === 0 && wellKnownCACertificates === "System" ? { kind: "system" } : undefined;
 }
 
-/** Why a policy has no usable CA. */
 function whyNoAuthority(
   { wellKnownCACertificates }: BackendTLSPolicyValidation,
   { problems }: ResolvedTrust,

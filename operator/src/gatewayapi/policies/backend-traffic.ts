@@ -1,4 +1,4 @@
-// https://gateway-api.sigs.k8s.io/geps/gep-3388/
+// Translates XBackendTrafficPolicies: retry budgets and sessions. https://gateway-api.sigs.k8s.io/geps/gep-3388/
 import type { RetryConstraint, XBackendTrafficPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { PolicyConditionAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import type { RetryBudget, SessionPersistence } from "../../core/ir/index.ts";

@@ -1,5 +1,6 @@
-// `routeTo: ClusterIP` is for other meshes. Ours would capture the connections of a Gateway, and so run the Service's
-// guards again with the Gateway as the client, and follow the Service's routes with the Gateway's identity.
+// A ServicePolicy's `routeTo: ClusterIP` makes Envoy connect to the cluster IP, not to pods. It is for other meshes.
+// Ours would capture the connections of a Gateway, and so run the Service's guards again with the Gateway as the
+// client, and follow the Service's routes with the Gateway's identity.
 import { isIP } from "node:net";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { describeBackend } from "../backend-objects.ts";

@@ -1,3 +1,4 @@
+// Decides which ServicePolicy, our policy for connections to backends, applies to each port, and if it is accepted.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { PolicyConditionAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -40,7 +41,7 @@ export type ServicePolicies = {
   readonly policyAt: (service: string, portName: string) => string | undefined;
 };
 
-/** Translates ServicePolicies. The schema rejects all wrong values, so only their targets can be a problem here. */
+/** The schema rejects all wrong values, so only a policy's targets can be a problem here. */
 export function createServicePolicies(
   graph: Graph,
   store: Store,

@@ -12,8 +12,8 @@ import { absentBackend, describeBackend, targetedBackend } from "../backend-obje
 import { oldestOf } from "../created-at.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 
-// A policy's target is written `BACKEND|PORT`, with the names of the backend and the port. PORT is empty if the policy
-// targets the whole backend.
+// Resolves the `targetRefs` of policies for backends, and decides which of several policies applies to a port. A target
+// is written `BACKEND|PORT`, by their names. PORT is empty if the policy targets the whole backend.
 
 const targetKey = (service: string, portName: string): string => `${service}|${portName}`;
 

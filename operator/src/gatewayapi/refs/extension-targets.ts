@@ -1,3 +1,4 @@
+// Reads the `targetRefs` of a TrafficExtension, Istio's kind for Wasm, Lua and dynamic modules.
 import type { PolicyTargetReference, TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { objectKey, storedKinds } from "../../core/store/index.ts";
 

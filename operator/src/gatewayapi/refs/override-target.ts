@@ -1,3 +1,5 @@
+// Validates an override: per-route configuration that an HTTPFilter or EnvoyFilter gives to the dynamic module of a
+// TrafficExtension.
 import type { RouteSettings } from "../../modules/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
@@ -8,10 +10,7 @@ type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespa
 
 const kind = "TrafficExtension";
 
-/**
- * Reports a missing ReferenceGrant for an override of the TrafficExtension `key`. An override from another namespace
- * needs one, since it can switch off a guard.
- */
+/** An override from another namespace needs a ReferenceGrant, since it can switch off an access check. */
 export function overrideGrantProblem(key: string, from: Overrider, grants: Grants): Problem | undefined {
   const [namespace = "", name = ""] = key.split("/");
   return grantProblem(
@@ -24,7 +23,7 @@ export function overrideGrantProblem(key: string, from: Overrider, grants: Grant
 export const isSameOverride = (left: RouteSettings, right: RouteSettings): boolean =>
   left.config === right.config && left.filterName === right.filterName;
 
-/** Why an override of the TrafficExtension `key` has failed its trial; undefined if it has not failed. */
+/** Why an override has failed its trial, the test in a separate Envoy; undefined if it has not failed. */
 export function overrideFailure(
   key: string,
   override: RouteSettings,

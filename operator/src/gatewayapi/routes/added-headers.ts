@@ -1,5 +1,5 @@
-// Finds the headers that the filters of a Service, and the authentication filters of a listener, add to a request:
-// docs/adr/0075.
+// Finds which request headers each filter writes, so that a route's author cannot read or change those that the filters
+// of a Service, or a listener's authentication filters ("logins"), add: docs/adr/0075.
 import {
   filtersOfRule,
   type HeaderChange,

@@ -1,5 +1,5 @@
-// Every rule that fails closed gets its action here, so that none is closed without a cause. Statuses and commands read
-// that cause, and do not look for it again.
+// Builds the action of a rule that fails closed: it returns 500 (503 for gRPC) in place of forwarding. The action
+// records its causes, which statuses and commands read.
 import {
   bareRoute,
   type Cause,
@@ -40,7 +40,7 @@ export function closedAction(kind: string, causes: readonly Cause[], replaces?: 
 export const closeRoute = (route: Route, causes: readonly Cause[]): Route =>
   bareRoute(route, closedAction(route.origin.kind, causes, route.action));
 
-/** Closes only a share of a rule's requests. */
+/** Fails only the part of a rule's requests that its invalid backends would get by weight. */
 export function closedShare(
   { status, causes = [] }: ClosedAction,
   weight: number,

@@ -1,4 +1,4 @@
-export { dependsOnClass, disallowancesOf, routeForClass, rulesForClass } from "./hosts/allowance.ts";
+export { dependsOnClass, disallowedFilters, routeForClass, rulesForClass } from "./hosts/allowance.ts";
 export { createRouteClusters, targetWithCertificate } from "./guards/client-certificate.ts";
 export { clusterNamesOf, serversCalledBy } from "./forwarding/clusters-of.ts";
 export { translateExternalAuth } from "./rule-filters/external-auth.ts";
@@ -11,7 +11,7 @@ export {
   type Unresolved,
 } from "./references.ts";
 export { createLiveTables, createRouteTables, type TranslatedRouteTables } from "./hosts/tables.ts";
-export { lostPathsOf } from "./hosts/own-paths.ts";
+export { unreachedPathsOf } from "./hosts/own-paths.ts";
 export { createRules } from "./rules/translated-rules.ts";
 export { createVirtualHosts, hostKeysOf, indexRoutesOfHost, misdirectedRoute } from "./hosts/virtual-hosts.ts";
 export { comparePrecedence, decidingCriterion, type PrecedenceKey } from "./matches/precedence.ts";

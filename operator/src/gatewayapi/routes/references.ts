@@ -1,3 +1,4 @@
+// Resolves the backendRefs and filter references of a route or listener to clusters and filters, or says why not.
 import type {
   BackendObjectReference,
   HTTPExternalAuthFilter,
@@ -78,7 +79,6 @@ export type FoundSetting = {
   readonly gate?: RequestFilter;
 } & RuleSetting;
 
-/** Resolves the references of one route, or of one object that defines listeners. */
 export type References = {
   /** `transport` is the backend's protocol, if it differs from that of the referrer's requests. */
   readonly backend: (
@@ -115,7 +115,7 @@ export function createReferences(
   const resolve = resolverFor(from, grants, (key) => backends.get(key));
 
   /** Records the cluster of a filter's server in `clusters`, or returns why the referrer cannot use that server. */
-  function noteServer(key: string): readonly Unresolved[] {
+  function recordServer(key: string): readonly Unresolved[] {
     const backend = backends.get(key);
     if (backend === undefined) return [unresolved("BackendNotFound", "the server of a filter does not exist")];
     if (backend.kind === "invalid") return [{ ...backend, kind: "unresolved" }];
@@ -137,7 +137,7 @@ export function createReferences(
       const { builtIn, except } = filter;
       return { kind: "setting", origin, ...builtIn, ...(except && { gate: gateOf({ origin, except }, builtIn.form) }) };
     }
-    const [denied] = filter.servers?.flatMap(({ backend }) => noteServer(backend)) ?? [];
+    const [denied] = filter.servers?.flatMap(({ backend }) => recordServer(backend)) ?? [];
     const need = filterNeedOf(key, filter);
     return (
       denied ?? {
@@ -157,7 +157,7 @@ export function createReferences(
     for (const each of [cluster, failover?.cluster, failover?.forSessions, ...(failover?.standbys ?? [])])
       if (each !== undefined) clusters.set(each.name, each);
     const servers = [...attached.flatMap((filter) => filter.backends ?? []), ...(failover?.servers ?? [])];
-    const [denied] = servers.flatMap(noteServer);
+    const [denied] = servers.flatMap(recordServer);
     return (
       denied ?? {
         ...found,

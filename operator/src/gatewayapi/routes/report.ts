@@ -1,10 +1,10 @@
+// Collects the errors and warnings of one route rule while it is translated, each with the path of its field.
 import type { WarningRule } from "../../core/ir/index.ts";
 import type { Problem, RouteWarning } from "../problem.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 import { asProblems } from "../unread.ts";
 import type { WrittenList } from "../views.ts";
 
-/** What is wrong with a rule. */
 export type RuleProblems = {
   /** The rule is invalid: its requests get a 500. */
   readonly invalid: readonly Problem[];
@@ -17,7 +17,6 @@ export type RuleProblems = {
   readonly remarks: readonly RouteWarning[];
 };
 
-/** Collects problems while the rule is translated. */
 export type RuleReport = RuleProblems & {
   /** The path of a rule's field in its object. */
   readonly fieldPath: (field: string) => string;

@@ -1,3 +1,5 @@
+// Sorts the filters that a route's requests pass into running order. A guard, such as `rbac`, runs a second time if it
+// has checked a header that a later authentication filter sets.
 import {
   type FilterList,
   type FilterPath,
@@ -38,11 +40,7 @@ export function withRuleFilters<R extends object>(
   return { ...rule, ...(filters.length > 0 && { filters }), extensions: all.slice(end).filter(isExtension) };
 }
 
-/**
- * Puts the filters of a route's rule, backendRefs and Services into their running order, with the guards that must run
- * twice. `ofListener` runs before them.
- * `settingsOf` is called only if there is something to order, so that an edit of a class recomputes few hosts.
- */
+/** `ofListener` runs first. `settingsOf` is called only if needed, so that an edit of a class recomputes few hosts. */
 export function inRunningOrder(
   route: Route,
   ofListener: FilterList,

@@ -1,4 +1,6 @@
-// What the written order of a rule's filters means in a class: docs/reference/filter-laws.md
+// Checks whether a rule's filters can run in the order in which they are listed. If not, a class with `ordering:
+// AsWritten` rejects the rule (a "misorder"), and one with the fixed order warns of a "swap":
+// docs/reference/filter-laws.md
 import {
   filtersOfRule,
   isSubstituteResponse,
@@ -9,7 +11,7 @@ import {
 import { headerModifier, isFilterOf, keptHeaders } from "../../filters/index.ts";
 import { withProblems } from "../conditions.ts";
 import { formatList } from "../messages.ts";
-import { obstaclesIn, orderFilters, swapEffectOf, swapsIn, writtenAs } from "../order/index.ts";
+import { orderFilters, orderProblemsIn, swapEffectOf, swapsIn, writtenAs } from "../order/index.ts";
 import { describeProblems, type FieldNote, type Problem } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { isSession, withRuleFilters } from "./running-order.ts";
@@ -36,7 +38,7 @@ export function writtenOrderOf(lists: readonly WrittenList[]): RuleView["order"]
   const obstacles = lists.flatMap((list) => {
     const early = earlyModifierIn(list);
     const entries = list.entries.filter((entry) => entry !== early);
-    return obstaclesIn(entries, runningOrderOf(list, { order: [], isAsWritten: true }));
+    return orderProblemsIn(entries, runningOrderOf(list, { order: [], isAsWritten: true }));
   });
   const [modifierAt] = lists.flatMap((list) => {
     const modifier = earlyModifierIn(list);

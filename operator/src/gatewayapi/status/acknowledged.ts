@@ -1,3 +1,4 @@
+// Removes from status messages the warnings that the object's author has acknowledged by an annotation.
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { isFields, listOf } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -18,7 +19,6 @@ const entriesIn = (holder: ConditionHolder, list: string) => listOf(holder[list]
 const hasWording = (holder: ConditionHolder): boolean =>
   conditionsIn(holder).some(({ wording }) => wording) || lists.some((list) => entriesIn(holder, list).some(hasWording));
 
-/** Gives the messages of a status their final text, without the warnings that its object acknowledges. */
 export function withAcknowledgements(desired: DesiredStatus, { objects }: Store): DesiredStatus {
   const object = objects[desired.kind].get(desired.key);
   const names = acknowledgedBy(object);

@@ -1,3 +1,4 @@
+// Builds `status.ancestors` or `status.parents` of a policy, filter or backend, with an entry for each Gateway.
 import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { configurationTraits, originAt } from "../../core/ir/index.ts";
@@ -8,10 +9,7 @@ import type { DesiredCondition } from "../views.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import { parseBackendName } from "../backend-objects.ts";
 
-/**
- * For each kind of list in a status: the field that names the Gateway, and the API's limit of entries, which includes
- * those of other controllers.
- */
+/** The field that names the Gateway, and the API's limit of entries, which includes those of other controllers. */
 const lists = { ancestors: { ref: "ancestorRef", max: 16 }, parents: { ref: "parentRef", max: 32 } } as const;
 
 /**

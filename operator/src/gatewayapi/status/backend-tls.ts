@@ -1,3 +1,5 @@
+// Finds the Gateways that use a Service, which are the ancestors in the statuses of all policies that target it, and
+// builds the statuses of BackendTLSPolicies.
 import { nodesConfiguration, producerPortOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { backendOfCluster, definitionOf, onlyPort, parseBackendKey } from "../backends/index.ts";
@@ -24,7 +26,6 @@ export type AncestorFinder = {
   readonly sending: (service: string, ports: readonly number[]) => readonly string[];
 };
 
-/** Finds the ancestors for the statuses of objects that target Services. */
 export function createAncestors(
   graph: Graph,
   { attachments, listenerGroups, backendsOfRoute, telemetry }: StatusSources,
@@ -43,7 +44,7 @@ export function createAncestors(
   );
 
   const callersOf = graph.index("askersOfService", listenerGroups, ({ listeners }) => [
-    ...new Set(listeners.flatMap(askedBy)),
+    ...new Set(listeners.flatMap(servicesCalledBy)),
   ]);
 
   const exportersOf = graph.index("exportersOfService", telemetry, ({ backends }) => backends.flatMap(securedService));
@@ -110,7 +111,7 @@ const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)
 const hasRequests = (kind: RouteKindName): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
 
 /** The Services that a listener's filters call. */
-const askedBy = ({ filters = [] }: ListenerView): readonly string[] =>
+const servicesCalledBy = ({ filters = [] }: ListenerView): readonly string[] =>
   serversCalledBy(filters)
     .flatMap((cluster) => backendOfCluster(cluster) ?? [])
     .map(formatBackendName);
@@ -126,7 +127,6 @@ function securedService(key: string): readonly string[] {
   return isRaw && definitionOf(backend.kind).statusList === undefined ? [] : [formatBackendName(backend)];
 }
 
-/** The statuses of the BackendTLSPolicies that affect objects of ours. */
 export const createPolicyStatuses = (
   graph: Graph,
   { store, settings }: TranslationInputs,

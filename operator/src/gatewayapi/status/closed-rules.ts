@@ -1,4 +1,4 @@
-// Collects the causes that hosts have recorded for their closed routes (`routes/close.ts`), by the route object.
+// Collects, for each route's status, why its rules fail closed (return 500) on virtual hosts: `routes/close.ts`
 import {
   type Cause,
   causeKey,

@@ -1,4 +1,5 @@
-// Tells a Gateway's owner, and `doctor`, which namespaces cost most. Shares are rounded, so that few edits change the status.
+// Builds a Gateway's condition `CostlyNamespaces`: how much of its budget, a quota of Envoy configuration, each
+// namespace uses. Percentages are rounded, so that few edits change the status.
 import { compareText, formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import type { NamespaceCost } from "../budgets/index.ts";
 import { trueCondition } from "../conditions.ts";
@@ -21,8 +22,8 @@ export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>
     from: graph.index("costlyAccounts", costs, (cost) =>
       percentOf(cost) + cost.excesses.size > 0 ? [cost.gateway] : [],
     ),
-    compute: (accounts) => {
-      const all = [...accounts]
+    compute: (costKeys) => {
+      const all = [...costKeys]
         .flatMap((key) => costs.get(key) ?? [])
         .toSorted(
           (left, right) =>

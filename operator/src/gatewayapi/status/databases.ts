@@ -14,8 +14,8 @@ import { joinProblems, type Problem } from "../problem.ts";
 import type { ClassView, DesiredCondition } from "../views.ts";
 
 /**
- * The condition that says whether the last fetch of these databases succeeded, in each of these classes that names one.
- * Empty if nothing is fetched.
+ * The condition `DatabasesFresh`: whether the last fetch of these GeoIP databases succeeded, in each of these classes
+ * that names one. Empty if nothing is fetched.
  */
 export function databaseConditions(
   kinds: readonly DatabaseKind[],

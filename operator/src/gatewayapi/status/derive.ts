@@ -1,3 +1,4 @@
+// Helps to build a table with the desired status of each object of one kind.
 import type { Graph, MapOptions, Table } from "../../core/lib/index.ts";
 import { observedAt, problemsOfConditions } from "../conditions.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
@@ -19,7 +20,6 @@ export function deriveStatuses<From>(
   });
 }
 
-/** A status with conditions, and `more` fields. */
 export function statusWithConditions(
   object: { readonly metadata: { readonly generation?: number } } | undefined,
   conditions: readonly DesiredCondition[],

@@ -1,4 +1,4 @@
-// Some faults show only on a virtual host, where the filters of listener, rules and Services are known together.
+// Indexes the problems that show only on a virtual host by the object whose status must report them.
 import { gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 

@@ -1,5 +1,5 @@
-// Warns a guard's author about an assumption that the guard relies on, if no other guard of a rule blocks
-// unauthenticated clients.
+// Warns if a guard (an authentication or authorization filter) protects a rule only under an assumption, such as that
+// clients cannot forge their address, and no other guard of the rule blocks unauthenticated clients.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
@@ -21,11 +21,14 @@ export function createAssumptionWarnings(
   { attachments, clientSettings, guards, proxies, rules }: StatusSources,
 ): (filter: string, spec: HTTPFilterSpec) => readonly Problem[] {
   // These are indexes, so that other edits of a Gateway do not evaluate its routes again.
-  const having = (name: string, trait: keyof ClientNetwork) =>
+  const gatewaysWith = (name: string, trait: keyof ClientNetwork) =>
     graph.index(name, proxies, (proxy, key) =>
       proxy.uid !== placeholderUid && clientNetworkOf({}, proxy)[trait] ? [key] : [],
     );
-  const [withNat, fenced] = [having("gatewaysWithSourceNat", "hasSourceNat"), having("fencedGateways", "isFenced")];
+  const [withNat, fenced] = [
+    gatewaysWith("gatewaysWithSourceNat", "hasSourceNat"),
+    gatewaysWith("fencedGateways", "isFenced"),
+  ];
   const networkAt = (gateway: string): ClientNetwork => ({
     ...clientNetworkOf(clientSettings?.get(gateway)),
     hasSourceNat: withNat.get(gateway) !== undefined,

@@ -1,3 +1,5 @@
+// Builds the status of each HTTPFilter: whether it is accepted, overall and at each Gateway, and its warnings. A guard
+// is a filter that fails closed. A "lost" target is one that is missing or cannot have the filter.
 import {
   type HTTPFilter,
   HTTPFilterConditionAccepted,
@@ -46,8 +48,8 @@ import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
 import { formatList } from "../messages.ts";
 import { describeProblems, joinProblems, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { lostPathsOf } from "../routes/index.ts";
-import { stopConditions } from "../script-stops.ts";
+import { unreachedPathsOf } from "../routes/index.ts";
+import { luaLimitConditions } from "../script-stops.ts";
 import type { ClassView, DesiredCondition, DesiredStatus, FilterNeed, FilterView } from "../views.ts";
 import type { WarningFinder } from "../warnings/index.ts";
 import { ancestorsStatus, inMesh } from "./ancestors.ts";
@@ -78,7 +80,6 @@ type ResolvedTargets = {
   readonly lost: readonly Problem[];
 };
 
-/** The status of an HTTPFilter: its own condition, and one for each Gateway that it targets, or that serves its routes or Services. */
 export function createFilterStatuses(
   graph: Graph,
   inputs: TranslationInputs,
@@ -98,7 +99,7 @@ export function createFilterStatuses(
   const skipsOf = createSkips(graph, inputs, sources);
   const inEffect = graph.index("classesInEffect", classes, ({ isInEffect }) => (isInEffect ? ["any"] : []));
 
-  const lostPathsAt = createLostPaths(graph, virtualHosts);
+  const unreachedPathsAt = createUnreachedPaths(graph, virtualHosts);
   const assumptionWarningsOf = createAssumptionWarnings(graph, sources);
   const orderGapsAt = createOrderGaps(graph, virtualHosts, classFilters);
 
@@ -150,8 +151,8 @@ export function createFilterStatuses(
   function problemOf(key: string, filter: HTTPFilter, view: FilterView, all: ResolvedTargets): Problem | undefined {
     const { backends, lost } = all;
     if (view.kind === "invalid") {
-      const open = describeProblems([...lost, ...idleSelectors(filter, all)]);
-      const message = [`${describeProblems(view.problems)}${consequence(filter, all)}`, open || []];
+      const open = describeProblems([...lost, ...unmatchedSelectors(filter, all)]);
+      const message = [`${describeProblems(view.problems)}${describeEffect(filter, all)}`, open || []];
       return { reason: view.reason, message: message.flat().join("; ") };
     }
     const conflict = joinProblems(backends.flatMap((target) => conflictAt(key, filter, target)));
@@ -160,7 +161,7 @@ export function createFilterStatuses(
     const useless = lost.filter(({ isWarning }) => !isWarning).length;
     if (useless > 0 && useless === targetRefs.length && targetSelectors.length === 0) return joinProblems(lost);
     if (view.kind === "built-in") return undefined;
-    return misplacement(filter) ?? notAllowedAnywhere(key, view) ?? joinProblems(lostPathsAt(key, true));
+    return misplacement(filter) ?? notAllowedAnywhere(key, view) ?? joinProblems(unreachedPathsAt(key, true));
   }
 
   /** The filter's own condition. A rejection here applies to all Gateways. */
@@ -174,12 +175,12 @@ export function createFilterStatuses(
     return problem === undefined
       ? trueCondition(HTTPFilterConditionAccepted, HTTPFilterReasonAccepted, [
           ...lost,
-          ...idleSelectors(filter, all),
+          ...unmatchedSelectors(filter, all),
           ...gaps,
           ...(isMeantToRestrict(filter.spec) ? backends.flatMap((target) => skipsOf(target) ?? []) : []),
           ...meshGapsOf(filter, backends),
           ...sharedSecrets(filter, backends, requesting, sources.grants),
-          ...lostPathsAt(key),
+          ...unreachedPathsAt(key),
           ...sources.lostExceptionsOf(filter),
           ...assumptionWarningsOf(key, filter.spec),
           ...ofOrder,
@@ -230,7 +231,7 @@ export function createFilterStatuses(
     const atRunTime = [
       ...keysConditions(view, inputs.providers),
       ...ofDatabases(key, view),
-      ...stopConditions("HTTPFilter", filter, "the request gets 500", inputs),
+      ...luaLimitConditions("HTTPFilter", filter, "the request gets 500", inputs),
     ];
     const gaps = refused ? [] : gapsIn(own, filter);
     const notices = gaps.filter(({ isWarning }) => isWarning);
@@ -282,7 +283,10 @@ const servicesOf = ({ backends }: ResolvedTargets): readonly string[] => [
 ];
 
 /** Warns about selectors that match nothing, since a label may be misspelled. */
-function idleSelectors(filter: HTTPFilter, { backends, parents, places, lost }: ResolvedTargets): readonly Problem[] {
+function unmatchedSelectors(
+  filter: HTTPFilter,
+  { backends, parents, places, lost }: ResolvedTargets,
+): readonly Problem[] {
   const used = new Set([...backends, ...parents, ...places, ...lost].map(({ field }) => field));
   const open = isMeantToGuard(filter.spec) ? "; the requests that it is meant to guard stay unprotected" : "";
   return (filter.spec.targetSelectors ?? []).flatMap(({ kind }, index) => {
@@ -309,7 +313,7 @@ const luaNotAllowed =
   "no GatewayClass allows Lua in this namespace; add it to spec.trafficExtensions.luaNamespaces in the MeshConfig of a class";
 
 /** Says what becomes of the requests to the targets of an HTTPFilter that cannot be used. */
-function consequence(filter: HTTPFilter, all: ResolvedTargets): string {
+function describeEffect(filter: HTTPFilter, all: ResolvedTargets): string {
   const isReached = ({ field }: { readonly field: string }) => !all.lost.some((each) => each.field?.startsWith(field));
   const services = servicesOf({ ...all, backends: all.backends.filter(isReached) });
   const others = [
@@ -362,12 +366,12 @@ function keysConditions(view: FilterView, states: TranslationInputs["providers"]
  * Returns a function that lists the paths that an HTTPFilter should handle but that do not reach it, at the first host
  * that has any. With `isVital` it lists the paths without which the filter cannot work, and otherwise the rest.
  */
-function createLostPaths(
+function createUnreachedPaths(
   graph: Graph,
   hosts: Table<VirtualHost>,
 ): (filter: string, isVital?: boolean) => readonly Problem[] {
   const losing = indexFindings(graph, "hostsLosingPaths", hosts, (host) =>
-    lostPathsOf(host).map(({ filter, isVital, ...problem }) => ({ about: `${filter} ${isVital}`, problem })),
+    unreachedPathsOf(host).map(({ filter, isVital, ...problem }) => ({ about: `${filter} ${isVital}`, problem })),
   );
   return (key, isVital = false) => {
     const [first] = losing(`${key} ${isVital}`);

@@ -1,5 +1,5 @@
-// Guards are cumulative, and run in an order that their authors may not expect. These warnings say where the result is
-// surely not what an author meant, and how to fix it: docs/reference/filter-laws.md
+// Warns of authentication filters ("logins"), rate limits and address checks that an earlier filter makes ineffective.
+// Such guards all run, and none replaces another: docs/reference/filter-laws.md
 import {
   describeRoute,
   type FilterList,
@@ -21,8 +21,8 @@ import { coversPaths } from "../../access/index.ts";
 const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${keyOfOrigin(origin)}`;
 const describeOrigin = ({ origin }: Route): string => describeRoute(origin.kind, keyOfOrigin(origin));
 
-/** Whether an exception may be meant for all of the rule's requests. */
-const isLeft = ({ except = [] }: RequestFilter, { match }: Route): boolean =>
+/** Whether one of the filter's exceptions may exempt all of the rule's requests. */
+const exemptsRule = ({ except = [] }: RequestFilter, { match }: Route): boolean =>
   except.some(({ path, methods, clients }) => !methods && !clients && (!path || coversPaths(path, match.path)));
 
 const remedyFor = (other: RequestFilter, { origin }: Route): string =>
@@ -35,8 +35,10 @@ export function* warnOfEarlierGuards(
   route: Route,
 ): Generator<FilterWarning> {
   const { authenticates, limit } = traitsOf(filter);
-  if ((authenticates ?? limit) === undefined || isLeft(filter, route)) return;
-  const others = earlier.filter((each) => each.origin && titleOf(each) !== titleOf(filter) && !isLeft(each, route));
+  if ((authenticates ?? limit) === undefined || exemptsRule(filter, route)) return;
+  const others = earlier.filter(
+    (each) => each.origin && titleOf(each) !== titleOf(filter) && !exemptsRule(each, route),
+  );
   for (const other of others) {
     const header = sharedHeaderOf(filter, other);
     if (header !== undefined)
@@ -73,12 +75,12 @@ function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
  */
 export function* warnOfEarlierLogins(
   filter: RequestFilter,
-  ofItsList: FilterList,
+  earlierInList: FilterList,
   route: Route,
 ): Generator<FilterWarning> {
   const traits = traitsOf(filter);
   if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;
-  const login = ofItsList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
+  const login = earlierInList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
   if (login === undefined) return;
   const effect = traits.limit
     ? "it does not count failed authentication attempts"

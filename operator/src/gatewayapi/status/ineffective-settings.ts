@@ -1,3 +1,4 @@
+// Warns of ServicePolicy and client settings that have no effect, such as HTTP/2 pings to an HTTP/1.1 backend.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { type Cluster, keyOfOrigin, maySpeakHttp2, negotiatesHttp2, type Proxy } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -46,7 +47,6 @@ const settings: readonly PolicySetting[] = [
   },
 ];
 
-/** Returns a function that warns of the settings of a ServicePolicy that no connection to one of its backends uses. */
 export function createIneffectiveSettings(graph: Graph, clusters: Table<Cluster>) {
   const withPolicy = graph.index("clustersWithPolicy", clusters, ({ traffic, origin }) =>
     traffic ? [`${origin.kind} ${keyOfOrigin(origin)}`] : [],

@@ -1,6 +1,6 @@
-// The tables in which Envoy remembers the clients of local limits. One client can fill every table that is keyed by a
-// header, so we count each of those. A table that is keyed by address or identity fills only with many real clients,
-// which seldom happens at several limits at once, so we count such tables only once.
+// Estimates the memory of the tables in which Envoy keeps a token bucket for each client of a local rate limit. One
+// client can fill every table that is keyed by a header, so each counts. Tables by address or identity seldom fill
+// together, so they count once. A backstop is a second, shared counter for such limits.
 import { gatewayOf, keyOfOrigin, maxHeaders, memoryCosts, type VirtualHost } from "../../core/ir/index.ts";
 import { compareText, type Graph, sumOf, type Table } from "../../core/lib/index.ts";
 import { backstopBuckets, clientsIn, countingIn, fillTimesNear } from "../../filters/index.ts";
@@ -31,7 +31,10 @@ type DescribedTable = Omit<LimitTable, "bytes"> & {
 };
 
 /** A limit has a table of its own, and shares the pools of a backstop: docs/adr/0019-limits-stand-in-the-route-table.md */
-function describe({ proxy, routeTable, host }: VirtualHost, { filter, route, backstop }: LimitUse): DescribedTable[] {
+function describeTables(
+  { proxy, routeTable, host }: VirtualHost,
+  { filter, route, backstop }: LimitUse,
+): DescribedTable[] {
   const { clients, rawClients } = clientsIn(filter);
   if (clients === 0) return [];
   const owner = {
@@ -62,7 +65,7 @@ export function createLimitTables(graph: Graph, sources: StatusSources): (gatewa
     return limit?.isUsed === true && limit.filter.counter === ofListener?.counter;
   }
   const described = graph.index("hostsOfDescribedTables", virtualHosts, (host) =>
-    limitUsesOf(host).flatMap((use) => describe(host, use).map((table) => JSON.stringify(table))),
+    limitUsesOf(host).flatMap((use) => describeTables(host, use).map((table) => JSON.stringify(table))),
   );
   const tables: Table<LimitTable & Pick<DescribedTable, "gateway">> = graph.map("limitTables", {
     from: described,

@@ -1,3 +1,5 @@
+// Warns of entries in a filter's `except` that have no effect: they name a missing route, or are ignored on a rule
+// whose rewrite or headers could lead to a path that the filter protects.
 import { type HTTPFilter, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { commonPathPrefix } from "../../access/index.ts";
@@ -9,17 +11,13 @@ import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { indexFindings } from "./findings.ts";
 
-/**
- * The warnings about exceptions that name a missing route, or are ignored on some rules because of their rewrites or
- * headers.
- */
 export type LostExceptions = (object: HTTPFilter | TrafficExtension) => readonly Problem[];
 
 export function createLostExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): LostExceptions {
-  const losing = indexFindings(graph, "hostsWithLostExceptions", hosts, lostOn);
+  const ignoredAt = indexFindings(graph, "hostsWithLostExceptions", hosts, ignoredOn);
   return (object) => {
-    const lost = losing(`${object.kind} ${storeKeyOf(object)}`);
-    const found = [...new Set(lost.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
+    const ignored = ignoredAt(`${object.kind} ${storeKeyOf(object)}`);
+    const found = [...new Set(ignored.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return missingRoutesOf(object, store);
     const message = `an exception is ignored for ${formatList(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
     return [{ reason: "no-effect", message, isWarning: true }, ...missingRoutesOf(object, store)];
@@ -40,10 +38,10 @@ const missingRoutesOf = ({ metadata, spec }: HTTPFilter | TrafficExtension, stor
     }),
   );
 
-const lostOn = (host: VirtualHost) =>
+const ignoredOn = (host: VirtualHost) =>
   filtersOfHost(host).flatMap(({ origin, except = [] }) =>
     except
-      .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayShare(path, rule.path)))
+      .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayOverlap(path, rule.path)))
       .map(({ rule }) => ({
         about: `${origin?.kind} ${keyOfOrigin(origin)}`,
         rule: `${rule.field ?? "a rule"} of ${rule.kind} ${keyOfOrigin(rule)}`,
@@ -54,8 +52,8 @@ const lostOn = (host: VirtualHost) =>
  * Whether a path may match both. The guard assumes that every regex matches the exempt paths, but a rule that matches
  * none of them needs no warning.
  */
-function mayShare(one: PathMatch, other: PathMatch): boolean {
-  if (one.kind !== "regex") return other.kind !== "regex" || mayShare(other, one);
+function mayOverlap(one: PathMatch, other: PathMatch): boolean {
+  if (one.kind !== "regex") return other.kind !== "regex" || mayOverlap(other, one);
   if (other.kind === "exact") {
     const regex = parseRegex(one.value);
     return regex.kind === "invalid" || regex.matches(other.value);

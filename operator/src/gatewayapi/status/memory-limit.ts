@@ -1,5 +1,5 @@
-// Warns of a Gateway whose settings cannot fit into its memory limit, and of the HTTPFilters whose limits cause that:
-// docs/reference/proxies.md#memory
+// Warns if a Gateway's settings need more memory than Envoy's container has, and warns the HTTPFilters whose rate
+// limits cause that: docs/reference/proxies.md#memory
 import {
   concurrencyOf,
   filtersOfHost,
@@ -12,7 +12,7 @@ import {
 } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
 import { clientsIn, connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
-import { cgroupObstacle } from "../gateway/index.ts";
+import { whyNoCgroupWatch } from "../gateway/index.ts";
 import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { FilterView } from "../views.ts";
@@ -35,11 +35,11 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
   );
   const distinct = graph.index("proxyState", uses, (_, key) => key.split("\n", 1));
   const tablesOf = createLimitTables(graph, sources);
-  const excesses = graph.map("excessOfLimitTables", {
+  const overruns = graph.map("excessOfLimitTables", {
     from: proxies,
-    compute: (proxy, key) => excessOf(proxy, memorySharesOf(tablesOf(key))),
+    compute: (proxy, key) => overrunOf(proxy, memorySharesOf(tablesOf(key))),
   });
-  const caused = graph.index("excessesOfFilters", excesses, ({ causes }) => causes.map(({ filter }) => filter));
+  const caused = graph.index("excessesOfFilters", overruns, ({ causes }) => causes.map(({ filter }) => filter));
   function ofSettings(key: string): readonly (Problem | undefined)[] {
     const proxy = proxies.get(key);
     const limit = proxy && memoryLimitOf(proxy);
@@ -53,16 +53,16 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
   function ofCgroup(key: string): Problem | undefined {
     const proxy = proxies.get(key);
     if (!proxy?.deployment.watchContainerMemory || proxy.watchesCgroup) return undefined;
-    const obstacle = cgroupObstacle(proxy.deployment, classes.get(proxy.className)?.mesh);
+    const obstacle = whyNoCgroupWatch(proxy.deployment, classes.get(proxy.className)?.mesh);
     const effect = "so paused downloads can get Envoy killed";
     return warningOf("futile-setting", `proxy.watchContainerMemory has no effect ${obstacle}, ${effect}`);
   }
   return {
     ofGateway: (key) =>
-      [...ofSettings(key), ofCgroup(key), tablesWarning(excesses.get(key))].filter((each) => each !== undefined),
+      [...ofSettings(key), ofCgroup(key), tablesWarning(overruns.get(key))].filter((each) => each !== undefined),
     ofFilter: (key) =>
       [...(caused.get(key) ?? [])].toSorted().flatMap((gateway) => {
-        const share = excesses.get(gateway)?.causes.find(({ filter }) => filter === key);
+        const share = overruns.get(gateway)?.causes.find(({ filter }) => filter === key);
         return share ? shareWarning(gateway, share, filters.get(key)) : [];
       }),
   };
@@ -75,10 +75,10 @@ const safeHeapShare = 0.6;
 
 const limitFor = (heapBytes: number): number => memoryCosts.envoy + heapBytes / safeHeapShare;
 
-const needing = (needed: number, limit: number): string =>
+const describeNeed = (needed: number, limit: number): string =>
   `a memory limit of ${Math.ceil(needed / 2 ** 20)} MiB, but Envoy has ${formatMebibytes(limit)}`;
 
-type MemoryExcess = {
+type MemoryOverrun = {
   /** What the tables need, and what Envoy has, as part of a sentence. */
   readonly need: string;
   /** The largest filters, without which the others would fit. Filters of the same size are treated alike. */
@@ -86,7 +86,7 @@ type MemoryExcess = {
 };
 
 /** Envoy frees no table of clients under pressure, so only a restart would end the overload. */
-function excessOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryExcess | undefined {
+function overrunOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryOverrun | undefined {
   const [stated, heapLimit] = [memoryLimitOf(proxy), heapLimitOf(proxy.deployment)];
   const fits = (bytes: number) => limitFor(bytes) <= (stated ?? heapLimit / heapShare);
   const total = sumOf(shares, ({ bytes }) => bytes);
@@ -97,12 +97,12 @@ function excessOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryExc
     need:
       stated === undefined
         ? `${formatMebibytes(total)} of Envoy's heap, which is limited to ${formatMebibytes(heapLimit)}`
-        : needing(limitFor(total), stated),
+        : describeNeed(limitFor(total), stated),
     causes: shares.filter(({ bytes }) => bytes >= smallest),
   };
 }
 
-function tablesWarning(excess: MemoryExcess | undefined): Problem | undefined {
+function tablesWarning(excess: MemoryOverrun | undefined): Problem | undefined {
   if (excess === undefined) return undefined;
   const need = `the clients that localRateLimit remembers can need ${excess.need}, so it can stay overloaded`;
   const causes = formatList(excess.causes.map(({ filter }) => `HTTPFilter ${filter}`));
@@ -138,7 +138,7 @@ const pausedDownloads = 1_000;
 function bufferWarning(limit: number, bufferBytes = connectionBufferBytes): Problem | undefined {
   const needed = limitFor(pausedDownloads * (bufferBytes + memoryCosts.download));
   if (bufferBytes <= connectionBufferBytes || needed <= limit) return undefined;
-  const need = `${pausedDownloads} paused downloads need ${needing(needed, limit)}, so clients can get it killed`;
+  const need = `${pausedDownloads} paused downloads need ${describeNeed(needed, limit)}, so clients can get it killed`;
   const remedy = "raise proxy.resources.limits.memory, or lower clients.bufferSize";
   return warningOf("memory-limit", `with this clients.bufferSize, ${need}; ${remedy}`);
 }

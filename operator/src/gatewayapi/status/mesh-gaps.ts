@@ -1,4 +1,5 @@
-// Warnings about the filters of Services that the mesh does not run where their authors expect it.
+// Warns where pods can reach a Service without passing its HTTPFilter in the mesh, such as a guard (a fail-closed
+// filter) on a headless Service.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
@@ -38,18 +39,18 @@ export function createMeshGaps(
   function bypassOf(target: FilterTarget): readonly Problem[] {
     const why = meshSettingsOf(mesh) && whyUncaptured(target);
     const message = `pods reach ${describeBackend(target.service)} without this guard, because ${why}`;
-    return why === undefined ? lapseOf(target) : [{ reason: "guard-skipped", field: target.field, message }];
+    return why === undefined ? failOpenWarning(target) : [{ reason: "guard-skipped", field: target.field, message }];
   }
 
   /** A port with mTLS fails closed while no Envoy runs. */
-  function lapseOf(target: FilterTarget): readonly Problem[] {
+  function failOpenWarning(target: FilterTarget): readonly Problem[] {
     if (meshSettingsOf(mesh)?.failureMode !== "open") return [];
-    if (store.objects.Service.get(target.service) === undefined || isEnrolled(target)) return [];
+    if (store.objects.Service.get(target.service) === undefined || hasMtls(target)) return [];
     const message = `pods reach ${describeBackend(target.service)} without this guard while their node's Envoy is down; set mesh.failureMode: Closed in the mesh's MeshConfig`;
     return [warningOf("mesh-fails-open", message, target.field)];
   }
 
-  function isEnrolled(target: FilterTarget): boolean {
+  function hasMtls(target: FilterTarget): boolean {
     const enrolled = (enrolments?.portsOf.get(target.service) ?? []).filter(({ carries }) => carries === "requests");
     const ports = portsOf(store.objects.Service.get(target.service), target);
     const declared = ports.filter(carriesRequests);
@@ -59,7 +60,7 @@ export function createMeshGaps(
 
   /** Without mTLS, a filter runs in the Envoys of callers. Only a port with mTLS has an Envoy at the destination. */
   function plaintextOf(target: FilterTarget): readonly Problem[] {
-    if (isEnrolled(target)) return [];
+    if (hasMtls(target)) return [];
     const message =
       `SCOPE_INBOUND needs a ServicePolicy with mtls for the HTTP ports of ${describeBackend(target.service)}; ` +
       "until then, only the Envoys of callers run the filter, and a direct connection to a pod skips it";

@@ -1,4 +1,5 @@
-// Whether the nodes enforce the `mtls` of a ServicePolicy: commands/capture-test/dial-test.ts
+// Builds a ServicePolicy's condition `Programmed`: whether all nodes enforce its `mtls`. An "enrolled" port is one with
+// mTLS. Nodes test that with commands/capture-test/dial-test.ts.
 import { enrolledPortKey, type NodeReport, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
@@ -60,7 +61,7 @@ export function createMtlsCondition(
   /** The nodes that do not enforce a port, each with the reason. */
   function gapsAt(port: EnrolledPort): readonly string[] {
     return (portPods.get(enrolledPortKey(port))?.nodes ?? []).flatMap((node) => {
-      const gap = gapIn(inputs.nodeReports?.get(node), port);
+      const gap = whyNotEnforced(inputs.nodeReports?.get(node), port);
       return gap === undefined ? [] : `on ${node}, ${gap}`;
     });
   }
@@ -159,7 +160,7 @@ const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">)
 export const describeLeaving = (port: EnrolledPort): string =>
   `${describePort(port)} is leaving mTLS: ${port.step === "receiving" ? "callers are moving to plaintext" : "nodes are admitting plaintext again"}`;
 
-function gapIn(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
+function whyNotEnforced(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
   if (report === undefined) return "the mesh's pod has not reported, so the pods there may be unprotected";
   if (report.problem !== undefined) return report.problem;
   const key = enrolledPortKey(port);

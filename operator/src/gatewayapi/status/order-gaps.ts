@@ -1,4 +1,5 @@
-// Reports valid filters that cannot do their job at their position in the order: gatewayapi/order/claims.ts
+// Reports, for an HTTPFilter's status, where its position in the filter order defeats it, such as an `rbac` that checks
+// JWT claims before any authentication filter ("login") has run.
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import { warnOfRewrittenPath } from "../../access/index.ts";
 import {
@@ -65,7 +66,6 @@ const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reas
 
 const describeOrigin = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
 
-/** Returns the problems that an HTTPFilter has because of its positions in the order. */
 export function createOrderGaps(
   graph: Graph,
   hosts: Table<VirtualHost>,
@@ -89,8 +89,8 @@ function gapsOf(host: VirtualHost): readonly OrderGap[] {
         ? []
         : [
             ...filterPathsOf(host, route).flatMap((path) => gapsOnPath(path, route, host)),
-            ...overtaken(route),
-            ...delaying(host, route),
+            ...reorderWarnings(route),
+            ...failoverWarnings(host, route),
           ],
     ),
   ];
@@ -100,7 +100,7 @@ function gapsOf(host: VirtualHost): readonly OrderGap[] {
  * Warns about the filters that an extension makes run ahead of others. A global limit has a warning of its own for
  * that.
  */
-const overtaken = (route: Route): readonly OrderGap[] =>
+const reorderWarnings = (route: Route): readonly OrderGap[] =>
   overtakingIn(route).flatMap(({ first, second: { filter }, effect }) => {
     if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
     const message = `this filter runs before ${first.title} for ${describeOrigin(route.origin)}, ${movedLogin}, so ${effect}`;
@@ -110,7 +110,7 @@ const overtaken = (route: Route): readonly OrderGap[] =>
 /**
  * Warns about the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth.
  */
-function delaying(host: VirtualHost, route: Route): readonly OrderGap[] {
+function failoverWarnings(host: VirtualHost, route: Route): readonly OrderGap[] {
   const backends = routeBackendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
   const message = `while this filter waits for its server for ${describeOrigin(route.origin)}, ${missedStandby}`;

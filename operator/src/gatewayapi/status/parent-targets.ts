@@ -1,3 +1,4 @@
+// Decides, for its status, whether an HTTPFilter attaches to a Gateway or ListenerSet, or why not (`lost`).
 import { HTTPFilterReasonInvalidTarget, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
@@ -8,7 +9,6 @@ import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
-/** The effect of an HTTPFilter at a Gateway or ListenerSet that it targets. */
 export type ParentEffect =
   /** `closes` is set if the target refuses all clients, because the filter cannot be enforced there. */
   | { readonly kind: "lost"; readonly problem: Problem; readonly closes?: true }
@@ -42,7 +42,7 @@ export function createParentEffects(
   }
 
   return (filter, { parent, listener, field }) => {
-    const lost = (reason: string, message: string, more?: Partial<Problem>): ParentEffect => ({
+    const unattached = (reason: string, message: string, more?: Partial<Problem>): ParentEffect => ({
       kind: "lost",
       problem: { reason, field, message, ...more },
     });
@@ -50,16 +50,16 @@ export function createParentEffects(
     const group = groups.get(parent);
     if (group === undefined)
       return store.objects[kind].get(key) === undefined
-        ? lost(HTTPFilterReasonTargetNotFound, `${parent} does not exist`, {
+        ? unattached(HTTPFilterReasonTargetNotFound, `${parent} does not exist`, {
             subject: { kind, key, trouble: "missing" },
           })
-        : lost(HTTPFilterReasonInvalidTarget, `${parent} is not served by ${settings.controllerName}`);
-    if (group.closed !== undefined) return lost(HTTPFilterReasonInvalidTarget, group.closed);
+        : unattached(HTTPFilterReasonInvalidTarget, `${parent} is not served by ${settings.controllerName}`);
+    if (group.closed !== undefined) return unattached(HTTPFilterReasonInvalidTarget, group.closed);
     const chosen = group.listeners.filter(({ name }) => listener === undefined || name === listener);
     const section = { field: listener === undefined ? field : `${field}.sectionName` };
     if (listener !== undefined && chosen.length === 0) {
       const message = `${parent} has no listener named ${listener}; it has ${namesOf(group.listeners)}`;
-      return lost(HTTPFilterReasonTargetNotFound, message, section);
+      return unattached(HTTPFilterReasonTargetNotFound, message, section);
     }
     const others = chosen.filter((each) => !takesRequests(each));
     const role = connectionRoleOf(store.objects.HTTPFilter.get(filter)?.spec ?? {});
@@ -71,7 +71,7 @@ export function createParentEffects(
     }
     const skips = `${onlyLists}, so this filter does not apply to ${namesOf(others)} of ${parent}`;
     const served = chosen.find(takesRequests) ?? (listener === undefined ? listenerOfSets(parent) : undefined);
-    if (served === undefined) return lost(HTTPFilterReasonInvalidTarget, skips, section);
+    if (served === undefined) return unattached(HTTPFilterReasonInvalidTarget, skips, section);
     return {
       ...attached,
       problem: served.attached?.find((each) => each.key === filter)?.problem,

@@ -1,4 +1,4 @@
-// What statuses say of the HTTPFilters that target routes.
+// Finds, for an HTTPFilter's status, at which parents its target routes are served, and which targets it misses.
 import {
   type HTTPFilter,
   HTTPFilterReasonInvalidTarget,
@@ -79,7 +79,7 @@ export function createRouteEffects(
   });
   const ofFilter = graph.index("placesOfFilter", places, ({ filter }) => [filter]);
 
-  function lost({ route, rule, field }: ReturnType<typeof routeTargetsOf>[number]): readonly Problem[] {
+  function targetProblems({ route, rule, field }: ReturnType<typeof routeTargetsOf>[number]): readonly Problem[] {
     const { kind, key } = parseRouteKey(route);
     const reason = HTTPFilterReasonTargetNotFound;
     const object = store.objects[kind].get(key);
@@ -100,7 +100,7 @@ export function createRouteEffects(
 
   function unfitOf(filter: HTTPFilter): readonly Problem[] {
     if (connectionRoleOf(filter.spec) !== "list") {
-      const missing = routeTargetsOf(filter).filter((target) => lost(target).length > 0);
+      const missing = routeTargetsOf(filter).filter((target) => targetProblems(target).length > 0);
       return unenforceableTargets(filter).filter(({ field }) => !missing.some((target) => target.field === field));
     }
     const { closed = [], guarded = [] } = Object.groupBy(placesOf(storeKeyOf(filter)), ({ isClosed }) =>
@@ -117,7 +117,7 @@ export function createRouteEffects(
   return {
     placesOf,
     unfitOf,
-    lostOf: (filter) => routeTargetsOf(filter).flatMap(lost),
+    lostOf: (filter) => routeTargetsOf(filter).flatMap(targetProblems),
   };
 }
 

@@ -1,3 +1,4 @@
+// Builds a route's conditions Accepted, ResolvedRefs and PartiallyInvalid for each of its parents.
 import {
   type RouteStatus,
   RouteConditionAccepted,
@@ -18,10 +19,9 @@ import type { UnservedRule } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { AttachmentView, DesiredCondition, ParentView, RulesView } from "../views.ts";
-import { isLoss } from "../warnings/index.ts";
+import { isShadowWarning } from "../warnings/index.ts";
 import { affectedConditions } from "./affected.ts";
 
-/** The conditions of a route for one of its parents. */
 export type ParentConditions = ParentView & { readonly conditions: readonly DesiredCondition[] };
 
 /** The API's limit for `status.parents`. */
@@ -43,8 +43,8 @@ export function parentConditions(
 /**
  * Adds a problem for each cluster that Envoy has rejected, which counts as an unresolved backend. Its requests get 503.
  */
-export const withRefusedClusters = (rules: RulesView, refused: Table<string> | undefined): RulesView =>
-  withLostBackends(
+export const withNackedClusters = (rules: RulesView, refused: Table<string> | undefined): RulesView =>
+  withBackendProblems(
     rules,
     rules.clusters.flatMap(({ name, origin }) => {
       const error = refused?.get(name);
@@ -55,7 +55,7 @@ export const withRefusedClusters = (rules: RulesView, refused: Table<string> | u
   );
 
 /** Fails `ResolvedRefs` with the messages of these problems, and the reason of the first. */
-export const withLostBackends = (rules: RulesView, problems: readonly Problem[]): RulesView =>
+export const withBackendProblems = (rules: RulesView, problems: readonly Problem[]): RulesView =>
   withUnresolved(rules, () => {
     const [first] = problems;
     return first && { ...first, message: formatList([...new Set(problems.map(({ message }) => message))], "; ") };
@@ -78,24 +78,29 @@ function conditionsOf(
   const { resolvedRefs = { kind: "ok" }, accepted = { kind: "ok" }, remarks = [] } = rules ?? {};
   const resolved = conditionFor(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
-  if (accepted.kind === "problem") return [rejected(accepted, warnings), resolved];
+  if (accepted.kind === "problem") return [notAccepted(accepted, warnings), resolved];
   const ofRules = remarks.map(({ rule = "no-effect", ...warning }) => ({ reason: rule, ...warning }));
-  const taken = withWarnings(withMessage(trueCondition(RouteConditionAccepted, attached.reason), ofRules), [
+  const acceptedCondition = withWarnings(withMessage(trueCondition(RouteConditionAccepted, attached.reason), ofRules), [
     ...(attached.warnings ?? []),
     ...warnings,
   ]);
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
-    ? [taken, resolved, trueCondition(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message))]
-    : [taken, resolved];
+    ? [
+        acceptedCondition,
+        resolved,
+        trueCondition(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message)),
+      ]
+    : [acceptedCondition, resolved];
 }
 
 /**
- * A wrong order of filters shows only while the rule's guards are usable. `check` makes up the Secrets that they lack,
- * so a cluster may accept a route that `check` rejects. Such a route therefore keeps the warnings of its lost requests.
+ * The condition of a rejected route. `check` makes up missing Secrets, and so may find a wrong order of filters that a
+ * cluster does not. Such a route keeps its warnings about requests that go to other rules.
  */
-function rejected(problem: Problem, all: readonly Problem[]): DesiredCondition {
-  const isKept = (warning: Problem) => isLoss(warning) || /^(owned-hostname|unserved-listener)$/.test(warning.reason);
+function notAccepted(problem: Problem, all: readonly Problem[]): DesiredCondition {
+  const isKept = (warning: Problem) =>
+    isShadowWarning(warning) || /^(owned-hostname|unserved-listener)$/.test(warning.reason);
   const warnings = problem.reason === "IncompatibleFilters" ? all.filter(isKept) : [];
   return {
     ...withMessage(falseCondition(RouteConditionAccepted, problem), warnings),

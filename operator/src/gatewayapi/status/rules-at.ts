@@ -1,4 +1,5 @@
-// What becomes of a route's rules at one parent. Its status, `check` and `explain` all report this one value.
+// Adds to a route's rules the problems that arise only at one parent, such as filters that its class forbids, clusters
+// that Envoy NACKs, and rules that fail closed. Its status, `check` and `explain` all report this value.
 import { causeKey, distinctCauses } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { withExcess } from "../budgets/index.ts";
@@ -9,7 +10,7 @@ import { describeProblems, type Problem, warningOf } from "../problem.ts";
 import { dependsOnClass, rulesForClass, withMisorders } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { type ClosedRule, createClosedRules } from "./closed-rules.ts";
-import { withLostBackends, withRefusedClusters, withUnservedRules } from "./route.ts";
+import { withBackendProblems, withNackedClusters, withUnservedRules } from "./route.ts";
 import type { StatusSources } from "./sources.ts";
 
 type RuleFailure = Problem & { readonly status?: number };
@@ -73,7 +74,7 @@ export function createServedRules(
       const { gateway, listeners } = parent;
       const closed = closedRules.get(key)?.filter((each) => each.gateway === gateway) ?? [];
       const denials = deniedBackends(stated, backendLimits.get(gateway));
-      const named = withLostBackends(withRefusedClusters(withProblems(stated, []), refusedClusters), denials);
+      const named = withBackendProblems(withNackedClusters(withProblems(stated, []), refusedClusters), denials);
       const allowed = stated.rules.some(dependsOnClass) ? rulesForClass(classFilters.get(gateway), named) : named;
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
       const built = withUnservedRules(withMistakesOnHosts(allowed, closed), unserved);

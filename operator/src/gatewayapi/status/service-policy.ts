@@ -1,3 +1,4 @@
+// Builds the status of each ServicePolicy. A standby is a backend in its `failover`, and a primary is its target.
 import { PolicyConditionAccepted } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -61,10 +62,10 @@ export function createServicePolicyStatuses(
   });
 }
 
-const resolvedRefs = (lost: readonly Problem[]): DesiredCondition =>
+const resolvedRefs = (problems: readonly Problem[]): DesiredCondition =>
   conditionFor(
     "ResolvedRefs",
-    joinProblems(lost.map((each) => ({ ...each, message: `${each.message}; the standby is ignored` }))),
+    joinProblems(problems.map((each) => ({ ...each, message: `${each.message}; the standby is ignored` }))),
   );
 
 const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition =>

@@ -1,6 +1,5 @@
-// A team that may route to a Service can do so on a Gateway of its own, whose Envoys then get the Secrets of the
-// Service's filters. A Gateway in a namespace that may not route to the Service is assumed to belong to the platform
-// team.
+// Warns if another team can read the Secrets of a Service's HTTPFilter, because its own Gateway routes to that Service
+// and so gets them. A Gateway whose namespace may not route there is assumed to be the platform team's.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { namespaceOf } from "../../core/lib/index.ts";

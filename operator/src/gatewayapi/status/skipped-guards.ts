@@ -1,4 +1,5 @@
-// The owner of a backend can permit uses that skip its guards (`backends/purposes.ts`). Each guard's status names them.
+// Warns in the status of a Service's guard (a fail-closed filter) of what reaches the Service without passing it, such
+// as TCPRoutes and the calls of filters. The Service's owner can permit these: `backends/purposes.ts`.
 import { describeRoute, filtersOfRoute, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
@@ -12,7 +13,6 @@ import { serversCalledBy } from "../routes/index.ts";
 import type { FilterView, RulesView } from "../views.ts";
 import type { StatusSources } from "./sources.ts";
 
-/** Names the objects that reach a guard's target without passing the guard. */
 export type SkipsOf = (target: FilterTarget) => Problem | undefined;
 
 export function createSkips(graph: Graph, { store }: TranslationInputs, sources: StatusSources): SkipsOf {
@@ -30,7 +30,7 @@ export function createSkips(graph: Graph, { store }: TranslationInputs, sources:
     ),
     index(
       sources.listenerGroups,
-      ({ listeners }) => listeners.flatMap(({ filters = [] }) => askedBy(filters)),
+      ({ listeners }) => listeners.flatMap(({ filters = [] }) => calledBy(filters)),
       (parent) => parent,
     ),
     index(sources.filters, backendsOfFilter, (key) => `HTTPFilter ${key}`),
@@ -64,12 +64,12 @@ const ofClusters = (names: readonly string[]) => names.flatMap((name) => backend
  * The backends that these filters call. HTTPFilters are left out, because `backendsOfFilter` reports them under their
  * own names.
  */
-const askedBy = (filters: readonly RequestFilter[]) =>
+const calledBy = (filters: readonly RequestFilter[]) =>
   ofClusters(serversCalledBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
 
 const backendsOfRules = ({ rules, tcp, udp, clusters }: RulesView): readonly BackendId[] =>
   (tcp ?? udp) === undefined
-    ? rules.flatMap(({ routes: [first] }) => (first ? askedBy(filtersOfRoute(first.route)) : []))
+    ? rules.flatMap(({ routes: [first] }) => (first ? calledBy(filtersOfRoute(first.route)) : []))
     : ofClusters(clusters.map(({ name }) => name));
 
 const backendsOfFilter = (view: FilterView): readonly BackendId[] =>

@@ -22,7 +22,7 @@ import type {
   TelemetryView,
 } from "../views.ts";
 
-/** What the earlier steps of translation have found. */
+/** The tables from the earlier steps of translation that statuses are computed from. */
 export type StatusSources = {
   readonly classes: Table<ClassView>;
   /** Keyed by Gateway key. */

@@ -1,3 +1,4 @@
+// Computes the desired status of every object, with a table for each kind, and merges these tables into one.
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
 import { configurationOf, gatewayOf, nodesConfiguration, preferredListenersKey } from "../../core/ir/index.ts";
 import { databaseKinds, fieldsOf, type Graph, listOf, type Table, textOf } from "../../core/lib/index.ts";
@@ -57,7 +58,6 @@ export const statusKey = (kind: DesiredStatus["kind"], key: string): string => `
 /** The tables of statuses, by kind. The type omits the kinds of backends, whose tables `createBackendStatuses` adds. */
 type StatusTables = { readonly [K in Exclude<DesiredStatus["kind"], ReportedBackendKind>]: Table<DesiredStatus> };
 
-/** The statuses that we want, of all kinds, by `statusKey`. */
 export function createStatuses(
   graph: Graph,
   inputs: TranslationInputs,
@@ -99,7 +99,6 @@ export function createStatuses(
   return mergeStatuses(graph, tables, inputs);
 }
 
-/** Merges the tables into one, whose keys include the kind. */
 function mergeStatuses(
   graph: Graph,
   tables: StatusTables,

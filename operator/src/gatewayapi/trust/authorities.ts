@@ -1,10 +1,12 @@
+// Resolves references to CA certificates ("authorities") into a PEM bundle for Envoy, with revocation lists (CRLs) and
+// warnings about expiry.
 import type { ClusterTrustBundleObjectRef } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { formatKind, formatList } from "../messages.ts";
 import type { CauseSubject, Problem } from "../problem.ts";
-import { authoritySuspect, describeRejection } from "../rejections.ts";
+import { caQuarantineKey, describeRejection } from "../rejections.ts";
 import { whyUnwatched } from "../unwatched.ts";
 import type { ParsedCertificates } from "./certificates.ts";
 import { encodedNamesOf } from "./encoding.ts";
@@ -31,7 +33,6 @@ import {
   subjectTitleOf,
 } from "./validity.ts";
 
-/** A reference to CA certificates, from a policy or a Gateway. */
 export type AuthorityRef = {
   readonly group: string;
   readonly kind: string;
@@ -99,7 +100,6 @@ type UsableAuthority = {
   readonly warningForBackends?: string;
 };
 
-/** The certificates of one object in PEM, or its problem. */
 type AuthorityView = UsableAuthority | { readonly kind: "unusable"; readonly message: string };
 
 /** The key under which an object is read, the same for all referrers. */
@@ -158,7 +158,7 @@ export function createAuthorities(
     ),
   );
 
-  function follow(
+  function resolveRef(
     ref: AuthorityRef,
     permits: (ref: AuthorityRef) => boolean,
     isOfClients: boolean,
@@ -172,7 +172,7 @@ export function createAuthorities(
       key: what.slice(what.indexOf(" ") + 1),
       trouble,
     });
-    if (source === undefined) return { kind: "unknown-kind", field, message: `${what} is not a ${known}` };
+    if (source === undefined) return { kind: "unknown-kind", field, message: `${what} is not a ${supportedKinds}` };
     const problem = unavailability(source, ref);
     if (problem !== undefined) return problem;
     // Check the grant first, so that the message does not reveal whether the object exists.
@@ -195,8 +195,8 @@ export function createAuthorities(
       ({ kind: "invalid", field, subject: subject("invalid"), message: `${what}: ${message}` }) as const;
     if (view.kind !== "usable") return invalid(view.message);
     const user = gateway === undefined ? { namespace: ref.namespace } : { proxy: configurationOf(gateway) };
-    const suspect = authoritySuspect(`${source.kind} ${subject("invalid").key}`, user);
-    const rejection = quarantine && describeRejection(quarantine, suspect, "its content");
+    const rejectionKey = caQuarantineKey(`${source.kind} ${subject("invalid").key}`, user);
+    const rejection = quarantine && describeRejection(quarantine, rejectionKey, "its content");
     if (rejection !== undefined) return invalid(rejection);
     // If its revocation lists are unusable, the CA is unusable for clients too: it would admit those that it has
     // revoked.
@@ -256,7 +256,7 @@ export function createAuthorities(
       const usable: UsableAuthority[] = [];
       const read: AuthorityRef[] = [];
       for (const ref of refs) {
-        const found = follow(ref, permits, isOfClients, gateway);
+        const found = resolveRef(ref, permits, isOfClients, gateway);
         if (found.kind !== "usable") {
           problems.push(found);
           continue;
@@ -292,7 +292,7 @@ export function createAuthorities(
 const listsOf = (view: AuthorityView | undefined): readonly RevocationList[] =>
   view?.kind === "usable" && typeof view.lists !== "string" ? view.lists : [];
 
-const known = [...authoritySources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
+const supportedKinds = [...authoritySources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
 
 /**
  * The CAs and revocation lists of one object. Certificates are encoded again, so that Envoy parses nothing that was not

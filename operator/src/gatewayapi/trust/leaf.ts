@@ -1,4 +1,4 @@
-// What Envoy 1.40 demands of a certificate that it presents. It finds other faults itself, and the quarantine traces them.
+// Checks a leaf certificate for what Envoy 1.40 demands of one that it presents. Other faults show in Envoy's NACK.
 // https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/server_context_impl.cc
 import type { X509Certificate } from "node:crypto";
 import { derElements, x509ExtensionsOf } from "../../core/lib/index.ts";

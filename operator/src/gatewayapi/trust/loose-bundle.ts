@@ -1,5 +1,5 @@
-// The CAs for calls by URL come from the machine and from settings. Users cannot be expected to repair such a bundle,
-// so one certificate that Envoy would reject or could not use must not disable the others.
+// Filters the CA bundle for calls by URL, which comes from the machine and from settings. Users cannot be expected to
+// repair it, so a certificate that Envoy would reject or could not use is dropped, and the others stay.
 import { splitCertificates } from "../../core/lib/index.ts";
 import { readCertificate } from "./certificates.ts";
 import { authoritiesInUse, type DatedAuthority, datesOf, phaseOf, phaseStartsOf } from "./validity.ts";

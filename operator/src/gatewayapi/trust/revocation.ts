@@ -10,7 +10,7 @@ import { formatList, formatTime } from "../messages.ts";
 import { listsField, type RevocationList } from "./revocation-lists.ts";
 
 export type NamedAuthority = {
-  /** The CA's subject, for messages. The other names are encoded as by `namesOf`. */
+  /** The CA's subject, for messages. The other names are encoded as by `encodedNamesOf`. */
   readonly title: string;
   readonly subject: string;
   readonly issuer: string;

@@ -1,3 +1,4 @@
+// Warns an HTTPFilter that a Gateway's `clients` settings keep it from working as usual.
 import {
   type ClientSettings,
   filtersOfHost,
@@ -32,7 +33,6 @@ const conflicts: readonly SettingConflict[] = [
   },
 ];
 
-/** Returns the warnings for an HTTPFilter that does not work as usual because of a Gateway's `clients` settings. */
 export function createClientSettingWarnings(graph: Graph, { virtualHosts, clientSettings }: WarningSources) {
   const hosts = graph.index("hostsWithSensitiveFilters", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
@@ -43,14 +43,14 @@ export function createClientSettingWarnings(graph: Graph, { virtualHosts, client
   const gateways =
     clientSettings &&
     graph.index("hinderingGateways", clientSettings, (clients) =>
-      conflicts.flatMap(({ isAt }, index) => (isAt(clients) ? `${index}` : [])),
+      conflicts.flatMap(({ isAt: appliesTo }, index) => (appliesTo(clients) ? `${index}` : [])),
     );
   return (filter: string): readonly Problem[] =>
-    conflicts.flatMap(({ isAt, text }, index) => {
+    conflicts.flatMap(({ isAt: appliesTo, text }, index) => {
       if (gateways?.get(`${index}`) === undefined) return [];
       const [gateway] = [...(hosts.get(`${index} ${filter}`) ?? [])]
         .map((host) => parseRouteTableKey(parseVirtualHostKey(host).routeTable))
-        .filter(({ proxy, port }) => isAt(clientSettings?.get(gatewayOf(proxy)) ?? {}, port))
+        .filter(({ proxy, port }) => appliesTo(clientSettings?.get(gatewayOf(proxy)) ?? {}, port))
         .map(({ proxy }) => gatewayOf(proxy))
         .toSorted();
       return gateway === undefined ? [] : warningOf("hindered-filter", `Gateway ${gateway} has ${text}`);

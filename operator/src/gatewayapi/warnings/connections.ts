@@ -1,4 +1,4 @@
-// A TCP, TLS or UDP route gets all traffic of a host, or none.
+// Warns a TCP, TLS or UDP route if another route has precedence for its host, and so gets all of its traffic.
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { anyHost, normalizeHostname } from "../attach/index.ts";
@@ -20,7 +20,6 @@ const hostsAt = ({ listeners }: ParentView) =>
 
 const isForRequests = (route: string): boolean => ["HTTPRoute", "GRPCRoute"].includes(parseRouteKey(route).kind);
 
-/** Returns the warnings of a route that loses its connections at a parent to another route. */
 export function createConnectionWarnings(graph: Graph, { attachments, rules }: WarningSources) {
   const routesOf = graph.index("connectionRoutesOfHost", attachments, ({ parents }, route) =>
     isForRequests(route) ? [] : parents.flatMap(hostsAt).map(({ virtualHost }) => virtualHost),

@@ -1,4 +1,4 @@
-// Finds equal matches on a host. Unlike the search for hidden rules, this needs no budget, and so misses none.
+// Warns of equal matches on a virtual host. Unlike hidden-rules.ts, this has no limit on its work, and misses none.
 import { exceptedRouteKey, type Route, type RouteMatch, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";
 import { describeWinner, fieldOfMatch, hostWarning, type HostWarning, isStatedMatch } from "./host-warning.ts";

@@ -1,4 +1,5 @@
-// Warns if a guard's exceptions expose more than they name: docs/reference/exceptions.md
+// Warns if the `except` of a guard (an authentication or authorization filter) opens more to unauthenticated clients
+// than it names: docs/reference/exceptions.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import {
@@ -17,7 +18,7 @@ import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
 import { restrictsAccess } from "../../filters/index.ts";
 import { coversHostname, widerHostnames } from "../attach/index.ts";
 import { isDeclaredGuard } from "../extensions/index.ts";
-import { isMeantTo, kindsOfExcepted } from "../filters/index.ts";
+import { kindsOfExcepted, mayHaveTrait } from "../filters/index.ts";
 import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
@@ -32,10 +33,10 @@ type ExceptionOwner = HTTPFilter | TrafficExtension;
 
 const titleOf = (filter: RequestFilter | undefined): string => `${filter?.origin?.kind} ${keyOfOrigin(filter?.origin)}`;
 
-const choosesClients = (object: ExceptionOwner): boolean =>
+const restrictsClients = (object: ExceptionOwner): boolean =>
   object.kind === "TrafficExtension"
     ? isDeclaredGuard(object)
-    : isMeantTo((traits) => restrictsAccess(traits) && traits.limit === undefined, object.spec);
+    : mayHaveTrait((traits) => restrictsAccess(traits) && traits.limit === undefined, object.spec);
 
 export function createExceptionWarnings(
   graph: Graph,
@@ -48,7 +49,11 @@ export function createExceptionWarnings(
     ),
   );
 
-  function* ofRoute(kind: "HTTPRoute" | "GRPCRoute", key: string, { metadata }: ExceptionOwner): Generator<string> {
+  function* routeWarnings(
+    kind: "HTTPRoute" | "GRPCRoute",
+    key: string,
+    { metadata }: ExceptionOwner,
+  ): Generator<string> {
     const route = objects[kind].get(key);
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
     if (route === undefined || parents.length === 0) return;
@@ -78,7 +83,7 @@ export function createExceptionWarnings(
     });
 
   /** Whether a route serves an exempt host only because it also serves guarded ones, and has no other guard there. */
-  function isOpened(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
+  function isExposed(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
     if (!isUsersRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
     const [kind, key] = [
       route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute",
@@ -100,9 +105,9 @@ export function createExceptionWarnings(
       });
   }
 
-  function* ofHostname(hostname: string, excepted: readonly string[], filter: string): Generator<string> {
+  function* hostnameWarnings(hostname: string, excepted: readonly string[], filter: string): Generator<string> {
     const opened = hostsServing(hostname, filter).flatMap((host) =>
-      reachableRoutes(host).filter((route) => isOpened(route, host, excepted, filter)),
+      reachableRoutes(host).filter((route) => isExposed(route, host, excepted, filter)),
     );
     const names = [...new Set(opened.map(({ origin }) => exceptedRouteKey(origin)))].toSorted();
     if (names.length > 0)
@@ -111,7 +116,7 @@ export function createExceptionWarnings(
 
   return function* (filter: ExceptionOwner): Generator<Problem> {
     const { except = [] } = filter.spec;
-    if (except.length === 0 || !choosesClients(filter)) return;
+    if (except.length === 0 || !restrictsClients(filter)) return;
     const excepted = except.flatMap(({ hostnames = [] }) => hostnames);
     for (const [entry, { routes = [], hostnames = [], path, methods, clientCIDRs }] of except.entries()) {
       // An entry with several fields is narrow on purpose.
@@ -120,11 +125,13 @@ export function createExceptionWarnings(
         warningOf("open-exception", message, `spec.except[${entry}].${field}`);
       for (const [index, ref] of routes.entries())
         for (const kind of kindsOfExcepted(ref))
-          yield* ofRoute(kind, objectKey(ref.namespace ?? filter.metadata.namespace ?? "", ref.name), filter).map(
+          yield* routeWarnings(kind, objectKey(ref.namespace ?? filter.metadata.namespace ?? "", ref.name), filter).map(
             at(`routes[${index}]`),
           );
       for (const [index, hostname] of hostnames.entries())
-        yield* ofHostname(hostname, excepted, `${filter.kind} ${storeKeyOf(filter)}`).map(at(`hostnames[${index}]`));
+        yield* hostnameWarnings(hostname, excepted, `${filter.kind} ${storeKeyOf(filter)}`).map(
+          at(`hostnames[${index}]`),
+        );
     }
   };
 }

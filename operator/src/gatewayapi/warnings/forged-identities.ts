@@ -1,5 +1,5 @@
-// Two rules for one path offer a choice of authentication. Each filter removes only its own headers, so the holder of an
-// API key could send the header in which the other rule's `basicAuth` names a user.
+// Warns if a client can forge an identity header, because two rules for one path have different authentication. Each
+// filter removes only its own headers, so an API key's holder could send the other rule's `basicAuth` user.
 import { coversPaths, hostRulesOf, sharesBackend } from "../../access/index.ts";
 import { formatOrigin, hasValueConditions, isSameRule, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { warningOf } from "../problem.ts";

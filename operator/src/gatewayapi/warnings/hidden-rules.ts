@@ -1,5 +1,5 @@
-// Finds the matches whose requests go to other rules, with the search that `exposure` uses for its classes. Each host has
-// a budget, and a match that the search cannot decide within it gets no warning.
+// Warns of matches that earlier rules shadow, or whose guard (such as authentication) an earlier rule bypasses. It
+// searches for sample requests, as `exposure` does, within a budget of steps. An undecided match gets no warning.
 import {
   exceptedRouteKey,
   formatOrigin,
@@ -74,7 +74,7 @@ function shadowingRulesOf(rule: HostRule, earlier: readonly HostRule[], space: R
 
 function neverApplies(rule: HostRule, winners: readonly HostRule[], earlier: readonly HostRule[]): Problem | undefined {
   const [{ route }, shadowing] = [rule, winners.map((each) => each.route)];
-  const [guard] = winners.flatMap((winner) => guardsLostTo(winner, rule));
+  const [guard] = winners.flatMap((winner) => guardsSkippedBy(winner, rule));
   const identity = identityOfMatch(route.match);
   const isEqual = (each: HostRule) => isStatedMatch(each.route) && identityOfMatch(each.route.match) === identity;
   const isDuplicate = earlier.some(isEqual);
@@ -112,7 +112,7 @@ function bypassOf(rule: HostRule, earlier: readonly HostRule[], space: RequestSp
   if (route.match.path.kind !== "prefix") return undefined;
   for (const [index, other] of earlier.entries()) {
     if (other.route.match.path.kind !== "regex" || !sharesBackend(other, rule)) continue;
-    const [guard] = guardsLostTo(other, rule);
+    const [guard] = guardsSkippedBy(other, rule);
     if (guard === undefined) continue;
     const request = tryFindRequest(
       all([requestsOf(rule), requestsOf(other), ...earlier.slice(0, index).map(requestsOf).map(not)]),
@@ -140,8 +140,8 @@ function unguardedCopyOf(rule: HostRule, earlier: readonly HostRule[], space: Re
     if (exceptedRouteKey(origin) !== exceptedRouteKey(route.origin)) continue;
     if (match.method !== method || match.path.kind !== path.kind || match.path.value !== path.value) continue;
     const added = [...match.headers, ...match.queryParams].find(({ name }) => !stated.has(name));
-    const [guard] = clientGuardsLostTo(other, rule);
-    if (added === undefined || guard === undefined || clientGuardsLostTo(rule, other).length > 0) continue;
+    const [guard] = authSkippedBy(other, rule);
+    if (added === undefined || guard === undefined || authSkippedBy(rule, other).length > 0) continue;
     const taken = all([requestsOf(rule), requestsOf(other), ...earlier.slice(0, index).map(requestsOf).map(not)]);
     if (typeof tryFindRequest(taken, space) === "string") continue;
     const kind = match.headers.includes(added) ? "header" : "query parameter";
@@ -154,14 +154,14 @@ function unguardedCopyOf(rule: HostRule, earlier: readonly HostRule[], space: Re
 const titleOf = ({ origin, filter }: RequestFilter): string =>
   origin ? `HTTPFilter ${keyOfOrigin(origin)}` : `its ${shortNameOf(filter)}`;
 
-const guardsLostTo = (winner: HostRule, { guards }: HostRule): readonly RequestFilter[] =>
+const guardsSkippedBy = (winner: HostRule, { guards }: HostRule): readonly RequestFilter[] =>
   (winner.route.action.kind === "forward" ? lostGuards(winner.guards, guards) : []).flatMap(({ filter }) =>
     filter && restrictsAccess(traitsOf(filter)) ? filter : [],
   );
 
 /** Leaves out limits, which decide only how often or how much. */
-const clientGuardsLostTo = (winner: HostRule, rule: HostRule): readonly RequestFilter[] =>
-  guardsLostTo(winner, {
+const authSkippedBy = (winner: HostRule, rule: HostRule): readonly RequestFilter[] =>
+  guardsSkippedBy(winner, {
     ...rule,
     guards: { ...rule.guards, possible: rule.guards.possible.filter(({ choosesClients }) => choosesClients) },
   });

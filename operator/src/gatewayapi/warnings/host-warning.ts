@@ -1,3 +1,4 @@
+// Shared helpers for the checks that search a virtual host for mistakes and report them as warnings.
 import { matchesAllRequests } from "../../access/index.ts";
 import {
   exceptedRouteKey,
@@ -8,7 +9,7 @@ import {
 } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
 
-/** A warning that shows on a virtual host. `about` is the object whose status reports it, as `kind namespace/name`. */
+/** `about` is the object whose status reports the warning, as `kind namespace/name`. */
 export type HostWarning = {
   readonly about: string;
   readonly problem: Problem;

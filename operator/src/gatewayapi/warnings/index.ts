@@ -1,3 +1,3 @@
-export { isLoss } from "./lost-matches.ts";
+export { isShadowWarning } from "./lost-matches.ts";
 export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./pruned-guards.ts";
 export { createWarnings, type WarningFinder } from "./warnings.ts";

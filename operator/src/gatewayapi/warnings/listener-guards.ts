@@ -1,5 +1,5 @@
-// A host belongs to the most specific listener of its port, and passes only that listener's guards. So a new listener
-// for one host takes that host out from behind the guards of a wildcard listener: docs/reference/isolation.md
+// Warns if a listener takes a host from a wildcard listener, but lacks its guards (authentication, authorization, rate
+// limits). A host passes only the filters of its most specific listener: docs/reference/isolation.md
 import { onlyChanges } from "../../access/index.ts";
 import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";

@@ -1,4 +1,5 @@
-// Warns where one listener of a route undoes what another protects.
+// Warns if a route is protected at one listener and open at another: it is served over plain HTTP despite a redirect to
+// HTTPS, or lacks a guard (such as authentication) there.
 import { matchesAllRequests } from "../../access/index.ts";
 import {
   exceptedRouteKey,
@@ -54,7 +55,7 @@ function endingOf(host: VirtualHost): HostEnding | undefined {
 
 const attachOnlyTo = ({ listener }: { readonly listener: string }): string =>
   `attach the route only to ${listener}, with sectionName in spec.parentRefs`;
-const declare = `give the route the label ${publicLabel}: "true"`;
+const labelAdvice = `give the route the label ${publicLabel}: "true"`;
 
 /** Returns the warnings of a route at a parent. Most routes with one listener read no table for them. */
 export function createListenerWarnings(
@@ -120,7 +121,7 @@ export function createListenerWarnings(
       }
   }
 
-  function* openRules(
+  function* unguardedRules(
     key: string,
     { rules }: RulesView,
     parent: ParentView,
@@ -144,13 +145,13 @@ export function createListenerWarnings(
       // An author who names each listener explicitly has chosen them on purpose.
       const guarded = overHttps ?? own.find(isGuarded);
       if (guarded) {
-        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${declare}`;
+        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${labelAdvice}`;
         yield warningOf(overHttps ? "open-over-http" : "open-at-listener", message, field);
       }
       for (const { origin } of credentialsOf(route))
         yield warningOf(
           "open-credential",
-          `has no guard, so unauthenticated clients can use the backend with the credential of HTTPFilter ${keyOfOrigin(origin)}; add a guard, or ${declare}`,
+          `has no guard, so unauthenticated clients can use the backend with the credential of HTTPFilter ${keyOfOrigin(origin)}; add a guard, or ${labelAdvice}`,
           field,
         );
     }
@@ -174,7 +175,7 @@ export function createListenerWarnings(
       (siblings.length > 1 || parent.listeners.length > 1) &&
       siblings.some((each) => guards?.listeners.get(each.parent));
     if (mayDiffer || routes.some((route) => credentialsOf(route).length > 0))
-      yield* openRules(key, view, parent, siblings);
+      yield* unguardedRules(key, view, parent, siblings);
   };
 }
 

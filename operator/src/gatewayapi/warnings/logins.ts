@@ -23,7 +23,7 @@ const discoveryPath = /\/\.well-known\/openid-configuration\/?$/;
 const isLocal = (host: string): boolean => /(?:^|\.)localhost$/.test(host);
 
 /** Whether a browser accepts a cookie for `cookieDomain` from `host`. For a wildcard, one matching host is enough. */
-function mayShare(host: string, cookieDomain: string): boolean {
+function acceptsCookie(host: string, cookieDomain: string): boolean {
   const domain = cookieDomain.toLowerCase().replace(/^\./, "");
   return host === anyHost || `.${host}`.endsWith(`.${domain}`) || coversHostname(host, domain);
 }
@@ -50,7 +50,7 @@ function wrongIssuers({ spec: { oidc, jwt } }: HTTPFilter): readonly Problem[] {
 }
 
 /** What keeps the login of one HTTPFilter from finishing on one virtual host. */
-type LoginObstacles = {
+type LoginProblems = {
   readonly filter: string;
   readonly gateway: string;
   /** The host and port, if browsers reach them without TLS. */
@@ -68,7 +68,7 @@ const isLogin = (filter: RequestFilter): boolean => shortNameOf(filter.filter) =
 const loginsOn = ({ filters = [], routes }: VirtualHost): readonly RequestFilter[] =>
   routes.length === 0 ? [] : [...filters, ...routes.flatMap(filtersOfRoute)].filter(isLogin);
 
-/** Returns the warnings of an HTTPFilter. An edit of a host without obstacles recomputes no status. */
+/** Returns the warnings of an HTTPFilter. An edit of a host without problems recomputes no status. */
 export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, clientSettings }: WarningSources) {
   const specOf = (key: string) => store.objects.HTTPFilter.get(key)?.spec ?? {};
 
@@ -89,19 +89,19 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
     return [`${host === anyHost ? "" : `${host} on `}port ${port} of Gateway ${gatewayOf(proxy)}`];
   }
 
-  const obstaclesOn = (host: VirtualHost): readonly LoginObstacles[] =>
+  const problemsOn = (host: VirtualHost): readonly LoginProblems[] =>
     [...new Set(loginsOn(host).map(keyOfFilter))].flatMap((filter) => {
       const domain = specOf(filter).oidc?.cookieDomain;
-      const outside = domain === undefined || mayShare(host.host, domain) ? [] : [host.host];
+      const outside = domain === undefined || acceptsCookie(host.host, domain) ? [] : [host.host];
       const found = { plain: withoutTls(host), tokens: tokenFiltersBeside(filter, host), outside };
       return Object.values(found).flat().length === 0 ? [] : { filter, gateway: gatewayOf(host.proxy), ...found };
     });
 
-  const byHost = graph.join<readonly LoginObstacles[]>("obstaclesToLogins", {
+  const byHost = graph.join<readonly LoginProblems[]>("obstaclesToLogins", {
     keysOf: [graph.index("hostsWithLogins", virtualHosts, (host, key) => (loginsOn(host).length > 0 ? [key] : []))],
     compute: (key) => {
       const host = virtualHosts.get(key);
-      const found = host ? obstaclesOn(host) : [];
+      const found = host ? problemsOn(host) : [];
       return found.length === 0 ? undefined : found;
     },
   });
@@ -112,12 +112,12 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
     const all = [...(hostsOf.get(key) ?? [])]
       .toSorted()
       .flatMap((host) => byHost.get(host)?.filter((each) => each.filter === key) ?? []);
-    return [...wrongIssuers(filter), ...(all.length === 0 ? [] : obstructed(all))];
+    return [...wrongIssuers(filter), ...(all.length === 0 ? [] : loginWarnings(all))];
   };
 }
 
-function* obstructed(all: readonly LoginObstacles[]): Generator<Problem> {
-  const named = (some: readonly LoginObstacles[], part: "plain" | "tokens" | "outside") =>
+function* loginWarnings(all: readonly LoginProblems[]): Generator<Problem> {
+  const named = (some: readonly LoginProblems[], part: "plain" | "tokens" | "outside") =>
     formatList([...new Set(some.flatMap((each) => each[part]))].toSorted());
   for (const [gateway, own] of Map.groupBy(all, (each) => each.gateway)) {
     const plain = named(own, "plain");

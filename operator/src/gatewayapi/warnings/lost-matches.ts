@@ -1,5 +1,5 @@
-// A route's match may lose its requests at some of its hosts and listeners, and keep them at others. This decides
-// which of these losses its status reports, and says where they happen.
+// Decides which warnings about shadowed or duplicate matches a route's status reports, and adds at which hosts and
+// listeners they apply. A match is "lost" where other rules take its requests.
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { formatList } from "../messages.ts";
@@ -17,7 +17,7 @@ type RouteHost = {
 };
 
 /** Whether a warning says that other rules take the requests of a match. */
-export const isLoss = ({ reason }: Problem): boolean =>
+export const isShadowWarning = ({ reason }: Problem): boolean =>
   reason === "hidden-rule" || reason === "shadowed-rule" || reason === "duplicate-match";
 
 /** The warnings of a route on the hosts of a parent: its lost matches, and the others. */
@@ -45,35 +45,35 @@ export function warningsOnHosts(
   );
   const found = all.flatMap((at) => at.found.map((problem) => ({ at, problem })));
   const same = Map.groupBy(
-    found.filter(({ problem }) => isLoss(problem)),
+    found.filter(({ problem }) => isShadowWarning(problem)),
     ({ problem: { reason, field, message } }) => `${reason} ${field} ${message}`,
   );
   return {
     losses: [...same.values()].flatMap((group) =>
       group.slice(0, 1).flatMap(({ problem }) =>
-        located(
+        withLocation(
           problem,
           group.map(({ at }) => at),
           all,
         ),
       ),
     ),
-    others: found.flatMap(({ problem }) => (isLoss(problem) ? [] : problem)),
+    others: found.flatMap(({ problem }) => (isShadowWarning(problem) ? [] : problem)),
   };
 }
 
 /** Adds to a loss where it happens, unless that is everywhere. Empty if the loss is probably intended. */
-function located(problem: Problem, lost: readonly RouteHost[], all: readonly RouteHost[]): readonly Problem[] {
-  if (lost.length === all.length) return [problem];
-  const kept = all.filter(({ found }) => !found.some((each) => isLoss(each) && each.field === problem.field));
+function withLocation(problem: Problem, shadowed: readonly RouteHost[], all: readonly RouteHost[]): readonly Problem[] {
+  if (shadowed.length === all.length) return [problem];
+  const kept = all.filter(({ found }) => !found.some((each) => isShadowWarning(each) && each.field === problem.field));
   // A route for all hosts is meant to yield to routes for one host, and a route for all listeners to routes for one
   // listener.
   const isIntended = ({ isStated, host }: RouteHost) =>
     problem.reason === "hidden-rule" && kept.some((each) => !isStated || each.host === host);
-  const reported = lost.filter((each) => !isIntended(each));
+  const reported = shadowed.filter((each) => !isIntended(each));
   if (reported.length === 0) return [];
   const [hosts, listeners] = [new Set(reported.map(({ host }) => host)), new Set(reported.map((at) => at.listener))];
-  const elsewhere = all.filter((each) => !lost.includes(each));
+  const elsewhere = all.filter((each) => !shadowed.includes(each));
   const where = [
     all.some(({ host }) => !hosts.has(host)) ? `for ${formatList([...hosts])}` : [],
     elsewhere.some(({ host }) => hosts.has(host)) ? `at listener ${formatList([...listeners])}` : [],

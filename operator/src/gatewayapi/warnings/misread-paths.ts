@@ -1,4 +1,4 @@
-// Paths that are written in the syntax of another type of match, or of another router.
+// Warns of paths in the wrong syntax for their type of match, such as `/api/*` or `/users/:id` in a prefix.
 import { type Problem, warningOf } from "../problem.ts";
 
 export function misreadPath(value: string, isRegex: boolean, field: string): readonly Problem[] {

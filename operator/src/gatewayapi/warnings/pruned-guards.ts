@@ -1,4 +1,5 @@
-// A GitOps tool that keeps a Gateway or a route, but deletes its guard, leaves it unprotected: docs/guides/gitops.md
+// Warns if a Gateway or route is protected from pruning by Argo CD, Flux or Helm, but its guard (such as an
+// authentication filter) is not. A sync could then delete only the guard: docs/guides/gitops.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
@@ -44,21 +45,22 @@ type GuardTarget = {
 
 /** The objects that a guard targets. A rule that refers to a missing filter fails closed, and so needs no warning. */
 export function guardedTargetsOf(guard: GuardObject): readonly GuardTarget[] {
-  const isThere = ({ namespace }: PruningMetadata) => namespace === undefined || namespace === guard.metadata.namespace;
+  const isInNamespace = ({ namespace }: PruningMetadata) =>
+    namespace === undefined || namespace === guard.metadata.namespace;
   const named = (guard.spec.targetRefs ?? []).map(({ kind = "Service", name }) => ({
     kind,
     name,
-    fits: (each: PruningMetadata) => isThere(each) && each.name === name,
+    fits: (each: PruningMetadata) => isInNamespace(each) && each.name === name,
   }));
   if (guard.kind === "TrafficExtension") {
     const isOfAllGateways = named.length === 0 && guard.spec.selector === undefined;
     return hasGuardPhase(guard.spec)
-      ? [...named, ...(isOfAllGateways ? [{ kind: "Gateway", fits: isThere }] : [])]
+      ? [...named, ...(isOfAllGateways ? [{ kind: "Gateway", fits: isInNamespace }] : [])]
       : [];
   }
   const selected = (guard.spec.targetSelectors ?? []).map((selector) => ({
     kind: selector.kind,
-    fits: (each: PruningMetadata) => isThere(each) && selectsLabels(selector, each.labels),
+    fits: (each: PruningMetadata) => isInNamespace(each) && selectsLabels(selector, each.labels),
   }));
   return isMeantToKeepOut(guard.spec) ? [...named, ...selected] : [];
 }

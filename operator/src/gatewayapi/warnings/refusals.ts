@@ -1,4 +1,5 @@
-// Finds the guards that refuse requests which their authors want to pass.
+// Warns of guards (authentication and authorization filters) that refuse requests which should pass: ACME challenges,
+// CORS preflights, and requests that are excepted from an earlier filter.
 import {
   type FilterException,
   type FilterList,
@@ -22,7 +23,7 @@ import { hostWarning, type HostWarning, isPlainHttp, isUsersRule, reachableRoute
 const guardContext = guardContextOf(undefined, {});
 
 /** Whether a filter refuses all unauthenticated requests of this kind, unless they skip it. */
-const refusesStrangers = (filter: RequestFilter, match: RouteMatch): boolean =>
+const refusesAnonymous = (filter: RequestFilter, match: RouteMatch): boolean =>
   traitsOf(filter).isGuard === true && weakestEffect(filter, { match }, guardContext).effect === "guards";
 
 /** Whether an exception may be meant for all unauthenticated requests of this kind. */
@@ -45,7 +46,7 @@ export function* refusedChallenges(host: VirtualHost): Generator<HostWarning> {
   for (const route of host.routes.filter(isForChallenges)) {
     const match = { ...route.match, method: "GET" };
     for (const guard of filterPathOf(host, route).listener) {
-      if (guard.origin === undefined || isExcepted(guard, match) || !refusesStrangers(guard, match)) continue;
+      if (guard.origin === undefined || isExcepted(guard, match) || !refusesAnonymous(guard, match)) continue;
       const effect = `so no certificate is issued or renewed; add {path: {value: ${challenges}}} to the filter's except`;
       yield hostWarning(
         guard.origin,
@@ -78,7 +79,7 @@ export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
       authenticates(login) &&
       (login.servers === undefined || traitsOf(login).provides === "claims") &&
       !isExcepted(login, match) &&
-      refusesStrangers(login, match) &&
+      refusesAnonymous(login, match) &&
       !guardEffectsOf(login, guardContext).cases.some(({ shown }) => shown === preflight);
     const first = filterPathOf(host, route).listener.find((each) => isCors(each) || refuses(each));
     if (first === undefined || isCors(first)) continue;
@@ -109,7 +110,7 @@ function* refusalsAmong(filters: FilterList, { match, origin }: Route): Generato
       const skips = ({ except = [] }: RequestFilter) => except.some((each) => includes(each, { ...entry, path }));
       const [method = match.method] = entry.methods ?? [];
       return (
-        others.every(skips) && !skips(policy) && refusesStrangers(policy, { ...match, path, ...(method && { method }) })
+        others.every(skips) && !skips(policy) && refusesAnonymous(policy, { ...match, path, ...(method && { method }) })
       );
     };
     if (!login?.except?.some(isRefused)) continue;

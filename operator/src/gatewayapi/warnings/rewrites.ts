@@ -1,3 +1,4 @@
+// Warns of URL rewrites that lead to paths which another rule protects with a guard, such as authentication.
 import {
   checksRewrittenPath,
   createBypassFinder,
@@ -21,13 +22,13 @@ import { forwardAuth, isFilterOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
 import { hostWarning, type HostWarning } from "./host-warning.ts";
 
-/** Whether the guards of `past` would decide in the same way on a rule that has the rewrite of `own`. */
-function holdBehindRewrite(own: HostRule, past: HostRule): boolean {
+/** Whether the guards of `target` would decide in the same way on a rule that has the rewrite of `own`. */
+function worksAfterRewrite(own: HostRule, target: HostRule): boolean {
   const holds = (filter: RequestFilter) =>
     mayDecideByPath(filter)
-      ? checksRewrittenPath(filter, past.route)
+      ? checksRewrittenPath(filter, target.route)
       : testsDecidingAt(filter).every(({ on }) => on !== "path");
-  return lostGuards(own.guards, past.guards).every(({ filter }) => filter !== undefined && holds(filter));
+  return lostGuards(own.guards, target.guards).every(({ filter }) => filter !== undefined && holds(filter));
 }
 
 function effectOf({ paths, remedy, borrowed, isOpen }: RewriteBypass): string {
@@ -42,7 +43,7 @@ function adviceFor(own: HostRule, { guarded, borrowed, isOpen }: RewriteBypass):
   // The guards of an open rule already decide on these requests as they do on its own.
   if (isOpen && borrowed) return "acknowledge this warning if you intend that";
   if (guarded.guards.certain === undefined) return redirect;
-  return holdBehindRewrite(own, guarded)
+  return worksAfterRewrite(own, guarded)
     ? "give these paths a rule with that guard and a rewrite to the guarded ones"
     : `a copy of that guard would check the path before the rewrite, so ${redirect}`;
 }

@@ -1,3 +1,4 @@
+// The tables from translation that the checks for warnings read.
 import type { ClientSettings, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { ServedHosts } from "../attach/index.ts";

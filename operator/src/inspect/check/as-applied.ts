@@ -1,4 +1,5 @@
-// A GitOps tool decrypts objects, fills in their variables and gives them a namespace before it applies them.
+// Makes manifests look to `check` as they will once a GitOps tool has applied them: with variables filled in and
+// namespaces set. Data that SOPS has encrypted counts as unknown.
 import { hash } from "node:crypto";
 import { filled, givenOrDefault, hasLateData, lookupIn, usesIn, type Values } from "@gatewright/crd-types/internal";
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";

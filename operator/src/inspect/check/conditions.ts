@@ -1,3 +1,5 @@
+// Turns the problems that translation has found into findings of `gatewright check`. A stand-in, or "assumed" object,
+// is made up in place of one that the files lack.
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { ruleOfReason } from "../../core/ir/index.ts";
@@ -30,7 +32,7 @@ import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {
   readonly reporter: FindingReporter;
-  /** The stand-ins for objects that the files lack, each as `kind key`. */
+  /** The stand-ins, each as `kind key`. */
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   readonly isComplete: boolean;
@@ -38,7 +40,6 @@ export type ConditionOptions = {
   readonly mayBeAsWritten?: boolean;
 };
 
-/** Reports the problems in all objects' conditions, and the configuration that Envoy would reject. */
 export function reportConditions(translated: Translated, options: ConditionOptions): void {
   reportRoutes(translated, options);
   reportFilters(translated, options);

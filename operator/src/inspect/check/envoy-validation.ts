@@ -1,3 +1,4 @@
+// Lets a real Envoy validate each Gateway's configuration for `check`, and bisects to find the objects it rejects.
 import { type ConfigurationKey, configurationTraits, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { reportedBackendKinds } from "../../gatewayapi/index.ts";
@@ -18,7 +19,7 @@ export type EnvoyValidationInput = {
  * The order in which objects are added to a configuration to find the one that makes Envoy reject it. A kind takes
  * effect only through earlier ones, so a bad filter is added after its route, and the route is not blamed.
  */
-const suspectKinds = [
+const candidateKinds = [
   "ListenerSet",
   "HTTPRoute",
   "GRPCRoute",
@@ -37,7 +38,6 @@ const suspectKinds = [
 /** The most rejections that are reported for one configuration, because each needs a search for its cause. */
 const maxRejections = 10;
 
-/** Gives Envoy the configuration of each Gateway and of the mesh, and finds the objects that make it reject one. */
 export async function findEnvoyRejections(
   input: EnvoyValidationInput,
   validate: Validate,
@@ -61,15 +61,15 @@ async function findRejectedObjects(
   { changes, translate, translated }: EnvoyValidationInput,
   validate: Validate,
 ): Promise<readonly TranslationFinding[]> {
-  const others = changes.filter(({ kind }) => !suspectKinds.includes(kind));
-  const suspects = suspectKinds.flatMap((suspect) => changes.filter(({ kind }) => kind === suspect));
+  const others = changes.filter(({ kind }) => !candidateKinds.includes(kind));
+  const candidates = candidateKinds.flatMap((wanted) => changes.filter(({ kind }) => kind === wanted));
   const withFirst = (count: number) =>
-    validate(staticConfig(translate([...others, ...suspects.slice(0, count)]).xds, proxy));
+    validate(staticConfig(translate([...others, ...candidates.slice(0, count)]).xds, proxy));
   const findings: TranslationFinding[] = [];
   while (findings.length < maxRejections) {
-    const rejection = await firstRejection(suspects.length, withFirst);
+    const rejection = await firstRejection(candidates.length, withFirst);
     if (rejection === undefined) break;
-    const [culprit] = rejection.count === 0 ? [] : suspects.splice(rejection.count - 1, 1);
+    const [culprit] = rejection.count === 0 ? [] : candidates.splice(rejection.count - 1, 1);
     const { kind, key } = culprit ?? ownerOf(proxy, translated);
     findings.push({ kind, key, field: "spec", rule: "envoy", message: `Envoy rejects it: ${rejection.reason}` });
     if (culprit === undefined) break;
@@ -82,7 +82,7 @@ const ownerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
     ? { kind: "GatewayClass", key: mesh.get(proxy)?.className ?? "" }
     : { kind: "Gateway", key: gatewayOf(proxy) };
 
-/** Bisects for the smallest number of suspects with which Envoy rejects the configuration. */
+/** Bisects for the smallest number of candidates with which Envoy rejects the configuration. */
 async function firstRejection(total: number, withFirst: (count: number) => ReturnType<Validate>) {
   let reason = await withFirst(total);
   if (reason === undefined) return undefined;

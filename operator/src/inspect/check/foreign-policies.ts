@@ -1,3 +1,4 @@
+// Reports the policies of other implementations, such as Envoy Gateway and Traefik, which Gatewright ignores.
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { describePolicyLoss, withoutOverriddenTargets } from "../overview/index.ts";
 import type { Finding } from "./finding.ts";
@@ -21,8 +22,8 @@ function middlewaresOf(ingress: unknown): readonly string[] {
 }
 
 /**
- * The findings for the policies of other implementations. A guard without a substitute is an error if the files have a
- * Gateway of ours. `assumed` has the objects that the files lack, each as `kind key`.
+ * A guard (such as authentication) without a substitute is an error if the files have a Gateway of ours. `assumed` has
+ * the objects that the files lack, each as `kind key`.
  */
 export function checkForeignPolicies(
   { foreign, objects }: Pick<ReadObjects, "foreign" | "objects">,

@@ -1,3 +1,5 @@
+// Reports references to objects and ReferenceGrants that the files of `check` lack. It then makes up a stand-in for
+// each and translates again, so that a missing object hides no other problem.
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type { CauseSubject } from "../../gatewayapi/index.ts";
 import type { Change, Store } from "../../core/store/index.ts";
@@ -17,13 +19,9 @@ import type { FindingReporter } from "./reporter.ts";
 import { reportTranslation } from "./report-translation.ts";
 import type { ExtendableTranslation } from "./translate.ts";
 
-/** A reference whose target or ReferenceGrant is not in the files. */
 type MissingReference = { readonly from: ObjectFieldRef; readonly subject: CauseSubject };
 
-/**
- * Reports the problems of a translation. Whatever is missing is reported, and then replaced by a stand-in, so that it hides no other
- * problem. Returns the stand-ins.
- */
+/** Reports the problems of a translation, and returns the stand-ins. */
 export function reportWithStandIns(
   translated: ExtendableTranslation,
   options: ConditionOptions,

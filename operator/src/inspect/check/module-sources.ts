@@ -1,3 +1,4 @@
+// Checks the download sources of modules, GeoIP databases and JWKS, for plain HTTP and for missing Secrets.
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { allowsPlainHttp } from "../../core/lib/index.ts";
 import { databaseField, databaseSecretProblems, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
@@ -13,10 +14,7 @@ type FetchRules = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
  */
 const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
-/**
- * Warns of modules, GeoIP databases or JWT keys that seem to come over plain HTTP, unless a MeshConfig in the files
- * allows that for their host.
- */
+/** Warns of sources that seem to use plain HTTP, unless a MeshConfig in the files allows that for their host. */
 export function reportPlainHttpSources({ store: { objects }, filters }: Translated, reporter: FindingReporter): void {
   const modules = [...objects.MeshConfig.keys()].map(
     (key) => [key, objects.MeshConfig.get(key)?.spec?.modules] as const,

@@ -1,3 +1,4 @@
+// Parses the files of `gatewright check` into objects, and validates each by itself, as the API server would.
 import { dirname } from "node:path";
 import { groupOf, versionOf } from "@gatewright/crd-types";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
@@ -59,16 +60,15 @@ export type ReadObjects = {
   readonly foreign: readonly { readonly finding: Finding; readonly policy: ForeignPolicy }[];
 };
 
-/** Reads everything and validates each object by itself, as the API server would. */
 export function readInputs(
   inputs: readonly Input[],
   served: ClusterKinds,
   collector: FindingCollector,
-  late: PlaceholderValues = {},
+  placeholders: PlaceholderValues = {},
 ): ReadObjects {
   const files = classifyFiles(inputs);
   for (const warning of files.warnings) collector.add(warning);
-  const reader = createReader(files, served, collector, late);
+  const reader = createReader(files, served, collector, placeholders);
   for (const input of files.manifests) reader.readFile(input);
   return reader.finish();
 }
@@ -79,7 +79,7 @@ function createReader(
   { manifests, skipped, isKustomized }: ClassifiedFiles,
   served: ClusterKinds,
   { add: report, isUnderLimit }: FindingCollector,
-  late: PlaceholderValues,
+  placeholders: PlaceholderValues,
 ) {
   const objects: IdentifiedObject[] = [];
   const definitions = new Map<string, Extract<ParsedCrd, { kind: "definition" }>>();
@@ -137,7 +137,7 @@ function createReader(
       for (const problem of readObjects(value, path).problems) reportAt(document, noObject, [], problem);
       return;
     }
-    const applied = asApplied(value, late);
+    const applied = asApplied(value, placeholders);
     const object: IdentifiedObject = { document, path, ...applied, ...identify(applied.value) };
     objects.push(object);
     const definition = parseCrd(value);
@@ -229,7 +229,7 @@ function createReader(
     for (const problem of readCustom(value, custom)) reportAt(document, object, path, downgradeUnknownCel(problem));
   }
 
-  function noteDuplicate(object: IdentifiedObject): void {
+  function checkDuplicate(object: IdentifiedObject): void {
     const { document, path } = object;
     const isFound = found.has(document.file);
     const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
@@ -254,7 +254,7 @@ function createReader(
   function finish(): ReadObjects {
     const all = withReleaseNamespaces(objects).map((object) => withDefaultNamespace(object, definitions));
     for (const object of all.filter((each) => !isPlaceholder(each))) {
-      noteDuplicate(object);
+      checkDuplicate(object);
       validate(object);
     }
     return { objects: all, changes, written, passedOver, skipped, foreign };

@@ -1,10 +1,10 @@
+// Turns a problem from translation into a finding of `check`, with a file position, a rule and a severity.
 import { type CauseSubject, type Problem, ruleOfWarning } from "../../gatewayapi/index.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
 import type { ObjectIdentity } from "./finding.ts";
 import { type RuleId, ruleOfReason } from "../../core/ir/index.ts";
 import type { FindingCollector } from "./collector.ts";
 
-/** A finding of translation about an object in the files. */
 export type TranslationFinding = {
   /** The object's kind, such as `HTTPRoute`; `key` names the object. Objects that are in no file get no findings. */
   readonly kind: string;

@@ -1,19 +1,19 @@
+// Runs the checks of `gatewright check --complete` on the objects that a running operator serves.
 import { type DisplayedProblem, invalidObjects, problemsOfFiles, withOpenRoutes } from "../overview/index.ts";
 import { createFieldLocator, type FileSource } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { inMemoryDocument, type ManifestDocument } from "./documents.ts";
 import { type Finding, isUnacknowledged, type ObjectIdentity, sortAndDeduplicate } from "./finding.ts";
-import { reportDanglingProblems } from "./report-translation.ts";
+import { reportDanglingProblems, reportTranslation } from "./report-translation.ts";
 import { stripFieldPrefix } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
-import { reportTranslation } from "./report-translation.ts";
 import type { Translated } from "./translate.ts";
 
 /** The files that are being served. */
 export type ServedFiles = Pick<FileSource, "place" | "problems">;
 
-/** What `check --complete` reports, for objects that are being served. Without `files`, findings have no file. */
+/** Without `files`, findings have no file. */
 export function checkRunning(
   translated: Translated,
   dangling: readonly DisplayedProblem[],

@@ -1,4 +1,4 @@
-// This file also runs in the browser, so it may import only types.
+// Adds up request counts and estimates latency quantiles. It also runs in the browser, so it imports only types.
 import type { RequestCounts } from "./items.ts";
 
 export const noCounts: RequestCounts = { requests: 0, clientErrors: 0, serverErrors: 0, durations: [] };

@@ -1,7 +1,8 @@
-// The operator serves the page, because only it knows what Envoys have accepted. It therefore sees the viewers' tokens,
-// unless they use `--as-viewer`. Viewers connect by port forwarding, since the API server's Service proxy removes
-// `Authorization`. Items are computed outside of the reconcile loop, once for all viewers and only while a page is
-// open. A browser gets the difference from what it already has, so a slow browser needs no queue.
+// Serves the read-only web dashboard and its `/api`. The operator does that, because only it knows what Envoys have
+// accepted. It therefore sees the viewers' tokens, unless they use `--as-viewer`. Viewers connect by port forwarding,
+// since the API server's Service proxy removes `Authorization`. Items are computed outside of the reconcile loop, once
+// for all viewers and only while a page is open. A browser gets the difference from what it already has, so a slow
+// browser needs no queue.
 //
 // Traffic is counted by Envoy's stats access logger: a `stat_prefix` would miss Envoy's local replies, and take memory
 // for idle routes. Envoys log only failed and slow requests to the operator, on the xDS port, which needs no extra

@@ -1,3 +1,4 @@
+// Serves the dashboard's table of `gatewright exposure`: which requests reach which backends, past which checks.
 import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import { buildExposureTable, type Exposure, type ExposureEntry, listExposureEntries } from "../review/index.ts";
 import type { ModelOptions } from "./model/model.ts";
@@ -7,7 +8,7 @@ import type { MayRead, Viewer } from "./viewer.ts";
 /** The maximum number of lines that a page gets. */
 const maxLines = 10_000;
 
-/** Returns a function that gives the table of `gatewright exposure`. All viewers share one computation. */
+/** All viewers share one computation, and each gets the lines that they may see. */
 export function createExposureHandler({
   reconciler,
 }: Pick<ModelOptions, "reconciler">): (viewer: Viewer) => Promise<Exposure> {

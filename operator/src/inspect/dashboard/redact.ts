@@ -1,13 +1,11 @@
+// Hides from a dashboard viewer what their RBAC rights do not let them read.
 import { storedKinds } from "../../core/store/index.ts";
 import type { DashboardItem, EnvoyItem, FilterUse, ListenerItem, ObjectName, RequestItem, RouteItem } from "./items.ts";
 import { parseObjectName, toObjectName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 import { parseBackendName } from "../../gatewayapi/index.ts";
 
-/**
- * Returns undefined if the viewer may not see the item. Otherwise returns it without the names of those objects of
- * other namespaces that the viewer may not read.
- */
+/** Undefined if the viewer may not see the item. Otherwise removes the names of others' unreadable objects. */
 export function redact(item: DashboardItem, mayRead: MayRead): DashboardItem | undefined {
   const { kind, namespace } = (item.type === "request" ? item.owner : undefined) ?? item.object;
   if (!mayRead(kind === "Nodes" ? "Gateway" : kind, namespace)) return undefined;
@@ -43,15 +41,15 @@ type MayName = (object: ObjectName) => boolean;
 
 function redactListener(listener: ListenerItem, mayName: MayName): ListenerItem {
   const { gateway, filters } = listener;
-  const isOpen = gateway === "" || mayName(toObjectName("Gateway", gateway));
-  if (isOpen && (filters ?? []).every(mayName)) return listener;
-  return { ...listener, gateway: isOpen ? gateway : "", ...(filters && { filters: filters.filter(mayName) }) };
+  const isVisible = gateway === "" || mayName(toObjectName("Gateway", gateway));
+  if (isVisible && (filters ?? []).every(mayName)) return listener;
+  return { ...listener, gateway: isVisible ? gateway : "", ...(filters && { filters: filters.filter(mayName) }) };
 }
 
-const isOpenFilter = ({ object }: FilterUse, mayName: MayName): boolean => object === undefined || mayName(object);
+const mayNameFilter = ({ object }: FilterUse, mayName: MayName): boolean => object === undefined || mayName(object);
 
 const redactFilters = (filters: readonly FilterUse[], mayName: MayName): readonly FilterUse[] =>
-  filters.map((filter) => (isOpenFilter(filter, mayName) ? filter : { name: "", role: filter.role }));
+  filters.map((filter) => (mayNameFilter(filter, mayName) ? filter : { name: "", role: filter.role }));
 
 function mayNameBackend(id: string, mayName: MayName): boolean {
   const { kind, key } = parseBackendName(id);
@@ -69,26 +67,26 @@ function redactRequest(request: RequestItem, mayName: MayName): RequestItem {
 }
 
 function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
-  const isOpenParent = ({ listener }: { readonly listener: string }) => mayName(parseObjectName(listener));
-  const isOpenBackend = ({ id }: { readonly id: string }) => mayNameBackend(id, mayName);
+  const mayNameParent = ({ listener }: { readonly listener: string }) => mayName(parseObjectName(listener));
+  const isNameable = ({ id }: { readonly id: string }) => mayNameBackend(id, mayName);
   const { attachments, rules } = route;
-  const isOpen =
-    attachments.every(isOpenParent) &&
-    rules.every(({ backends, causes }) => backends.every(isOpenBackend) && causes === undefined) &&
-    [...attachments, ...rules].every(({ filters = [] }) => filters.every((filter) => isOpenFilter(filter, mayName)));
-  if (isOpen) return route;
+  const isVisible =
+    attachments.every(mayNameParent) &&
+    rules.every(({ backends, causes }) => backends.every(isNameable) && causes === undefined) &&
+    [...attachments, ...rules].every(({ filters = [] }) => filters.every((filter) => mayNameFilter(filter, mayName)));
+  if (isVisible) return route;
   return {
     ...route,
     attachments: attachments.map((each) => ({
       ...each,
-      ...(!isOpenParent(each) && { listener: "" }),
+      ...(!mayNameParent(each) && { listener: "" }),
       ...(each.filters && { filters: redactFilters(each.filters, mayName) }),
     })),
     rules: rules.map((rule) => ({
       ...rule,
       ...(rule.filters && { filters: redactFilters(rule.filters, mayName) }),
       ...(rule.causes && { causes: rule.causes.map((cause) => redactText(cause, mayName)) }),
-      backends: rule.backends.map((each) => (isOpenBackend(each) ? each : { ...each, id: "" })),
+      backends: rule.backends.map((each) => (isNameable(each) ? each : { ...each, id: "" })),
     })),
   };
 }

@@ -1,4 +1,4 @@
-// Decides what a dump may show of a table's value.
+// Redacts values for the debug dump of the operator's internal tables (`/api/tables`).
 //
 // People paste dumps into bug reports, so only the fields on an allow-list show their text. A deny-list would leak each
 // new field, and `Sensitive` cannot mark a token inside a header's value. Messages are hidden because they quote user

@@ -1,4 +1,5 @@
-// Shows why a table has its value: docs/guides/troubleshooting.md#looking-at-the-operators-tables
+// Serves `/api/tables`, a debug view of the operator's tables, which cache each step of translation by key:
+// docs/guides/troubleshooting.md#looking-at-the-operators-tables
 import { type EntryRef, type InspectedTable, nearestName } from "../../core/lib/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";

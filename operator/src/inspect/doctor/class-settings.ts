@@ -6,16 +6,14 @@ import { mergeSettings } from "../../gatewayapi/index.ts";
 import type { ClusterFacts } from "./cluster-facts.ts";
 import { resourcePathOf } from "./reader.ts";
 
-/**
- * Reads a class's MeshConfig, and merges it over the defaults `name`. By default, the class's annotation names them.
- */
+/** A GatewayClass's MeshConfig, merged over the set of defaults `name`, which its annotation normally gives. */
 export async function readClassSettings(
   gatewayClass: GatewayClass | undefined,
   { reader, namespace }: ClusterFacts,
   name: DefaultsName | undefined = [gatewayClass?.metadata.annotations?.[defaultsAnnotation]].find(isDefaultsName),
 ): Promise<MeshConfigSpec> {
   const reference = gatewayClass?.spec.parametersRef;
-  const stated =
+  const config =
     reference && (await reader.get<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace, reference.name)));
-  return mergeSettings({ defaults: name, ofClass: stated?.spec }).spec;
+  return mergeSettings({ defaults: name, ofClass: config?.spec }).spec;
 }

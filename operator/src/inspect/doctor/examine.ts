@@ -11,7 +11,7 @@ export type DoctorReport = {
   readonly results: readonly (DoctorResult & { readonly check: string })[];
 };
 
-/** Runs all checks. Throws only if the API server stops responding. */
+/** Runs all checks of `gatewright doctor`. Throws only if the API server stops responding. */
 export async function runDoctorChecks(api: ApiServer, options: DoctorOptions): Promise<DoctorReport> {
   const cluster = createClusterFacts(createClusterReader(api), options);
   const results = await Promise.all(

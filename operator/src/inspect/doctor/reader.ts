@@ -18,10 +18,7 @@ export type Right = Pick<ResourcePath, "group" | "plural" | "subresource" | "nam
 };
 export type RbacSubject = { readonly user: string; readonly groups: readonly string[] };
 
-/**
- * The only way in which checks reach a cluster. It changes nothing there. The objects that it reads are not validated
- * again, since the API server has done that.
- */
+/** The read-only client by which the checks of `doctor` reach a cluster. It does not validate what it reads. */
 export type ClusterReader = {
   /** Undefined if the object or its kind does not exist. */
   readonly get: <T>(path: ResourcePath) => Promise<T | undefined>;
@@ -98,10 +95,7 @@ export function createClusterReader(api: ApiServer): ClusterReader {
   };
 }
 
-/**
- * The API path of a kind's objects, or of one of them. Of an entry of `kinds`, it copies only group, version and
- * plural.
- */
+/** The API path of a kind's objects, or of one of them. */
 export const resourcePathOf = (
   { group, version, plural }: Pick<ResourcePath, "group" | "version" | "plural">,
   namespace?: string,

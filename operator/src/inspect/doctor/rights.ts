@@ -32,10 +32,10 @@ export function describeRights(rights: readonly Right[]): string {
   return formatList(each, "; ", 8);
 }
 
-export const serviceAccountOf = ({ deployment }: OperatorInstallation): string =>
+export const operatorAccountOf = ({ deployment }: OperatorInstallation): string =>
   deployment.spec?.template.spec?.serviceAccountName ?? "default";
 
 export const operatorSubject = (namespace: string, installation: OperatorInstallation) => ({
-  user: `system:serviceaccount:${namespace}:${serviceAccountOf(installation)}`,
+  user: `system:serviceaccount:${namespace}:${operatorAccountOf(installation)}`,
   groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`, "system:authenticated"],
 });

@@ -1,3 +1,4 @@
+// Parses lines of Envoy's access log, in our text format or in JSON, for `gatewright explain`.
 import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
 
 /** A request in an access log. Fields that the log lacks are empty. */
@@ -27,17 +28,17 @@ const textLine =
 /** What kubectl logs, stern and container runtimes put before a line: names of pods, times and streams. */
 const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
-/** Parses a line of an access log. Returns undefined if it is not that of an HTTP request. */
-export function parseAccessLogLine(saved: string): LoggedRequest | undefined {
+/** Returns undefined if the line is not that of an HTTP request. */
+export function parseAccessLogLine(rawLine: string): LoggedRequest | undefined {
   // The line of an attempt repeats its request, with a status that the client may not have got.
-  if (/[{,]"attempted_pod":/.test(saved)) return undefined;
-  const logged = readAccessLogFields(saved);
+  if (/[{,]"attempted_pod":/.test(rawLine)) return undefined;
+  const logged = readAccessLogFields(rawLine);
   return logged.method !== "" && logged.authority !== "" && logged.path.startsWith("/") ? logged : undefined;
 }
 
 /** Reads the fields that a line has. The line of a malformed request has a status, but no method or path. */
-export function readAccessLogFields(saved: string): LoggedRequest {
-  const line = saved.replace(prefix, "");
+export function readAccessLogFields(rawLine: string): LoggedRequest {
+  const line = rawLine.replace(prefix, "");
   const groups = textLine.exec(line)?.groups;
   const json = line.startsWith("{") ? fieldsOf(parseJson(line)) : {};
   const read = (field: keyof LoggedRequest): string => {

@@ -1,3 +1,4 @@
+// Explains the IP allow and deny lists (`rbac`) of a TCP, TLS or UDP port, for `gatewright explain`.
 import { type AddressList, type AddressRange, admitsNobody, withMappedRanges } from "../../core/ir/index.ts";
 import { isInRanges, type Maybe, maybeNot, maybeSome } from "../../core/replay/index.ts";
 import { refusingSuffix } from "../../xds/index.ts";
@@ -20,10 +21,7 @@ function admits(list: AddressList, client: string | undefined): Maybe {
   return maybeSome([isIn(list.except), list.action === "allow" ? isIn(list.ranges) : maybeNot(isIn(list.ranges))]);
 }
 
-/**
- * Adds each address list's verdict on the client. The replay has already decided; this names the HTTPFilters behind the
- * decision.
- */
+/** Adds a step with each list's verdict on the client, and the HTTPFilter that it comes from. */
 export function explainAddressLists(
   context: ExplainContext,
   draft: ExplanationDraft,

@@ -1,3 +1,4 @@
+// Describes Envoy clusters in words for `gatewright explain`: endpoints, failover, credentials and traffic policy.
 import { create } from "@bufbuild/protobuf";
 import { Matcher_MatcherList_PredicateSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import {
@@ -30,7 +31,7 @@ import { type Cluster, formatHashSources, negotiatesHttp2, type RequestFilter } 
 import { matchesPredicate, type ReplayRequest } from "../../core/replay/index.ts";
 import { failoverBufferBytes, headerUseOf } from "../../filters/index.ts";
 
-export const shareLabel = (weight: number, total: number): string =>
+export const weightLabel = (weight: number, total: number): string =>
   weight === total ? "backend" : `${weight} of ${total}`;
 
 /** Names a cluster for people, such as `Service demo/app:80`. */
@@ -101,8 +102,7 @@ function describeEndpoints(context: ExplainContext, sent: SentResources, name: s
   const ref = originToRef(cluster.origin);
   const slices = { ...ref, kind: selectsPods(ref) ? "Pod" : "EndpointSlice" };
   const isShown = isVisible(context, ref) && !title.includes("another namespace");
-  // The cluster's name ends with that of the Gateway's client certificate, which a user with limited rights must not
-  // see.
+  // The name ends with that of the Gateway's client certificate, which a restricted user must not see.
   const data = isShown
     ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...stepSourceOf(context, ref) }
     : {};
@@ -160,10 +160,7 @@ const skips = (request: ReplayRequest, credential: RequestFilter): boolean =>
 
 const failoverLimit = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
 
-/**
- * Adds what policies do to the requests for a cluster. `upstreamRequests` has the request as each backend of its rule
- * gets it.
- */
+/** Adds what policies do to a cluster's requests. `upstreamRequests` has one for each backend of the rule. */
 export function explainBackendPolicies(
   context: ExplainContext,
   draft: ExplanationDraft,

@@ -1,5 +1,4 @@
-// Parses a file of requests to explain. It is a YAML list with expectations, has one request on each line, or is an
-// access log.
+// Parses the test cases of `explain`: a YAML list with expectations, one request on each line, or an access log.
 import { isFields, listOf } from "../../core/lib/index.ts";
 import { readYaml } from "../../core/text/index.ts";
 import { type LoggedRequest, parseAccessLogLine } from "./access-log.ts";
@@ -12,9 +11,7 @@ export type ExplainCase = {
   readonly kind: "case";
   /** In the form `file:line`. */
   readonly place?: string;
-  /**
-   * The request. A log line may not show which listener it came by; then there is one question for each possible port.
-   */
+  /** The request, once for each port that it may have come by: a log line may not show that. */
   readonly questions: readonly RequestQuestion[];
   readonly expect: readonly string[];
   readonly loggedRoute?: string;

@@ -1,4 +1,4 @@
-// What Envoy's parsers reject before the connection manager sees a request.
+// Predicts, for `explain`, which requests Envoy's HTTP/1.1 and HTTP/2 codecs reject before routing.
 import type { LocalResponse } from "./explanation.ts";
 import type { RequestQuestion } from "./question.ts";
 import { CannotSay, type ReplayRequest } from "./replay/index.ts";

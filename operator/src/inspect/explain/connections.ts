@@ -1,4 +1,4 @@
-// The settings of connections in words.
+// Describes the maximum age and the buffers of connections in words, for `gatewright explain`.
 import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import type { Buffers, Listener } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";

@@ -1,3 +1,4 @@
+// What `gatewright explain` works on: the tables of a finished translation, and which objects the user may see.
 import type { InspectedTranslation } from "../../gatewayapi/index.ts";
 import { type Origin, useKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
@@ -11,14 +12,11 @@ export type TranslationTables = InspectedTranslation & { readonly store: Store; 
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */
   readonly place?: (kind: string, key: string, field?: string) => string | undefined;
-  /**
-   * Whether the viewer may see such objects. Others appear without names or settings. The namespace is empty for
-   * cluster-scoped kinds.
-   */
+  /** Whether the user may see such objects; others appear nameless. Cluster-scoped kinds have the namespace "". */
   readonly mayRead?: (kind: string, namespace: string) => boolean;
   /** Whether the tables lack the objects of this kind and namespace because they could not be read. */
   readonly isUnread?: (kind: string, namespace: string) => boolean;
-  /** How many losing routes are listed. Default: 50. With 0 none are compared. */
+  /** How many routes that do not get the request are listed. Default: 50. With 0 none are compared. */
   readonly maxLost?: number;
 };
 

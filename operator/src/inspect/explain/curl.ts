@@ -67,10 +67,7 @@ export function parseCurl(line: string): CurlRequest | InvalidInput {
   };
 }
 
-/**
- * The URL that curl requests. curl resolves dot segments, and appends an uploaded file's name to a path that ends in
- * `/`.
- */
+/** curl resolves dot segments, and appends an uploaded file's name to a path that ends in `/`. */
 function urlOf(stated: string, values: OptionValues): string {
   const whole = stated.includes("://") ? stated : `http://${stated}`;
   const [, origin = "", path = "", rest = ""] = /^(.*?:\/\/[^/?#]*)([^?#]*)(.*)$/s.exec(whole) ?? [];
@@ -86,18 +83,13 @@ function urlOf(stated: string, values: OptionValues): string {
   );
 }
 
-/**
- * The version of HTTP that curl would use. Over TLS that is HTTP/2 by default, since Envoy offers it in every
- * handshake.
- */
+/** Over TLS, curl uses HTTP/2 by default, since Envoy offers it in every handshake. */
 function versionOf(values: OptionValues, url: string): CurlRequest["httpVersion"] {
   if (values("http1.1").length > 0) return "1.1";
   return /^https:/i.test(url) || values("http2-prior-knowledge").length > 0 ? "2" : "1.1";
 }
 
-/**
- * The `Content-Length` that curl would send. Undefined without a body, and if the body is chunked or comes from a file.
- */
+/** The `Content-Length` that curl would send. Undefined without a body, or for one that is chunked or in a file. */
 function lengthOf(values: OptionValues, data: readonly string[]): string | undefined {
   const parts = [...data, ...values("json")];
   const isChunked = values("header").some((header) => /^transfer-encoding:\s*chunked/i.test(header));
@@ -161,8 +153,7 @@ function splitWords(line: string): string[] | undefined {
   let length = 0;
   for (const [whole, space, ansi, single, double, escaped, plain] of text.matchAll(shellToken)) {
     length += whole.length;
-    // A backslash and a space at the start of a word count as a line continuation, since pasting a command into a text
-    // field turns its line breaks into spaces.
+    // Pasting into a text field turns line breaks into spaces, so `\ ` before a word is a line continuation.
     if (space !== undefined || plain === "|" || (escaped === " " && word === undefined)) {
       if (word !== undefined) words.push(word);
       if (plain === "|") return words;

@@ -1,4 +1,4 @@
-// The objects that an explained request passes, in a form for programs.
+// Lists the backends and filters that a request reaches according to `explain`, as data for programs.
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { getStoredObject } from "../overview/index.ts";

@@ -1,3 +1,5 @@
+// Collects the result of `gatewright explain` while it simulates (replays) a request against Envoy's configuration.
+// `on` names what an outcome depends on. `lost` lists routes that do not get the request; `moreLost` counts the rest.
 import type { Route } from "../../core/ir/index.ts";
 import type { GatewayListener } from "../../gatewayapi/index.ts";
 import type { EntryPoint } from "./entry-point.ts";
@@ -12,7 +14,7 @@ import type { ReplayEvent, ReplayRequest } from "./replay/index.ts";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** An explanation that is being built. If the replay cannot continue, the findings so far are kept. */
+/** An explanation that is being built. If the simulation cannot continue, the findings so far are kept. */
 export type ExplanationDraft = Mutable<Omit<RequestExplanation, "steps" | "backends" | "branches" | "notes">> & {
   readonly steps: ExplanationStep[];
   readonly backends: ExplainedBackend[];
@@ -20,10 +22,7 @@ export type ExplanationDraft = Mutable<Omit<RequestExplanation, "steps" | "backe
   readonly notes: string[];
 };
 
-/**
- * What the replay has found out about a request so far, including what the user may not see. It is used to say why
- * other routes do not get the request.
- */
+/** How far the request has got, even through objects that the user may not see. It shows why other routes lose. */
 export type RequestPosition = {
   readonly entry: EntryPoint | undefined;
   /** The host, from the Host header, or the SNI of a connection. */

@@ -1,4 +1,4 @@
-// Where a request enters Envoy: a port of a Gateway, or a captured port of a Service.
+// Finds where a request of `explain` enters Envoy: a Gateway's port, or a Service's port that the mesh intercepts.
 import { isIP } from "node:net";
 import { type GatewayListener, listenersOfGateway } from "../../gatewayapi/index.ts";
 import {
@@ -24,7 +24,7 @@ export type EntryPoint = {
   /** The Gateway's listeners on that port, served or not. */
   readonly listeners: readonly GatewayListener[];
   readonly peer: string | undefined;
-  /** In the mesh, the filter chain for the client's namespace, if that namespace has its own routes for the Service. */
+  /** In the mesh, the filter chain for the client's namespace, if that has consumer routes for the Service. */
   readonly chain?: string;
 };
 
@@ -40,8 +40,7 @@ export function gatewayEntryPoints(
     const all = listenersOfGateway(context.listenerGroups, key).filter(
       ({ protocol }) => (protocol === "UDP") === (transport === "udp"),
     );
-    // The URL may have the port that Envoy has really bound. In standalone mode, that differs from the listener's port
-    // if the latter could not be bound.
+    // The URL may have the port that Envoy has really bound, which can differ in standalone mode.
     const bound = all.find(
       (each) => context.ir.listeners.get(listenerKey(key, each.port, transport))?.bind.port === target.port,
     );

@@ -5,7 +5,7 @@ import type { Question } from "./question.ts";
 import { explainRequest } from "./request.ts";
 import type { InvalidInput } from "./target.ts";
 
-/** Answers a question from the tables of a finished translation. Sends nothing and changes nothing. */
+/** The engine of `gatewright explain`: says what Envoy does with a request, or what an object affects, offline. */
 export function explain(
   tables: TranslationTables,
   question: Question,

@@ -25,7 +25,7 @@ export type ExplanationStep = StepSource & {
 
 type ExplanationBase = StepSource & {
   readonly v: 1;
-  /** `depends`: see `on`. `unknown`: the configuration has something that `explain` cannot evaluate. */
+  /** `depends`: `on` lists the factors. `unknown`: the configuration has something that `explain` cannot evaluate. */
   readonly certainty: "certain" | "depends" | "unknown";
   readonly on: readonly Dependency[];
   /** The result in one line. */
@@ -91,10 +91,7 @@ export type AlternativeOutcome = StepSource & {
 };
 
 export type LosingRoute = StepSource & {
-  /**
-   * The losing route, named as in `RequestExplanation`, or just `namespace/name` if all its rules lose for the same
-   * reason.
-   */
+  /** The route, named as in `RequestExplanation`, or `namespace/name` if all its rules lose for one reason. */
   readonly route: string;
   /** In the form `demo/shop, rule user`. */
   readonly label: string;

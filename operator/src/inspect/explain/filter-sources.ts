@@ -1,3 +1,4 @@
+// Traces the Envoy filters that `explain` has simulated back to their HTTPFilters and TrafficExtensions.
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { type Cause, parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
@@ -43,16 +44,13 @@ export type FilterSources = {
 const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =>
   name === "set_filter_state" && source?.filter.endsWith(name) !== true;
 
-/**
- * Finds the HTTPFilter behind a final script: a Lua script that some of our filters run last in the chain. All
- * HTTPFilters of one type share the script, so only its filter context tells which HTTPFilter it runs for.
- */
+/** The HTTPFilter behind a Lua script that runs last in the chain. Filters share it, so only its context tells. */
 function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
   const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;
 }
 
-/** The configurations in which Envoy can get a filter. A limit may have a small table of clients, or be in the chain. */
+/** The configurations in which Envoy can get a filter. A rate limit has several. */
 function formsOf(filter: RequestFilter): readonly (Any | undefined)[] {
   const own = buildRequestFilter(filter).map(({ typedConfig }) => create(AnySchema, typedConfig));
   return filter.counter === undefined ? own : [...own, ...own.map(withFewClients), inChainForm(filter)];

@@ -1,4 +1,4 @@
-// Puts the replay of an HTTP request into words, with the objects behind each step.
+// Turns the simulation of an HTTP request into the steps that `explain` prints, each with the object behind it.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { routesServedOn } from "../../access/index.ts";
 import {
@@ -15,7 +15,7 @@ import { deepEqual, sumOf } from "../../core/lib/index.ts";
 import { backendOfCluster, type Problem, targetedServices } from "../../gatewayapi/index.ts";
 import { filtersOfRoute } from "../../xds/index.ts";
 import { getStoredObject } from "../overview/index.ts";
-import { clusterTitle, credentialHeadersAt, describeCluster, explainBackendPolicies, shareLabel } from "./backends.ts";
+import { clusterTitle, credentialHeadersAt, describeCluster, explainBackendPolicies, weightLabel } from "./backends.ts";
 import {
   displayName,
   type ExplainContext,
@@ -100,10 +100,7 @@ export function explainHttp(http: HttpContext, arrival: HostSelection): void {
   else draft.summary = "A route of another namespace takes the request.";
 }
 
-/**
- * The replay reads the whole route table, which Envoy is offered too. A part of a split table has the same routes for
- * its hosts.
- */
+/** The simulation reads the whole route table. A part of a split table has the same routes for its hosts. */
 function explainTablePart({ context, draft, position, original }: HttpContext): void {
   const table = context.ir.routeTables.get(position.routeTable ?? "");
   if (table?.keyModuleFolder === undefined || table.staysWhole) return;
@@ -229,7 +226,7 @@ function explainRule(http: HttpContext, routing: RouteSelection, route: SentRout
           describeLocalReply(http, outcome.response, ref, causesIn(outcome)));
     const { status = 0, object, place, reason } = backend;
     draft.steps.push({
-      label: isOneResponse ? "answer" : shareLabel(outcome.weight, total),
+      label: isOneResponse ? "answer" : weightLabel(outcome.weight, total),
       text,
       ...(object && { object }),
       ...(place && { place }),
@@ -374,7 +371,7 @@ function explainRedirectLoop(
   });
 }
 
-/** Names the TrafficExtensions that target the Service to which a Gateway forwards a request, and have not run for it. */
+/** Names the TrafficExtensions that target the backend's Service, but have not run at this Gateway. */
 function skippedExtensions(
   context: ExplainContext,
   proxy: string,

@@ -2,10 +2,7 @@ import type { LoggedRequest } from "./access-log.ts";
 import type { ExplanationStep, RequestExplanation } from "./explanation.ts";
 import { findReason } from "./reasons/index.ts";
 
-/**
- * Explains a line of the access log: why the request has ended. `now` is what the current configuration does with such
- * a request; it is appended if it is known.
- */
+/** Explains why a request in the access log has ended. `now` is what the current configuration does with it. */
 export function explainLogged(logged: LoggedRequest, now?: RequestExplanation): RequestExplanation {
   const { method, authority, path, status, details, route } = logged;
   const reason = findReason({
@@ -49,10 +46,7 @@ const unknownCause = (details: string): string =>
     ? "the line does not say why; a JSON log needs the member response_code_details"
     : "a filter or extension has ended the request for a reason of its own";
 
-/**
- * Whether the rule itself configures the logged response. We can tell only if the current configuration still returns
- * that response.
- */
+/** Whether the rule itself configures the logged response, and the current configuration still returns it. */
 const isConfiguredResponse = (now: RequestExplanation | undefined, { route, status, details }: LoggedRequest) =>
   details === "direct_response" && now?.route === route && now.response?.status === Number(status)
     ? { isStated: now.steps.some(({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter ")) }

@@ -1,3 +1,4 @@
+// Says, for `explain`, why each other route does not get a request: it is not attached, does not match, or ranks lower.
 import { create } from "@bufbuild/protobuf";
 import { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {
@@ -33,18 +34,12 @@ type LossReason = {
   readonly by: Criterion;
   readonly text: string;
   readonly distance: number;
-  /**
-   * How much the route's path or host differs from the request's, from 0 to 1. It orders routes that have the same
-   * distance.
-   */
+  /** How much the route's path or host differs from the request's, from 0 to 1. It breaks ties of `distance`. */
   readonly difference?: number;
 };
 type Loser = LossReason & { readonly ref: ObjectFieldRef; readonly route: string };
 
-/**
- * Ranks the reasons for which a route does not get the request. Routes with a low number are listed first, since the
- * user most likely expected one of them to win.
- */
+/** Ranks the reasons. Low numbers are listed first, since the user most likely expected such a route to win. */
 const distances = { detached: 0, typo: 1, preceded: 2, condition: 3, path: 4, elsewhere: 5, otherHost: 6 };
 
 /** Only this many characters of a path or host are compared. */
@@ -63,10 +58,7 @@ function pathLoss({ match: { path } }: Route, request: ReplayRequest): Pick<Loss
   return { distance: difference <= 0.25 ? distances.typo : distances.path, difference };
 }
 
-/**
- * Whether a route that is attached to another port would forward this request if it arrived on that port. Only then is
- * the route a near miss: many such routes only redirect, as from HTTP to HTTPS.
- */
+/** Whether a route of another port would forward this request there. One that only redirects is no near miss. */
 const wouldForward = ({ rules }: ExplainContext, { request }: RequestPosition, ref: ObjectFieldRef): boolean =>
   request === undefined ||
   (rules.get(routeKeyOf(ref))?.rules ?? []).some(({ routes }) =>

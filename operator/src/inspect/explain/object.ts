@@ -1,3 +1,4 @@
+// Answers `gatewright explain KIND/NAME`: whether an object is in effect, what it serves, and which problems it has.
 import { counted } from "../../core/lib/index.ts";
 import { hostsOwnedByOthers, listenersOfGateway, problemsOfConditions } from "../../gatewayapi/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
@@ -158,7 +159,7 @@ function explainListeners(context: ExplainContext, ref: ObjectFieldRef): ObjectS
   }
   const rows = listServedRoutes(context, ref);
   const routes = new Set(rows.filter(({ isShadowed }) => !isShadowed).map(({ served }) => served.object));
-  const open = listeners.filter(({ programmable }) => programmable).length;
-  const summary = `${displayName(context, ref)} serves ${counted(routes.size, "route")}${context.mayRead ? " that you may read" : ""} on ${counted(open, "listener")}.`;
-  return { summary, inEffect: open > 0, steps, served: rows.map(({ served }) => served) };
+  const servedCount = listeners.filter(({ programmable }) => programmable).length;
+  const summary = `${displayName(context, ref)} serves ${counted(routes.size, "route")}${context.mayRead ? " that you may read" : ""} on ${counted(servedCount, "listener")}.`;
+  return { summary, inEffect: servedCount > 0, steps, served: rows.map(({ served }) => served) };
 }

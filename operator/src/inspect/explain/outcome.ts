@@ -40,10 +40,7 @@ const comparableOutcome = ({ certainty, route, path, response, backends, steps }
 export const isSameOutcome = (left: RequestExplanation, right: RequestExplanation): boolean =>
   deepEqual(comparableOutcome(left), comparableOutcome(right));
 
-/**
- * Whether what Envoy has logged is one of the explained outcomes. For a gRPC call (`isGrpc`), Envoy logs its own
- * responses with status 200.
- */
+/** Whether Envoy has logged one of the explained outcomes. It logs local replies to gRPC calls with status 200. */
 export function agreesWithLog(
   { route, response, backends, branches }: RequestExplanation,
   logged: LoggedRequest,

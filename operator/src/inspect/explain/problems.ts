@@ -1,3 +1,4 @@
+// Looks up the errors and failed status conditions of routes and other objects, for `gatewright explain`.
 import {
   type Problem,
   problemsOfRules,

@@ -1,4 +1,5 @@
-// Says why we reroute a request, remove its header or ignore its exception: docs/reference/protections.md
+// Explains the built-in protections against bypassing a guard (an authentication or other fail-closed filter): why a
+// request is rerouted, loses a header, or gets no exception from a filter. See docs/reference/protections.md.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { exceptionHeaderTests, headerRemovalReason, matchesPath, refusals } from "../../access/index.ts";
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
@@ -20,9 +21,12 @@ export function explainPathInterpretation({ steps }: ExplanationDraft, rule: Rou
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
     : "matches case-insensitively, as the backend may read the path";
   if (by === "path") steps.push({ label: "path", text: spelling });
-  const [, lender] = rule.name.split(" like ");
-  if (lender)
-    steps.push({ label: "path", text: `is rewritten to a path of ${routeLabel(lender)}, so that rule's filters run` });
+  const [, guardedRule] = rule.name.split(" like ");
+  if (guardedRule)
+    steps.push({
+      label: "path",
+      text: `is rewritten to a path of ${routeLabel(guardedRule)}, so that rule's filters run`,
+    });
   if (by === "method") steps.push({ label: "method", text: "matches with the method that an override header names" });
 }
 
@@ -52,24 +56,24 @@ export function explainIgnoredExceptions(
     if (draft.steps.some((step) => step.object === source.object && isSkipped(step))) continue;
     const [reason] =
       filter === credentialName
-        ? withheld(except, request)
+        ? whyNoCredential(except, request)
         : except.flatMap((each) => whyExceptionIgnored(each, own, request));
     if (reason) draft.steps.push({ label: "except", text: `${name} ${reason}`, ...source });
   }
 }
 
-const withheld = (except: readonly FilterException[], { path }: ReplayRequest): readonly string[] =>
+const whyNoCredential = (except: readonly FilterException[], { path }: ReplayRequest): readonly string[] =>
   except.some((each) => each.path) && !isUnambiguousPath(path) && matchesRegex(ambiguousPathsPattern(except), path)
     ? ["adds no credential, because the backend may read the path as an excepted one"]
     : [];
 
 function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, request: ReplayRequest): readonly string[] {
   const { path, methods, clients, hostnames, routes } = entry;
-  const takes = (match: PathMatch) => matchesPath(match, request.path.replace(/\?.*/, ""));
-  if ((clients ?? hostnames) || (path && !takes(path)) || methods?.includes(request.method) === false) return [];
+  const matches = (match: PathMatch) => matchesPath(match, request.path.replace(/\?.*/, ""));
+  if ((clients ?? hostnames) || (path && !matches(path)) || methods?.includes(request.method) === false) return [];
   const because = (cause: string) => [`ignores its exception, because ${cause}`];
   const rewritten = [...(entry.unless ?? []), ...(entry.detours ?? []).map(({ shown }) => shown)];
-  if (rewritten.some((each) => takes(each.path)))
+  if (rewritten.some((each) => matches(each.path)))
     return because("the rule could route the request to a guarded path or backend");
   const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
     matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;

@@ -1,3 +1,4 @@
+// Parses and validates what a user asks `gatewright explain` about: a request, or a Kubernetes object.
 import { isIP } from "node:net";
 import { type Fields, fieldsOf, isHeaderValue, isToken, listOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
@@ -38,7 +39,7 @@ export type QuestionOptions = Partial<Omit<RequestQuestion, "kind" | "url">> & {
   readonly namespace?: string;
 };
 
-/** The longest request that can be explained. It is below Envoy's default limits for the size and number of headers. */
+/** The longest request that can be explained. It is below Envoy's default limits for headers. */
 const maxRequestLength = 60_000;
 const maxHeaders = 500;
 

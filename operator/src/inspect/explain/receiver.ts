@@ -1,4 +1,4 @@
-// Follows a request to a port with mTLS through its receiver: the Envoy on the node of the called pod.
+// Follows a request of `explain` through its receiver: the Envoy that terminates mTLS on the called pod's node.
 import {
   accountId,
   type CallerMatch,
@@ -36,7 +36,7 @@ export type Caller = {
   readonly namespace: string | undefined;
 };
 
-/** The enrolled port that a cluster calls with mTLS; for a backend with standbys, that of the primary. */
+/** The Service port with mTLS ("enrolled") that a cluster calls; with failover, that of the primary. */
 export function enrolledPortOf({ ir, enrolments }: ExplainContext, cluster: string): EnrolledPort | undefined {
   const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
   return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
@@ -101,8 +101,7 @@ export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: Rep
   }
   if (!hasRequests || port.isImported) return { request: upstream };
   const sent = resourcesSentTo(context, nodesConfiguration);
-  // A named `targetPort` can have a different number in each pod, and each number has a filter chain. These differ only
-  // in their cluster, so we ignore the number and take the first.
+  // A named `targetPort` has a filter chain for each of its numbers. They differ only in their cluster.
   const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
   const chain = readListener(sent, receiverName)?.filterChains.find(
     ({ name }) => name.replace(/\|\d+:/, "|") === suffix,
@@ -111,8 +110,7 @@ export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: Rep
   if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");
   const { routes = [] } = context.ir.virtualHosts.get(virtualHostKey(chain.name, anyHost)) ?? {};
   const filters = traceFilters(context, sent, routes.flatMap(filtersOfRoute), { kind: "Service", key: port.service });
-  // The replay leaves out two things: the check of the caller, which is done above, and the header with the client's
-  // address, which is known already.
+  // Leave out the check of the caller, which is done above, and the detection of the known client address.
   const manager = {
     ...handler.manager,
     httpFilters: handler.manager.httpFilters.filter(({ name }) => name !== callersFilter),

@@ -1,3 +1,4 @@
+// Answers `gatewright explain URL`: simulates (replays) the request at each Gateway or Service that it may enter.
 import {
   compareSpecificity,
   coversHostname,
@@ -7,7 +8,7 @@ import {
 } from "../../gatewayapi/index.ts";
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
 import { explainAddressLists } from "./address-lists.ts";
-import { describeCluster, shareLabel } from "./backends.ts";
+import { describeCluster, weightLabel } from "./backends.ts";
 import { findCodecError } from "./codec.ts";
 import { explainConnectionSettings } from "./connections.ts";
 import {
@@ -352,7 +353,7 @@ function explainTcpProxy(
     const isEmpty = cluster.isEmpty || !mayConnect({ context, draft, proxy, namespace: question.fromNamespace }, name);
     draft.backends.push({ share: weight / total, ...data, ...(isEmpty && { endpoints: [] }) });
     draft.steps.push({
-      label: shareLabel(weight, total),
+      label: weightLabel(weight, total),
       text: isEmpty ? `${ending.toLowerCase()}: ${text}` : text,
       ...(data.place && { place: data.place }),
       ...(isEmpty && { isProblem: true }),

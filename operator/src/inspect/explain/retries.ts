@@ -5,7 +5,7 @@ import type { Route as Rule } from "../../core/ir/index.ts";
 export const formatMs = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
 const msOf = (duration: Duration | undefined): number => (duration === undefined ? 0 : durationMs(duration));
 
-/** The timeouts and retries of a route. */
+/** Describes the timeouts and retries of an Envoy route in one line, for `gatewright explain`. */
 export function describeTimeoutsAndRetries(
   route: Route,
   { timeout, idleTimeout, retryPolicy }: RouteAction,

@@ -1,5 +1,5 @@
-// The request is found in the access log by its source port: Envoy replaces a client's request ID, an added header
-// could change the routing, and a response header would reveal the configuration.
+// Implements `explain --send`: sends a real request to a local Envoy, and finds it in the access log by its source
+// port. Envoy replaces request IDs, a request header could change routing, and a response header would leak config.
 import { open } from "node:fs/promises";
 import { request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
@@ -73,7 +73,7 @@ function exchange(
     port,
     headers,
     method: question.method,
-    // Node sends each character of the path as one byte, so we pass the path's UTF-8 bytes as Latin-1 characters.
+    // Node sends each character of the path as one byte, so we pass its UTF-8 bytes as Latin-1.
     path: Buffer.from(target.path).toString("latin1"),
     agent: false,
     signal: AbortSignal.timeout(responseTimeoutMs),

@@ -38,7 +38,7 @@ type ServedItem = {
   readonly isShadowed: boolean;
 };
 
-/** What a Gateway, ListenerSet or route serves, in the order of the resources that Envoy is sent. */
+/** Lists, for `explain`, the routes that a Gateway, ListenerSet or route serves, in the order that Envoy tries them. */
 export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRef): readonly ServedRow[] {
   const group = context.listenerGroups.get(`${subject.kind} ${subject.key}`);
   const attached = context.attachments.get(routeKeyOf(subject))?.parents.flatMap(({ listeners }) => listeners) ?? [];

@@ -1,3 +1,4 @@
+// Runs one test case of `explain`: checks a request's outcome against expectations, or an earlier configuration.
 import type { ExplainCase } from "./cases.ts";
 import type { RequestExplanation } from "./explanation.ts";
 import { isSameOutcome, meetsExpectation } from "./outcome.ts";

@@ -18,18 +18,15 @@ const schemes = ["http", "https", "tls", "tcp", "udp"] as const;
 const defaultPorts: Partial<Record<ParsedUrl["scheme"], number>> = { http: 80, https: 443, tls: 443 };
 const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][^#]*)?(?:#.*)?$/i;
 
-/**
- * Parses a URL, and percent-encodes non-ASCII characters in its path and query, as browsers do. With `isQueryRaw`, the
- * query stays as it is written, as with curl.
- */
+/** Parses a URL, and percent-encodes non-ASCII text as browsers do. `isQueryRaw` spares the query, as curl does. */
 export function parseRequestUrl(url: string, isQueryRaw = false): ParsedUrl | InvalidInput {
   if (/[\s\p{Cc}]/u.test(url))
     return invalidInput("the URL contains a space or control character; write a space as %20");
-  const [, stated, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
-  if (stated === undefined || host === "")
+  const [, written, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
+  if (written === undefined || host === "")
     return invalidInput("the URL must have the form scheme://host[:port][/path]");
-  const scheme = schemes.find((known) => known === stated.toLowerCase());
-  if (scheme === undefined) return invalidInput(`the scheme must be one of ${schemes.join(", ")}, not ${stated}`);
+  const scheme = schemes.find((known) => known === written.toLowerCase());
+  if (scheme === undefined) return invalidInput(`the scheme must be one of ${schemes.join(", ")}, not ${written}`);
   const port = statedPort === undefined ? defaultPorts[scheme] : Number(statedPort);
   if (port === undefined || port < 1 || port > 65_535) return invalidInput("the URL needs a port from 1 to 65535");
   const path = rest

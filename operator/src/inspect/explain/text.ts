@@ -1,3 +1,4 @@
+// Formats the result of `gatewright explain` for a terminal.
 import { printable } from "../../core/lib/index.ts";
 import type { Dependency, Explanation, ObjectExplanation, RequestExplanation } from "./explanation.ts";
 import { routeLabel } from "./losing-routes.ts";
@@ -11,7 +12,7 @@ export function formatLine(lead: string, text: string, location?: string): strin
   const indent = " ".repeat(lead.length);
   const room = width - lead.length;
   const pieces = printable(text).match(new RegExp(String.raw`\S.{0,${room - 1}}(?= |$)|\S{1,${room}}`, "gu")) ?? [""];
-  // Escape again: wrapping may have moved `::error` or the like to the start of a line, where CI systems interpret it.
+  // Escape again: wrapping may have moved `::error` or the like to the start of a line, where CI interprets it.
   const lines = pieces.map((piece, index) => printable((index === 0 ? lead : indent) + piece.trimEnd()));
   if (location !== undefined) {
     const shown = printable(location);
@@ -37,7 +38,7 @@ export function formatExplanation(explanation: Explanation): string {
   return [
     formatLine("", summary, location),
     ...steps.map((step) => formatLine(`  ${step.label.slice(0, 30).padEnd(9)} `, step.text, step.place)),
-    ...(explanation.kind === "request" ? lostLines(explanation) : servedLines(explanation)),
+    ...(explanation.kind === "request" ? losingRouteLines(explanation) : servedLines(explanation)),
     ...(on.length > 0
       ? [formatLine("", `The outcome depends on ${on.map((each) => dependencies[each]).join(" and ")}.`)]
       : []),
@@ -45,7 +46,7 @@ export function formatExplanation(explanation: Explanation): string {
   ].join("");
 }
 
-const lostLines = ({ lost, moreLost }: RequestExplanation): readonly string[] => [
+const losingRouteLines = ({ lost, moreLost }: RequestExplanation): readonly string[] => [
   ...(lost.length > 0 ? ["Not these:\n"] : []),
   ...lost.map(({ label, text, place: location }) => formatLine("  ", label, location) + formatLine("    ", text)),
   ...(moreLost > 0 ? [`  ${moreLost} more with --all\n`] : []),

@@ -20,7 +20,7 @@ import { allReferences, getStoredObject, type ObjectReference } from "../overvie
 /** A link to the object `via`, through which the explained object takes effect, such as a route that uses a Service. */
 type Link = { readonly label: string; readonly via: ObjectFieldRef; readonly text: string };
 
-/** Whether a reference attaches its object to another one, as `parentRefs` and `targetRefs` do, instead of using it. */
+/** Whether a reference attaches its object to another one, as `parentRefs` and `targetRefs` do. */
 const isAttachment = ({ from }: ObjectReference): boolean =>
   /^(spec\.(targetRef|targetSelector|parentRef)|metadata)/.test(from.field ?? "");
 
@@ -54,10 +54,10 @@ export function explainUsage(
   }
 
   /** Why no traffic flows through this object or field; undefined if traffic does. */
-  function obstacleOf(ref: ObjectFieldRef, path: readonly ObjectFieldRef[]): string | undefined {
+  function whyUnused(ref: ObjectFieldRef, path: readonly ObjectFieldRef[]): string | undefined {
     if (getStoredObject(context.store, ref) === undefined) return "it does not exist";
-    if (routeKeyOf(ref) !== "") return obstacleOfRoute(context, ref);
-    if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return obstacleOfListeners(context, ref);
+    if (routeKeyOf(ref) !== "") return whyRouteUnused(context, ref);
+    if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return whyNotListening(context, ref);
     if (failedConditions(context, ref).some(({ type }) => type === "Accepted")) return "it is not accepted";
     if (selectingKinds.has(ref.kind))
       return context.statuses.get(`${ref.kind} ${ref.key}`)
@@ -69,7 +69,7 @@ export function explainUsage(
         : "no served route sends traffic to it";
     const links = linksOf(ref).filter(({ via }) => !path.some((seen) => isSameRef(seen, via)));
     if (links.length === 0) return ref.kind === "ReferenceGrant" ? "no reference needs it" : "nothing refers to it";
-    return links.some(({ via }) => obstacleOf(via, [...path, ref]) === undefined)
+    return links.some(({ via }) => whyUnused(via, [...path, ref]) === undefined)
       ? undefined
       : "nothing that it applies to is served";
   }
@@ -78,11 +78,11 @@ export function explainUsage(
     ...failedConditions(context, subject).map((problem) => problemStep(context, subject, problem)),
     ...ownSteps(context, subject),
     ...linksOf(subject).map(({ label, via, text }): ExplanationStep => {
-      const obstacle = isVisible(context, via) ? obstacleOf(via, [subject]) : undefined;
+      const why = isVisible(context, via) ? whyUnused(via, [subject]) : undefined;
       return {
         label,
-        text: obstacle ? `${text}, but ${obstacle}` : text,
-        ...(obstacle && { isProblem: true }),
+        text: why ? `${text}, but ${why}` : text,
+        ...(why && { isProblem: true }),
         ...stepSourceOf(context, via),
       };
     }),
@@ -90,15 +90,15 @@ export function explainUsage(
       .filter(({ from, to }) => isSameRef(to, subject) && from.field?.startsWith("spec.target"))
       .map(({ from }) => ({ label: "target of", text: displayName(context, from), ...stepSourceOf(context, from) })),
   ];
-  const obstacle = obstacleOf(subject, []);
+  const why = whyUnused(subject, []);
   return {
-    summary: `${displayName(context, subject)} is ${obstacle ? `not in effect: ${obstacle}` : "in effect"}.`,
-    inEffect: obstacle === undefined,
+    summary: `${displayName(context, subject)} is ${why ? `not in effect: ${why}` : "in effect"}.`,
+    inEffect: why === undefined,
     steps,
   };
 }
 
-function obstacleOfRoute(context: ExplainContext, ref: ObjectFieldRef): string | undefined {
+function whyRouteUnused(context: ExplainContext, ref: ObjectFieldRef): string | undefined {
   const parents =
     context.attachments
       .get(routeKeyOf(ref))
@@ -108,7 +108,7 @@ function obstacleOfRoute(context: ExplainContext, ref: ObjectFieldRef): string |
   return problems.includes(undefined) ? undefined : problems[0];
 }
 
-function obstacleOfListeners(
+function whyNotListening(
   { listenerGroups }: ExplainContext,
   { kind, key, field = "" }: ObjectFieldRef,
 ): string | undefined {

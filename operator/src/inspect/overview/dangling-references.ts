@@ -228,10 +228,7 @@ export function createDanglingReferences(
       }));
   }
 
-  /**
-   * Reports a BackendTLSPolicy's targets that are of an unsupported kind, or that are missing and unused. The policy's
-   * status covers the targets that routes use.
-   */
+  /** Reports a BackendTLSPolicy's unsupported or missing targets. Its status covers those that routes use. */
   function danglingInPolicy(key: string): readonly DanglingProblem[] {
     const { targetRefs = [] } = objects.BackendTLSPolicy.get(key)?.spec ?? {};
     return targetRefs.flatMap((ref, index): readonly DanglingProblem[] => {
@@ -244,10 +241,7 @@ export function createDanglingReferences(
     });
   }
 
-  /**
-   * Reports an XTelemetryPolicy's missing Gateways, or that it targets no Gateway at all. If it does target one, its
-   * status already reports the targets of other kinds.
-   */
+  /** Reports an XTelemetryPolicy's missing Gateways, or that it targets none. Otherwise its status reports the rest. */
   function danglingInTelemetry(key: string): readonly DanglingProblem[] {
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>
@@ -260,10 +254,7 @@ export function createDanglingReferences(
       : [{ field: "spec.targetRefs", message: "it has no Gateway, so it has no effect" }];
   }
 
-  /**
-   * Finds what a used backend lacks in the files. A cluster's controllers create EndpointSlices and pods, so in files
-   * they are easy to forget.
-   */
+  /** Finds the EndpointSlices or pods that a used backend lacks. In files they are easy to forget. */
   function danglingInBackend(kind: BackendKind, key: string): readonly DanglingProblem[] {
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];

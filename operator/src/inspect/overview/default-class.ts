@@ -2,7 +2,7 @@ import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
 
-/** Adds a default GatewayClass, so that a folder needs only a Gateway and routes. A class of the same name in a file replaces it. */
+/** Adds a default GatewayClass, so that a folder needs only a Gateway and routes. A file can replace it by name. */
 export function withDefaultClass(name: string, controllerName: string) {
   const object: GatewayClass = {
     apiVersion: "gateway.networking.k8s.io/v1",

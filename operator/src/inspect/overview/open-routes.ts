@@ -1,4 +1,5 @@
-// Finds out what happens to the routes that another implementation's policy was meant to protect.
+// For migrations: finds the routes that lose the protection of another implementation's policy, such as an Envoy
+// Gateway SecurityPolicy. A guard is an authentication or other fail-closed filter; a route without one is open.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { ForeignPolicy, PolicyTarget, Substitute } from "../../cluster/source/index.ts";
 import { type Fields, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
@@ -53,10 +54,10 @@ export function describePolicyLoss(
   const lacking = ({ chains, isAnyEnough }: CoveredRoute) =>
     guards.filter((guard) => (isAnyEnough ? [chains.flat()] : chains).some((chain) => !hasSubstitute(guard, chain)));
   const covered = policy.isNamedByRules ? routesNaming(policy, served) : routesCoveredBy(policy, served, isOurs);
-  const open = covered.filter((each) => lacking(each).length > 0);
+  const unguarded = covered.filter((each) => lacking(each).length > 0);
   const isReplaced = ({ chains }: CoveredRoute) =>
     !policy.isNamedByRules && substitutes.every((setting) => chains.every((chain) => hasSubstitute(setting, chain)));
-  const concerned = guards.length > 0 ? open : covered.filter((each) => !isReplaced(each));
+  const concerned = guards.length > 0 ? unguarded : covered.filter((each) => !isReplaced(each));
   if (concerned.length === 0) return { message, isGuardLost: false };
   const rest = concerned.length > maxNamed ? ` and ${concerned.length - maxNamed} more` : "";
   const named =
@@ -64,17 +65,17 @@ export function describePolicyLoss(
       .slice(0, maxNamed)
       .map(({ name }) => name)
       .join(", ") + rest;
-  const needed = [...new Set((guards.length > 0 ? open.flatMap(lacking) : substitutes).map(({ text }) => text))];
+  const needed = [...new Set((guards.length > 0 ? unguarded.flatMap(lacking) : substitutes).map(({ text }) => text))];
   const unless = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
   const effect = guards.length > 0 ? "be open" : "be served without it";
-  const isOnOurs = ({ chains }: CoveredRoute) => {
+  const isOnOurGateway = ({ chains }: CoveredRoute) => {
     const gateways = chains.flat().filter(({ kind }) => kind === "Gateway");
     return gateways.length === 0 || gateways.some(({ key }) => isOurs(key));
   };
   const isRefused = policy.isNamedByRules === true && concerned.some(({ chains }) => chains.flat().length > 1);
   return {
     message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${unless}`,
-    isGuardLost: open.some(isOnOurs),
+    isGuardLost: unguarded.some(isOnOurGateway),
   };
 }
 
@@ -84,10 +85,7 @@ const importedFrom = ({ kind, key }: ForeignPolicy, { metadata }: Pick<HTTPFilte
 const filtersIn = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFilter[] =>
   [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
 
-/**
- * Of Envoy Gateway's policies of one kind, only the oldest applies to a target. Removes the targets for which an older
- * policy takes precedence.
- */
+/** Removes the targets at which an older policy of Envoy Gateway takes precedence: only the oldest applies. */
 export function withoutOverriddenTargets(
   policy: ForeignPolicy,
   all: readonly ForeignPolicy[],
@@ -103,7 +101,7 @@ export function withoutOverriddenTargets(
   const competing = all.filter(
     (other) => other.kind === ownKind && namespaceOf(other.key ?? "") === namespaceOf(ownKey),
   );
-  const isLost = ({ kind, namespace, name, sectionName }: PolicyTarget) =>
+  const isOverridden = ({ kind, namespace, name, sectionName }: PolicyTarget) =>
     competing.some(
       (other) =>
         other !== policy &&
@@ -121,7 +119,7 @@ export function withoutOverriddenTargets(
         : [...store.objects[kind].keys()]
             .filter((key) => isTarget(target, { kind, key }, store))
             .map((key) => ({ ...rest, namespace: namespaceOf(key), name: key.slice(key.indexOf("/") + 1) }));
-    return named.some(isLost) ? named.filter((each) => !isLost(each)) : target;
+    return named.some(isOverridden) ? named.filter((each) => !isOverridden(each)) : target;
   });
   return { ...policy, targets };
 }
@@ -185,10 +183,7 @@ function routesCoveredBy(
   return [...new Map(covered.map((each) => [each.name, each])).values()];
 }
 
-/**
- * Describes the routes of a target that has none in the files. They may exist all the same, since many routes come from
- * charts.
- */
+/** Describes the routes of a target that has none in the files. They may exist all the same, as in a chart. */
 function routesOutsideFiles(target: PolicyTarget, store: Store): readonly CoveredRoute[] {
   const { kind, namespace = "", name, selector } = target;
   if (!isStoredKind(kind)) return [];
@@ -264,7 +259,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   }
 
   /** Whether the rule, one of its filters, a ServicePolicy of its backends or a MeshConfig has this setting. */
-  function shows(sign: string, points: readonly AttachmentPoint[]): boolean {
+  function hasSetting(sign: string, points: readonly AttachmentPoint[]): boolean {
     const { ServicePolicy: policies, MeshConfig: configs } = store.objects;
     const [rule, namespace] = [points[0]?.rule, namespaceOf(points[0]?.key ?? "")];
     const backends = listOf(fieldOf(rule, "backendRefs")).map((backend) => fieldOf(backend, "name"));
@@ -283,7 +278,7 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   }
 
   return ({ forms, signs = [] }: Substitute, points: readonly AttachmentPoint[]): boolean => {
-    if (forms === undefined) return signs.some((sign) => shows(sign, points));
+    if (forms === undefined) return signs.some((sign) => hasSetting(sign, points));
     const fits = (filter: HTTPFilter) => {
       const { spec } = filter;
       // An imported filter only audits, or has exceptions, where the policy did the same.

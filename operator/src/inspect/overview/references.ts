@@ -1,8 +1,8 @@
+// Finds the references between Kubernetes objects, such as from a route to its Services, for offline analysis.
 import { fieldOf, type Fields, isFields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
 import { defaultRateLimitService, selectsLabels, sliceOwners } from "../../gatewayapi/index.ts";
 
-/** An object, or a field of it. */
 export type ObjectFieldRef = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
 
 /** A reference from one object to another. `from.field` is its path, and `fields` are its members, such as `port`. */

@@ -159,8 +159,7 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
   // Policies and backends have conditions for each Gateway that they reach.
   const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
   const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
-  // If there are no other problems, the messages of true conditions only say which Envoys are not ready yet, or repeat
-  // the warnings that `statusToRow` adds.
+  // Without other problems, true conditions only name Envoys that are not ready, or repeat the warnings.
   const notices = desired.problems?.every(({ reason }) => isWarningRule(reason))
     ? []
     : warningsInTrueConditions(ofAncestors, problemAt);
@@ -218,7 +217,7 @@ function gatewayRow(
     .filter(isProblem)
     .map((condition) => problemAt(condition));
   const addressProblems =
-    // A missing address is reported only in the Gateway's row, not again in those of its ListenerSets.
+    // Only the Gateway's row reports a missing address, not those of its ListenerSets.
     member?.spot.kind === "unplaced" && kind === "Gateway"
       ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: member.spot.reason })]
       : [];
@@ -230,8 +229,7 @@ function gatewayRow(
     state: isLeftOut ? "not accepted" : describeEnvoyState(member, isServing),
     isServing,
     listeners,
-    // Show the Gateway's own conditions only if neither its address nor a listener has a problem, because the
-    // conditions would repeat that problem.
+    // The Gateway's own conditions would only repeat a problem of its address or listeners.
     problems: deduplicate([
       ...(addressProblems.length > 0 ? addressProblems : ofListeners.length > 0 ? ofListeners : own),
       ...notices,
@@ -270,10 +268,7 @@ function isProblem({ type, status, reason }: RowCondition): boolean {
   return status === "False" && !(type === "Programmed" && redundantReasons.includes(reason));
 }
 
-/**
- * The messages of true Accepted and ResolvedRefs conditions. They name targets that a policy does not reach, and
- * problems of referenced objects.
- */
+/** The messages of true Accepted and ResolvedRefs conditions, such as on targets that a policy does not reach. */
 const warningsInTrueConditions = (
   conditions: readonly RowCondition[],
   problemAt: (condition: RowCondition) => DisplayedProblem,

@@ -1,4 +1,4 @@
-// Valid objects in place of those that are referred to but missing. Nothing that is built from them is ever served.
+// Makes up valid stubs (stand-ins) for missing Services, Secrets and the like. Only offline analysis uses them.
 import { createPrivateKey, createPublicKey, hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
@@ -41,10 +41,7 @@ function certificateFor({ key }: ObjectFieldRef): string {
 const keySet = (kid: string): string =>
   JSON.stringify({ keys: [{ ...createPublicKey(certificate).export({ format: "jwk" }), kid }] });
 
-/**
- * Makes up an object that satisfies all references to it (`uses`). Returns none for kinds whose content cannot be
- * assumed.
- */
+/** Makes up an object that satisfies all `uses`. Returns none for kinds whose content cannot be assumed. */
 export function standInFor(
   ref: ObjectFieldRef,
   uses: readonly ObjectReference[],
@@ -119,10 +116,7 @@ function signerOf(name: string): Fields {
   return parts.length === 0 ? {} : { signerName: parts.join("/") };
 }
 
-/**
- * The ports of a stand-in Service: those that references name, and the ports `http` and `tls` for references without a
- * port.
- */
+/** The ports that references name, and the ports `http` and `tls` for references without a port. */
 function portsFor(uses: readonly ObjectReference[]): readonly Fields[] {
   const ports = new Map<string, Fields>();
   for (const { from, fields } of uses) {

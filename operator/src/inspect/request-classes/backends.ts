@@ -1,3 +1,4 @@
+// Reduces Envoy clusters to backends with fingerprints, so that `diff` can compare two configurations.
 import { type Cluster, membersOf } from "../../core/ir/index.ts";
 import { isBackendKind, podLabelsOf } from "../../core/store/index.ts";
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
@@ -53,7 +54,7 @@ function describe(configuration: Configuration, cluster: Cluster): ComparedBacke
 export const upstreamCertificateOf = ({ ir }: Configuration, { tls }: Cluster): string | undefined =>
   ir.secrets.get(tls?.clientCertificate ?? "")?.certificateChain;
 
-/** A credential's exceptions split the requests of a rule into classes, but the backend is the same for all of them. */
+/** Drops the exceptions of credentials: the backend is the same with or without them. */
 const withoutExceptions = (endpoints: Cluster["endpoints"]): unknown =>
   endpoints.kind === "failover"
     ? endpoints.members.map(({ credentials, ...member }) => [

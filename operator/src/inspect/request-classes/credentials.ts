@@ -1,4 +1,4 @@
-// The requests that get no credential although no exception names them: xds/upstream-filters/credentials.ts
+// Models, for `diff`, the requests to which Envoy adds no backend credential: xds/upstream-filters/credentials.ts
 import { pathChangeOf, type PathMatch, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { type EffectCase, pathsLeadingTo } from "../../access/index.ts";
 import {
@@ -22,7 +22,7 @@ function arrivingAt(path: PathMatch, route: Route): RequestCondition {
   return leading.kind === "all" ? always : never;
 }
 
-/** `credential` is as the cluster has it, with all its exceptions. */
+/** Adds the case in which the filter is skipped. The second argument is the filter as the cluster has it. */
 export function withCredentialSkips(
   described: ComparedFilter,
   { except = [] }: RequestFilter,

@@ -1,5 +1,5 @@
-// Derives the classes of requests. A class is a set of requests that share one route in the old configuration, one
-// route in the new configuration, and the same exceptions in each.
+// Derives the request classes that `diff` and `exposure` report. A class is a set of requests that share one route in
+// the old configuration, one route in the new one, and the same filter exceptions in each.
 import { useKey, virtualHostKey } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
@@ -152,7 +152,7 @@ function derive(locations: Iterable<HostComparison>): Derivation {
 const isRefusal = ({ isAdded }: ConditionalRoute, { outcome }: OutcomeCase): boolean =>
   isAdded && outcome.rule === undefined;
 
-/** A policy denies its paths case-insensitively, although only one spelling is shown. We prefer a request with that one. */
+/** Prefers a request with the spelling that is shown, although a policy denies its paths case-insensitively. */
 function usualRequestOf(when: RequestCondition, shown: RequestCondition, space: RequestSpace) {
   const first = findRequest(when, space);
   const isOtherCase = first !== undefined && /[A-Z]/.test(String(first.get("path"))) && !holdsForSample(shown, first);

@@ -1,4 +1,4 @@
-// Puts a class of requests into words.
+// Describes a request class (a set of requests that are routed alike) as a URL with conditions and exceptions.
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
@@ -50,10 +50,7 @@ function mayHold(condition: RequestCondition, space: RequestSpace | undefined): 
   }
 }
 
-/**
- * Whether a class lacks the path as its author wrote it. It then has only unusual spellings of that path, to which a
- * filter's exception does not apply.
- */
+/** Whether a class has only unusual spellings of its path, to which a filter's exception does not apply. */
 export const hasOnlyOddPaths = ({ shown, space, outcomes }: RequestClass): boolean =>
   outcomes[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
 
@@ -65,28 +62,28 @@ const narrowness = ({ by, value }: PartTest): number =>
 const conditionKey = (condition: RequestCondition): string => JSON.stringify(condition);
 
 /** How the paths of an unusual class differ from the one that is shown. */
-function spellingOf(of: RequestClass | UndecidedClass, { value }: PartTest): readonly string[] {
-  const [sent = ""] = (of.kind === "class" && of.isUnusual && of.sample.get("path")) || [];
+function spellingOf(requests: RequestClass | UndecidedClass, { value }: PartTest): readonly string[] {
+  const [sent = ""] = (requests.kind === "class" && requests.isUnusual && requests.sample.get("path")) || [];
   if (sent.includes(";") && !value.includes(";")) return ['path with ";"'];
   return !sent.startsWith(value) && sent.toLowerCase().startsWith(value.toLowerCase()) ? ["path in another case"] : [];
 }
 
-export function describeRequests(of: RequestClass | UndecidedClass): RequestsDescription {
-  const { listenerHost } = of;
-  const space = of.kind === "class" ? of.space : undefined;
-  const parts = [...new Map(operandsOf("all", of.shown).map((part) => [conditionKey(part), part])).values()];
+export function describeRequests(requests: RequestClass | UndecidedClass): RequestsDescription {
+  const { listenerHost } = requests;
+  const space = requests.kind === "class" ? requests.space : undefined;
+  const parts = [...new Map(operandsOf("all", requests.shown).map((part) => [conditionKey(part), part])).values()];
   const wanted = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(anyPathTest));
   const [path = anyPathTest] = wanted.filter(isPath).toSorted((left, right) => narrowness(right) - narrowness(left));
-  const [sampleHost] = (of.kind === "class" && of.sample.get("host")) || [];
+  const [sampleHost] = (requests.kind === "class" && requests.sample.get("host")) || [];
   const isOneHost = wanted.some((part) => part.kind === "test" && part.on === "host" && part.by === "exact");
-  const origin = urlOriginOf(of, (isOneHost && sampleHost) || listenerHost.host);
-  const ofHost = [
+  const origin = urlOriginOf(requests, (isOneHost && sampleHost) || listenerHost.host);
+  const hostNotes = [
     ...(listenerHost.serverName === undefined ? [] : [`on a connection for ${listenerHost.serverName}`]),
     ...(listenerHost.gateway === undefined
       ? [`from pods${listenerHost.clientNamespace ? ` of ${listenerHost.clientNamespace}` : ""}`]
       : []),
   ];
-  if (!isHttpLocation(of)) return { url: origin, when: ofHost, except: [] };
+  if (!isHttpLocation(requests)) return { url: origin, when: hostNotes, except: [] };
   const others = wanted.filter((part) => part !== path && mayHold(all([path, not(part)]), space));
   const known = new Set(wanted.map(conditionKey));
   const unwanted = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
@@ -94,8 +91,8 @@ export function describeRequests(of: RequestClass | UndecidedClass): RequestsDes
     url: origin + (path.value.replace(/^\^/, "").startsWith("/") ? "" : "/") + path.value.replace(/^\^/, ""),
     pathType: path.by === "exact" ? "Exact" : path.by === "regex" ? "RegularExpression" : "PathPrefix",
     when: [
-      ...ofHost,
-      ...spellingOf(of, path),
+      ...hostNotes,
+      ...spellingOf(requests, path),
       ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describeCondition),
     ],
     except: listExceptions(all(wanted), unwanted, known, space),
@@ -113,8 +110,7 @@ function listExceptions(
   // Envoy tries the narrow routes first, so the wide ones are at the end.
   const isNew = (part: RequestCondition) =>
     !known.has(conditionKey(part)) && conditionKey(part) !== conditionKey(anyPathTest);
-  // A class of unusual paths has the same match as the rule that takes the usual paths. That rule is not listed as an
-  // exception.
+  // A class of unusual paths has the same match as the rule for the usual ones, which is thus no exception.
   const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
   for (const [index, each] of widestFirst.entries()) {
     if (!mayHold(all([wanted, each, ...listed.map(not)]), space)) continue;

@@ -1,4 +1,4 @@
-// Chooses the request that stands for a class, with the engine of `explain`, and writes it as a curl command.
+// Chooses an example of a request class (a set of requests that are routed alike), and writes it as a curl command.
 import type { HttpConnectionManager } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { FilterChain } from "../../core/ir/index.ts";
 import { addHeader, CannotSay, type ReplayRequest } from "../../core/replay/index.ts";
@@ -51,16 +51,17 @@ function pathOf(sample: SampleRequest): string {
 
 const quote = (word: string): string => (/^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
 
-export function formatExample(of: RequestClass, sample = of.sample): Example {
-  const { listenerHost } = of;
+export function formatExample(requests: RequestClass, sample = requests.sample): Example {
+  const { listenerHost } = requests;
   const host = valueOf(sample, "host");
-  const origin = urlOriginOf(of, listenerHost.serverName ?? host);
+  const origin = urlOriginOf(requests, listenerHost.serverName ?? host);
   // curl cannot send datagrams.
   if (listenerHost.scheme === "udp") return { curl: `nc -u ${host} ${listenerHost.port}` };
-  if (!isHttpLocation(of)) return { curl: `curl ${quote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
+  if (!isHttpLocation(requests))
+    return { curl: `curl ${quote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
   const method = valueOf(sample, "method");
   const url = origin + pathOf(sample);
-  const tested = new Set(testsIn(of.core).map(({ on }) => on));
+  const tested = new Set(testsIn(requests.core).map(({ on }) => on));
   const headers = [
     ...(listenerHost.serverName === undefined ? [] : [`host: ${host}`]),
     ...pairsOf(sample, "header").map(([name, value]) => (value === "" ? `${name};` : `${name}: ${value}`)),
@@ -84,10 +85,7 @@ export function formatExample(of: RequestClass, sample = of.sample): Example {
 
 export type ChosenExample = {
   readonly sample: SampleRequest;
-  /**
-   * Whether the replay gave the two versions a different backend, path, header or response for this request. Undefined
-   * if it cannot tell.
-   */
+  /** Whether a simulation of this request gave the two versions different results. Undefined if it cannot tell. */
   readonly differs: boolean | undefined;
 };
 
@@ -95,27 +93,27 @@ export type ChosenExample = {
 const longerPaths = [".*[^/]/x", ".+/"].map((pattern) => test("path", "regex", pattern));
 
 /** Finds a request of the class that shows the difference. */
-export function chooseExample(of: RequestClass): ChosenExample {
-  if (!isHttpLocation(of)) return { sample: of.sample, differs: undefined };
-  const [before, after] = of.origins;
+export function chooseExample(requests: RequestClass): ChosenExample {
+  if (!isHttpLocation(requests)) return { sample: requests.sample, differs: undefined };
+  const [before, after] = requests.origins;
   const origins = [...new Set(before).symmetricDifference(new Set(after)), ...after];
   const hasOtherFilters = (["filters", "order"] as const).some(
-    (aspect) => of.outcomes[0].aspects[aspect].id !== of.outcomes[1].aspects[aspect].id,
+    (aspect) => requests.outcomes[0].aspects[aspect].id !== requests.outcomes[1].aspects[aspect].id,
   );
-  const ofCors = hasOtherFilters ? origins.slice(0, 1).map((origin) => test("header origin", "exact", origin)) : [];
+  const corsTests = hasOtherFilters ? origins.slice(0, 1).map((origin) => test("header origin", "exact", origin)) : [];
   const narrow = (condition: RequestCondition, wishes: readonly RequestCondition[]) =>
-    wishes.map((wish) => all([condition, wish])).find((each) => tryFind(each, of.space)) ?? condition;
-  const best = narrow(narrow(of.core, mostRevealingRequests(of.outcomes)), ofCors);
+    wishes.map((wish) => all([condition, wish])).find((each) => tryFind(each, requests.space)) ?? condition;
+  const best = narrow(narrow(requests.core, mostRevealingRequests(requests.outcomes)), corsTests);
   let first: ChosenExample | undefined;
   for (const path of [always, ...longerPaths]) {
-    const sample = tryFind(all([best, path]), of.space);
+    const sample = tryFind(all([best, path]), requests.space);
     if (sample === undefined) continue;
-    const [left, right] = mapPair(of.selected, (selection) => replay(selection, of.listenerHost, sample));
+    const [left, right] = mapPair(requests.selected, (selection) => simulate(selection, requests.listenerHost, sample));
     const differs = left === undefined || right === undefined ? undefined : left !== right;
     if (differs) return { sample, differs };
     first ??= { sample, differs };
   }
-  return first ?? { sample: of.sample, differs: undefined };
+  return first ?? { sample: requests.sample, differs: undefined };
 }
 
 function tryFind(condition: RequestCondition, space: RequestSpace): SampleRequest | undefined {
@@ -155,7 +153,7 @@ function requestOf(listenerHost: ListenerHost, sample: SampleRequest): ReplayReq
 }
 
 /** What becomes of a request if no filter stops it, as a text to compare. Undefined if the replay cannot say. */
-function replay(selection: SelectedChain, listenerHost: ListenerHost, sample: SampleRequest): string | undefined {
+function simulate(selection: SelectedChain, listenerHost: ListenerHost, sample: SampleRequest): string | undefined {
   const { configuration, listener, chain } = selection;
   if (listener === undefined || chain?.http === undefined) return "no HTTP";
   try {

@@ -1,4 +1,4 @@
-// The requests that skip a filter. The exact conditions are read from the predicates that Envoy gets.
+// Turns a filter's `except` entries into conditions on requests for `diff`, from the predicates that Envoy gets.
 import { create } from "@bufbuild/protobuf";
 import { IpSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/input_matchers/ip/v3/ip_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
@@ -20,7 +20,7 @@ import { hostTest } from "./space.ts";
 
 const noRule = { kind: "", namespace: "", name: "" };
 
-/** One for each entry of the filter's `except`. A listener's filter with entries for some routes must come from `filterPathOf`. */
+/** One for each entry of `except`. A listener's filter with entries for some routes must come from `filterPathOf`. */
 export const exceptionConditions = (filter: RequestFilter): readonly DescribedCondition[] =>
   (withRuleExceptions(noRule, filter).except ?? []).map((entry) => ({
     when:

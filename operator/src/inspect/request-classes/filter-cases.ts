@@ -1,4 +1,4 @@
-// Divides the requests of a rule by what its filters do with them.
+// Splits a rule's requests, for `diff` and `exposure`, by whether each filter skips, passes or refuses them.
 import type { EffectCase } from "../../access/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
@@ -14,7 +14,6 @@ import type { ComparedFilter } from "./filters.ts";
 import { createRequestOutcome, type MatchedRule } from "./outcome.ts";
 import { applyEffects, type OutcomeCase, type SharePlan } from "./rule-outcomes.ts";
 
-/** The most outcomes that one rule may have. */
 const maxOutcomes = 500;
 
 type FilterCaseSplit = DescribedCondition & { readonly effects: ReadonlyMap<ComparedFilter, EffectCase> };

@@ -1,4 +1,5 @@
-// What each filter means for the requests that reach it.
+// Reduces each filter to a fingerprint and its effects on requests, for `diff` and `exposure`. A guard is an
+// authentication or other fail-closed filter.
 import { type Cause, filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
   asksServer,
@@ -37,10 +38,7 @@ export type ComparedFilter = GuardEffects & {
   readonly causes?: readonly Cause[];
   /** The server from which it takes error pages. */
   readonly pages?: ComparedBackend;
-  /**
-   * Set for a rate limit: the name of its counter. Requests with the same name share a counter; rate-limit-counters.ts
-   * compares that.
-   */
+  /** For a rate limit: the name of its counter, which rate-limit-counters.ts compares. */
   readonly count?: { readonly name: string; readonly isLocal: boolean };
 };
 

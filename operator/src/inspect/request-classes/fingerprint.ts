@@ -14,5 +14,5 @@ function canonical(value: unknown): string {
   return `{${entries.map(([key, each]) => `${JSON.stringify(key)}:${canonical(each)}`).join()}}`;
 }
 
-/** A text that is equal for equal data. It may be derived from a Secret, so no output may have it. */
+/** A hash that is equal for equal data. It may be derived from a Secret, so no output may have it. */
 export const fingerprint = (value: unknown): string => hash("sha256", canonical(value), "base64");

@@ -1,4 +1,5 @@
-// A guard sees a request as the filters before it have left it. So an edit can disable a guard without touching it.
+// Warns in `diff` of edits that may disable a guard (an authentication or other fail-closed filter) without touching
+// it: a filter before it changes the headers or metadata that it reads.
 import { filtersToBackend, type RequestFilter } from "../../core/ir/index.ts";
 import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import type { RequestClass } from "./derive.ts";
@@ -6,7 +7,7 @@ import { describeFilter } from "./filters.ts";
 import type { AppliedFilter, RequestOutcome } from "./outcome.ts";
 import { mapPair, type SelectedChain } from "./listener-hosts.ts";
 
-const known = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
+const filterCache = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
 
 /** The filters of a host, by their ids. */
 function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, RequestFilter> {
@@ -17,8 +18,8 @@ function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, 
         ? route.action.backends.flatMap((each) => filtersToBackend(host, route, each))
         : [],
     );
-  const filters = known.get(host) ?? new Map(all().map((each) => [describeFilter(configuration, each).id, each]));
-  known.set(host, filters);
+  const filters = filterCache.get(host) ?? new Map(all().map((each) => [describeFilter(configuration, each).id, each]));
+  filterCache.set(host, filters);
   return filters;
 }
 
@@ -43,14 +44,11 @@ function isReordered({ outcomes }: RequestClass): boolean {
 
 export const reorderedNote = "the filters run in another order, which may or may not matter";
 
-/**
- * Reports filters that change their order, and a filter that runs before a guard in only one version and may change
- * that guard's input.
- */
-export function changedGuardInputs(of: RequestClass): readonly string[] {
-  const { outcomes, selected } = of;
+/** Reports reordered filters, and one that precedes a guard in only one version and may change its input. */
+export function changedGuardInputs(requests: RequestClass): readonly string[] {
+  const { outcomes, selected } = requests;
   const chains = mapPair(outcomes, filterChainsOf);
-  const ahead = (path: readonly AppliedFilter[], guard: AppliedFilter) =>
+  const filtersBefore = (path: readonly AppliedFilter[], guard: AppliedFilter) =>
     path.slice(
       0,
       path.findIndex(({ id }) => id === guard.id),
@@ -61,16 +59,16 @@ export function changedGuardInputs(of: RequestClass): readonly string[] {
         const others = chains[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
         if (!guard.isGuard || others.length === 0) return [];
         const filterOf = ({ id }: AppliedFilter) => filtersAt(selected[side]).get(id);
-        return ahead(path, guard)
+        return filtersBefore(path, guard)
           .filter(
             ({ id, isGuard }) =>
-              !isGuard && !others.some((other) => ahead(other, guard).some((each) => each.id === id)),
+              !isGuard && !others.some((other) => filtersBefore(other, guard).some((each) => each.id === id)),
           )
           .filter((filter) => mayInfluence(filterOf(filter), filterOf(guard)))
           .map(({ name }) => `${name} runs before ${guard.name}, and may change the input of that guard`);
       }),
     ),
   );
-  const order = isReordered(of) ? [reorderedNote] : [];
+  const order = isReordered(requests) ? [reorderedNote] : [];
   return [...new Set([...warnings, ...order])];
 }

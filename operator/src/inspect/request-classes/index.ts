@@ -1,4 +1,4 @@
-// Divides all requests into classes that a configuration handles alike.
+// For `diff` and `exposure`: divides all requests into classes that a configuration handles alike.
 //
 // A missed request would be reported as "no change" or "guarded", so we search exhaustively and never sample: one
 // sample for each rule would miss the requests that several rules match. A class is a condition. A search finds a

@@ -1,4 +1,4 @@
-// Divides requests by what Envoy matches before it looks at a route: Gateway, port, TLS server name and host.
+// Divides requests for `diff` by what Envoy matches before any route: Gateway, port, SNI and host.
 import {
   consumerChain,
   type FilterChain,
@@ -27,10 +27,7 @@ export type ListenerHost = {
   readonly clientNamespace?: string;
 };
 
-/**
- * The listener, filter chain and virtual host that Envoy selects for a `ListenerHost` in one configuration. All are
- * absent if nothing listens on the port.
- */
+/** What Envoy selects for a `ListenerHost` in one configuration. All are absent if nothing listens on the port. */
 export type SelectedChain = {
   readonly configuration: Configuration;
   readonly listener?: Listener | undefined;
@@ -49,10 +46,7 @@ export const mapPair = <T, R>([before, after]: Pair<T>, map: (item: T, index: 0 
 
 export type HostComparison = { readonly listenerHost: ListenerHost; readonly selected: Pair<SelectedChain> };
 
-/**
- * Pairs the listeners of each port in both configurations. `renamed` maps a Gateway's old key to its new key. Without
- * `before`, no listener has a counterpart.
- */
+/** Pairs the listeners of each port in both configurations. `renamed` maps a Gateway's old key to its new key. */
 export function pairListeners(
   before: Configuration | undefined,
   after: Configuration,

@@ -1,4 +1,5 @@
-// What happens to the requests of a class, in a form that can be compared. Names of routes and filters do not count.
+// What happens to a set of requests, in a form that `diff` can compare; names of routes and filters do not count. A
+// share is a weighted part of the traffic. A guard is an authentication or other fail-closed filter.
 import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
 import { accessVerdictOf, type ClientAccess, codeRefuses, type Judgement } from "../../access/index.ts";
@@ -33,7 +34,6 @@ export const positionMark = "position";
 
 export type AppliedFilter = ComparedFilter & Judgement;
 
-/** A weighted part of the requests, and its destination. */
 export type TrafficShare = {
   /** From 0 to 1. */
   readonly weight: number;
@@ -124,15 +124,15 @@ export function describeDestinations(shares: readonly TrafficShare[], isWhole = 
 }
 
 /** One setting if all shares agree, and else one for each. */
-function summarize(shares: readonly TrafficShare[], of: (share: TrafficShare) => ComparedSetting): ComparedSetting {
-  const groups = [...Map.groupBy(shares, (share) => of(share).id)].toSorted(([left], [right]) =>
+function summarize(shares: readonly TrafficShare[], pick: (share: TrafficShare) => ComparedSetting): ComparedSetting {
+  const groups = [...Map.groupBy(shares, (share) => pick(share).id)].toSorted(([left], [right]) =>
     compareText(left, right),
   );
   const [first] = shares;
-  if (first !== undefined && groups.length === 1) return of(first);
+  if (first !== undefined && groups.length === 1) return pick(first);
   const parts = groups.map(([id, own]) => {
     const ends = describeDestinations(own, false);
-    return comparedSetting(`${(own[0] && of(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
+    return comparedSetting(`${(own[0] && pick(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
   });
   return comparedSetting(parts.map(({ text }) => text).join("; "), parts.map(({ id }) => id).join());
 }

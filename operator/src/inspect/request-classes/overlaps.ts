@@ -1,3 +1,4 @@
+// Indexes a host's routes by path prefix (`start`), so that `diff` finds overlapping ones without comparing all pairs.
 import { operandsOf, type PartTest } from "./condition.ts";
 import type { ConditionalRoute } from "./routes.ts";
 
@@ -18,7 +19,6 @@ const firstExactTest = (route: ConditionalRoute | undefined): PartTest | undefin
     (part): part is PartTest => part.kind === "test" && part.by === "exact" && part.on !== "path",
   );
 
-/** Finds overlapping routes without comparing all pairs. */
 export function indexRoutes(routes: readonly ConditionalRoute[]): RouteIndex {
   const byStart = Map.groupBy(routes.keys(), (index) => routes[index]?.start ?? "");
   const byExactTest = new Map(

@@ -1,5 +1,5 @@
-// `rbac` decides by the client's address and headers. Classes are not split on these, since a reader wants to see
-// "guarded", not a class for each range. But two policies that admit the same clients count as equal.
+// Compares the `rbac` policies of two configurations by the requests that they admit, for `diff`. Request classes are
+// not split by client address, since a reader wants to see "guarded", not a line for each range.
 import { all, always, any, never, not, type RequestCondition } from "./condition.ts";
 import { type AppliedFilter, createRequestOutcome, type RequestOutcome, type TrafficShare } from "./outcome.ts";
 import { mapPair, type Pair } from "./listener-hosts.ts";
@@ -7,30 +7,27 @@ import { mapPair, type Pair } from "./listener-hosts.ts";
 const exactlyOne = ([left, right]: Pair<RequestCondition>): RequestCondition =>
   any([all([left, not(right)]), all([not(left), right])]);
 
-const admitted = ({ filters, refusedBy }: TrafficShare): RequestCondition =>
+const admittedBy = ({ filters, refusedBy }: TrafficShare): RequestCondition =>
   refusedBy ? never : all(filters.flatMap(({ admits }) => admits?.when ?? []));
 
 /** The requests that best show a difference: those that only one version admits, and then those that both admit. */
 export function mostRevealingRequests(outcomes: Pair<RequestOutcome>): readonly RequestCondition[] {
-  const both = mapPair(outcomes, ({ shares }) => any(shares.map(admitted)));
+  const both = mapPair(outcomes, ({ shares }) => any(shares.map(admittedBy)));
   return both.every((each) => each === always) ? [always] : [exactlyOne(both), all(both), always];
 }
 
-const isDecided = ({ admits }: AppliedFilter): boolean => admits?.isExact === true;
+const isExactPolicy = ({ admits }: AppliedFilter): boolean => admits?.isExact === true;
 
-/**
- * For each filter that is not a policy, the requests that the policies before it admit; and last, the requests that all
- * policies admit.
- */
+/** The requests that are still admitted at each filter that is not a policy, and at the end of the chain. */
 function checkpoints(share: TrafficShare): readonly RequestCondition[] {
   const upTo = (end: number) =>
     all(
       share.filters
         .slice(0, end)
-        .filter(isDecided)
+        .filter(isExactPolicy)
         .flatMap(({ admits }) => admits?.when ?? []),
     );
-  const positions = share.filters.flatMap((filter, index) => (isDecided(filter) ? [] : index));
+  const positions = share.filters.flatMap((filter, index) => (isExactPolicy(filter) ? [] : index));
   return [...positions.map(upTo), share.refusedBy ? never : upTo(share.filters.length)];
 }
 
@@ -40,9 +37,9 @@ function checkpoints(share: TrafficShare): readonly RequestCondition[] {
  */
 export function affectedRequests(outcomes: Pair<RequestOutcome>): RequestCondition {
   const [before, after] = mapPair(outcomes, ({ shares }) => (shares.length === 1 ? shares[0] : undefined));
-  if (before === undefined || after === undefined || ![...before.filters, ...after.filters].some(isDecided))
+  if (before === undefined || after === undefined || ![...before.filters, ...after.filters].some(isExactPolicy))
     return always;
-  const others = mapPair([before, after], (share) => share.filters.filter((filter) => !isDecided(filter)));
+  const others = mapPair([before, after], (share) => share.filters.filter((filter) => !isExactPolicy(filter)));
   const [left, right] = mapPair([before, after], (share, side) =>
     createRequestOutcome(undefined, [{ ...share, filters: others[side] }]),
   );

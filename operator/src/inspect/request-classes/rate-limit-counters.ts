@@ -1,6 +1,5 @@
-// A `RequestOutcome` describes a single request, and leaves out names. But the name of a rate limit's counter decides
-// which requests are counted together. So renaming a counter has no effect only if all its requests get the new name,
-// and no other counter has that name.
+// Finds, for `diff`, the requests that now share a rate limit's counter with other requests than before. Renaming a
+// counter has no effect only if all its requests get the new name, and no other counter has that name.
 import { filtersOfHost } from "../../core/ir/index.ts";
 import { type ComparedFilter, describeFilter } from "./filters.ts";
 import { comparedSetting, type RequestOutcome } from "./outcome.ts";
@@ -30,10 +29,7 @@ function counterNames({ listenerHost, outcomes }: ComparedClass): readonly Pair<
   });
 }
 
-/**
- * The classes whose requests now share a counter with different requests than before. `unchanged` are the hosts without
- * classes.
- */
+/** The classes of requests whose counter is regrouped. `unchanged` are the hosts without classes. */
 export function classesWithRegroupedCounters(
   classes: readonly ComparedClass[],
   unchanged: readonly HostComparison[],

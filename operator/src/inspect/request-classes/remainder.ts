@@ -1,6 +1,5 @@
-// A `RequestOutcome` describes the members of a rule that we know. Envoy's resources are built only from the IR, so all
-// other members of the IR are compared verbatim. A member that is added later thus counts as a difference until it is
-// listed here.
+// The safety net of `diff`: compares verbatim all fields of a route's IR that `RequestOutcome` does not describe. A
+// field that is added later thus counts as a difference until it is listed here.
 import type { Route, VirtualHost } from "../../core/ir/index.ts";
 import { fieldsOf, isFields } from "../../core/lib/index.ts";
 import { fingerprint } from "./fingerprint.ts";

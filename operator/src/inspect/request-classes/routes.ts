@@ -1,4 +1,4 @@
-// The routes that Envoy is sent for a host, as conditions with their outcomes.
+// Turns the Envoy routes of a host into conditions on requests, each with its outcomes, for `diff` and `exposure`.
 import { create } from "@bufbuild/protobuf";
 import type { RouteConfiguration } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import {
@@ -102,8 +102,7 @@ export function routesAt(
       const outcomes = splitByFilterCases(undefined, localReplyPlans(before, status), when, space);
       return [{ ...common, shown: anyPathTest, isAdded: status === 400 || status === 403, outcomes }];
     }
-    // A copy of a route for upgrades, sessions or CORS origins precedes the rule's own route, and behaves as the rule
-    // says.
+    // A copy of a route for upgrades, sessions or CORS precedes the rule's own route, and behaves as the rule says.
     for (let next = index + 1; sent[next]?.route.name === name && own.length === 1; next++)
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
     const stated = conditionOfRule(rule.match);
@@ -154,7 +153,7 @@ function routeOfStep(
   return { ...common, key: conjunctKeys(when).toSorted().join(), when, shown, isAdded: false, outcomes };
 }
 
-/** The requests that have the marks which this route of a rule matches. */
+/** The requests that skip the listener's filters whose marks (filter state) this route matches. */
 function skippingOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): DescribedCondition {
   const marks = new Set(match?.filterState.map(({ key }) => key));
   const { listener: ofListener } = filterPathOf(host ?? {}, rule);

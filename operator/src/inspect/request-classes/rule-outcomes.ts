@@ -1,4 +1,5 @@
-// What a rule does with its requests. Exceptions and policies of its filters divide them further.
+// Computes from the IR what a rule does with its requests, for `diff` and `exposure`. A share is a weighted part of the
+// traffic. A guard is an authentication or other fail-closed filter.
 import {
   type ClientNetwork,
   clientNetworkOf,
@@ -132,7 +133,7 @@ function describeExtension(
   };
 }
 
-/** The filters of the chain that every request passes. An extension for a Service, or with exceptions, is among those of a rule. */
+/** The filters that every request passes. An extension for a Service, or with exceptions, counts as a rule's. */
 function commonFilters(selection: SelectedChain): readonly ComparedFilter[] {
   const { listener } = selection;
   const extensions = listener?.extensions?.filter(({ ofService, skipKey }) => (ofService ?? skipKey) === undefined);
@@ -285,7 +286,7 @@ export function planShares(
       ...(route.cors
         ? pathFilters.toSpliced(describeAll(selection, selection.host?.filters).length, 0, corsPosition)
         : pathFilters),
-      ...(isGuardedLater(own) ? [atNode(own.receiver)] : []),
+      ...(isGuardedLater(own) ? [nodeGuards(own.receiver)] : []),
     ].map(beforeRewrite);
     return splitClusterWeight(selection.configuration, own.cluster, own.weight / total).map(({ backend, weight }) =>
       backend ? { weight, ...toBackend(backend), filters: passed, settings, ofResponses } : failed(weight),
@@ -307,7 +308,7 @@ const corsPosition: ComparedFilter = {
 const classSettings = ({ host }: SelectedChain, filter: string): ComparedSetting =>
   comparedSetting(`the class's settings for ${filter}`, fingerprint([host?.filterSettings?.[filter]]));
 
-function atNode(receiver: unknown): ComparedFilter {
+function nodeGuards(receiver: unknown): ComparedFilter {
   const name = "the guards at the backend's node";
   return { name, type: name, ref: undefined, id: fingerprint([receiver]), isGuard: true, cases: only("unknown") };
 }
@@ -445,7 +446,7 @@ export function withPreflights(
   return [...outcomes().map(narrow(not(preflight), false)), ...outcomes(answered).map(narrow(preflight, true))];
 }
 
-const within = (ranges: readonly AddressRange[]) =>
+const clientIn = (ranges: readonly AddressRange[]) =>
   any(ranges.map((range) => test("client", "range", formatRange(range))));
 
 /** Describes the `rbac` filter of a TCP, TLS or UDP port. */
@@ -459,6 +460,9 @@ function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, n
     id: fingerprint([list]),
     isGuard: true,
     cases: forAllRequests(judgeAddressList({ origin, ...list }, isUdp, network)),
-    admits: { when: any([within(except), action === "allow" ? within(ranges) : not(within(ranges))]), isExact: true },
+    admits: {
+      when: any([clientIn(except), action === "allow" ? clientIn(ranges) : not(clientIn(ranges))]),
+      isExact: true,
+    },
   };
 }

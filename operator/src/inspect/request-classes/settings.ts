@@ -1,4 +1,4 @@
-// The settings of a rule in words.
+// Describes a rule's rewrites, header edits, CORS and timeouts for `diff`: a text to show, and an id to compare.
 import type {
   CorsPolicy,
   ForwardAction,
@@ -45,10 +45,7 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
     value === undefined ? [] : comparedSetting(`${part} becomes ${value}`),
   );
 
-/**
- * Matches the names whose values may be credentials. Reports go into pull requests and logs, which have more readers
- * than the manifests.
- */
+/** Header names whose values may be credentials. Reports have more readers than the manifests. */
 const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
 
 /** `isSecret` leaves all values out of the text. */

@@ -1,3 +1,4 @@
+// Defines the requests that can reach a host's routes after Envoy's normalization: the search space of `diff`.
 import { escapeRegex } from "../../core/lib/index.ts";
 import { anyParameters, escapedSlash } from "../../filters/index.ts";
 import { not, type PartTest, type RequestCondition, type RequestSpace, test } from "./condition.ts";
@@ -13,10 +14,7 @@ export const hostTest = (host: string): PartTest =>
 /** Dot segments and escapes of unreserved characters, which Envoy removes before routing. */
 const unnormalized = String.raw`.*/\.\.?(?:/.*)?|.*%(?i:00|2[de]|3[0-9]|[46][1-9a-f]|[57][0-9a]|5f|7e).*`;
 
-/**
- * The requests that can arrive at a host. `usual` leaves out those that hardly any client sends: paths with parameters
- * or kept slashes, methods in lower case, and headers that are repeated with different values.
- */
+/** `usual` leaves out paths with parameters or kept slashes, lower-case methods, and repeated headers. */
 export function requestSpaces({ listenerHost, selected }: HostComparison): {
   readonly usual: RequestSpace;
   readonly all: RequestSpace;

@@ -1,4 +1,4 @@
-// The allow-list of URLs that need no guard: docs/reference/commands/exposure.md#what-may-be-open
+// The allow-list of URLs that need no authentication: docs/reference/commands/exposure.md#what-may-be-open
 import { fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
 import type { ExposureLine } from "./results.ts";
 

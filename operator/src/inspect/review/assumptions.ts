@@ -1,6 +1,5 @@
-// Files seldom hold all of a cluster's objects. An object that is referred to, but that no version has, gets the same
-// stand-in in each version. So an object that only one version has is a difference, and an object that no version has
-// is not.
+// Makes up stubs (stand-ins) for the referenced objects that the input of `diff` or `exposure` lacks. Each version gets
+// the same stubs, so an object that no version has is not a difference.
 import type { Change } from "../../core/store/index.ts";
 import { assumeMissingParents } from "../check/index.ts";
 import {
@@ -57,10 +56,7 @@ export function assumeMissing(changes: readonly Change[], options: StandInOption
   return [...parents, ...objects, ...grants, ...labelled];
 }
 
-/**
- * The labels with which listeners select namespaces. For a listener that both versions have, only the old selector
- * counts, so that a new selector shows as a difference.
- */
+/** The labels by which listeners select namespaces. The old selector wins, so that a new one shows as a change. */
 function selectedLabels(changes: readonly Change[]): Readonly<Record<string, string>> {
   const selecting = changes.flatMap((change) => {
     const { kind, object } = change;

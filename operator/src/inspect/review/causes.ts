@@ -1,4 +1,4 @@
-// Finds the edits that change a class of requests: the changed objects among those that the requests depend on.
+// Finds the edited objects and fields that `diff` names as the cause when a set of requests is handled differently.
 import { deepEqual, fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
 import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
 import { refOfListener } from "../explain/index.ts";
@@ -92,10 +92,7 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
     return field === undefined ? [] : [locateObject(after, { ...ref, field })];
   }
 
-  /**
-   * The edit of a route's hostnames or parents, if a rule has lost or gained requests although its matches are
-   * unchanged.
-   */
+  /** The edit of a route's hostnames or parents, if a rule's requests change although its matches do not. */
   function causeOfReach(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
     const specs = versions.map((version) => fieldsOf(fieldOf(objectIn(version, ref), "spec")));
     const matchesOf = (at: number) => listOf(specs[at]?.["rules"]).map((rule) => fieldOf(rule, "matches"));
@@ -130,7 +127,7 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
   }
 
   return ({ listenerHost, selected, outcomes }: RequestClass | UndecidedClass): DiffChange["causes"] => {
-    const ofSides = (refsOf: (side: 0 | 1) => readonly ObjectFieldRef[]) =>
+    const causesAmong = (refsOf: (side: 0 | 1) => readonly ObjectFieldRef[]) =>
       ([1, 0] as const).flatMap((side) => refsOf(side).flatMap((ref) => causeAt(ref, side)));
     const rules = outcomes.flatMap(({ rule }) => rule?.ref ?? []);
     const namespaces = outcomes
@@ -140,30 +137,30 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
       kind === "Namespace"
         ? namespaces.includes(key)
         : kind === "ReferenceGrant" && namespaces.includes(namespaceOf(key));
-    const ofRule = (ref: ObjectFieldRef) =>
+    const refsOfRule = (ref: ObjectFieldRef) =>
       targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith(ref.field ?? "spec.rules") ? to : []));
     // The first of these that finds an edit is the most specific.
     const searches = [
       () => (rules.length === 1 ? rules.flatMap((ref) => causeOfReach(ref, outcomes[0]?.rule ? 0 : 1)) : []),
-      () => (rules.length === 1 ? ofSides((side) => [outcomes[side]?.rule?.ref ?? []].flat()) : []),
+      () => (rules.length === 1 ? causesAmong((side) => [outcomes[side]?.rule?.ref ?? []].flat()) : []),
       () =>
-        ofSides((side) => {
+        causesAmong((side) => {
           const own = outcomes[side];
           return own ? [...[own.rule?.ref ?? []].flat(), ...filtersAndBackendsOf(own, outcomes[1 - side])] : [];
         }),
-      () => ofSides(() => [...rules.flatMap(ofRule), ...changed.filter(isNear)]),
+      () => causesAmong(() => [...rules.flatMap(refsOfRule), ...changed.filter(isNear)]),
       () =>
-        ofSides((side) =>
+        causesAmong((side) =>
           listenerOf(selected[side], listenerHost).flatMap((ref) => [ref, ...targetsOf(ref).map(({ to }) => to)]),
         ),
       () =>
-        ofSides(() => [
+        causesAmong(() => [
           ...rules.map(({ kind, key }) => ({ kind, key })),
           ...changed.filter(({ kind }) => settings.has(kind)),
         ]),
       // An edit of one listener can end or begin a conflict with another.
-      () => ofSides(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === listenerHost.gateway)),
-      () => ofSides(() => changed.slice(0, maxCauses)),
+      () => causesAmong(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === listenerHost.gateway)),
+      () => causesAmong(() => changed.slice(0, maxCauses)),
     ];
     const found =
       searches

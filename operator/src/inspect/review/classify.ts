@@ -1,4 +1,5 @@
-// What kind of change a class of requests undergoes.
+// Classifies how a request class (a set of requests that are routed alike) changes in `diff`: added, removed, other
+// backends, or a lost guard. A guard is an authentication or other fail-closed filter.
 import { filtersToBackend } from "../../core/ir/index.ts";
 import { originToRef } from "../explain/index.ts";
 import { namespaceOf } from "../overview/index.ts";
@@ -57,7 +58,7 @@ const uncertainAspects: Partial<Record<Aspect, string>> = {
 };
 
 /** Returns a function that judges each class. `before` is the earlier configuration. */
-export function createClassifier(before: Configuration): (of: RequestClass) => ChangeVerdict {
+export function createClassifier(before: Configuration): (requests: RequestClass) => ChangeVerdict {
   let guarded: ReadonlyMap<string, string> | undefined;
 
   /** A backend that the earlier configuration guards somewhere, and that these requests now reach without a guard. */
@@ -78,8 +79,8 @@ export function createClassifier(before: Configuration): (of: RequestClass) => C
       });
   }
 
-  return (of) => {
-    const { outcomes, isUnusual } = of;
+  return (requests) => {
+    const { outcomes, isUnusual } = requests;
     const [earlier, later] = outcomes;
     const aspects = aspectsThatDiffer(outcomes);
     const isAdded = earlier.rule === undefined && later.rule !== undefined && forwarded(earlier).length === 0;
@@ -92,12 +93,14 @@ export function createClassifier(before: Configuration): (of: RequestClass) => C
     const bypassed = isLost || isUnusual ? [] : bypass(outcomes);
     const doubts = distinct([
       ...(isAdded || isRemoved ? [] : changedPrograms(outcomes)),
-      ...(isUnusual ? [] : policiesBeforeRewrite(of)),
-      ...changedGuardInputs(of),
+      ...(isUnusual ? [] : policiesBeforeRewrite(requests)),
+      ...changedGuardInputs(requests),
       ...aspects.flatMap((aspect) => uncertainAspects[aspect] ?? []),
-      ...[whyRerouted(of) ?? []].flat().map((cause) => `${cause}, so other requests for this host may change too`),
+      ...[whyRerouted(requests) ?? []]
+        .flat()
+        .map((cause) => `${cause}, so other requests for this host may change too`),
     ]);
-    const holding: Partial<Record<ChangeKind, boolean>> = {
+    const applies: Partial<Record<ChangeKind, boolean>> = {
       ...Object.fromEntries(aspects.map((aspect) => [aspect, aspect === "status" || !(isAdded || isRemoved)])),
       "lost-guard": isLost || bypassed.length > 0,
       "other-namespace": (!isUnusual || forwarded(later).length > 0) && changesNamespace(outcomes),
@@ -107,7 +110,7 @@ export function createClassifier(before: Configuration): (of: RequestClass) => C
     };
     const shown = aspects.includes("backends") ? aspects.filter((aspect) => aspect !== "status") : aspects;
     return {
-      kinds: changeKinds.filter((kind) => holding[kind]),
+      kinds: changeKinds.filter((kind) => applies[kind]),
       differences: shown.map((aspect) => differenceIn(outcomes, aspect)),
       remarks: [
         ...bypassed,
@@ -149,10 +152,7 @@ function changesNamespace([before, after]: Pair<RequestOutcome>): boolean {
   );
 }
 
-/**
- * A policy of a Gateway or Service checks the path that the client sent. So a new rewrite may produce a path that the
- * policy would refuse.
- */
+/** A policy of a Gateway or Service checks the path as sent, so a new rewrite may produce one that it would refuse. */
 function policiesBeforeRewrite({
   selected: [, selection],
   outcomes: [earlier, later],

@@ -1,3 +1,5 @@
+// Computes `gatewright diff`: the request classes (sets of requests that are routed alike) that two versions of the
+// manifests handle differently, ranked by importance. A gap is a part of the input whose effect is unknown.
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import {
@@ -67,7 +69,7 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
     )
     .map(({ each }) => each);
   const findCauses = createCauseFinder(versions, changed);
-  const ofOwners = hostOwnerLosses(versions, changed, renamed);
+  const ownerLosses = hostOwnerLosses(versions, changed, renamed);
   const chosen = new Set(interleaveByNamespace(sorted, rankOf).slice(0, maxClasses));
   const described = sorted
     .filter((each) => chosen.has(each))
@@ -77,8 +79,8 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
         versions,
       ),
     );
-  const changes = [...ofOwners.slice(0, maxClasses), ...described];
-  const moreOwners = ofOwners.slice(maxClasses);
+  const changes = [...ownerLosses.slice(0, maxClasses), ...described];
+  const moreOwners = ownerLosses.slice(maxClasses);
   const rest = sorted.filter((each) => !chosen.has(each));
   const major = rest.filter((each) => !isMinor(each));
   const touched = new Map(
@@ -205,7 +207,7 @@ const isPathOfFilter = ({ outcomes }: RequestClass): boolean =>
   outcomes.some(({ rule }) => rule?.ref.kind === "HTTPFilter") &&
   distinct(outcomes.flatMap(({ rule }) => (rule ? namespaceOf(rule.ref.key) : []))).length < 2;
 
-/** Pairs a Gateway that is gone with a new one, if there is one of each and only their names and listeners differ. */
+/** Pairs a removed Gateway with a new one, if there is one of each and only names and listeners differ. */
 function renamedGateways([before, after]: Pair<ReviewVersion>): ReadonlyMap<string, string> {
   const onlyIn = ({ configuration: own }: ReviewVersion, { configuration: other }: ReviewVersion) =>
     [...own.gateways.keys()].filter((key) => other.store.objects.Gateway.get(key) === undefined);

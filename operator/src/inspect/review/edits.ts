@@ -1,4 +1,4 @@
-// Names the settings that an edit changes, with their old and new values.
+// Names the fields that an edit changes for `diff`, with their old and new values unless those may be secret.
 import { deepEqual, fieldsOf, isFields } from "../../core/lib/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import type { Pair } from "../request-classes/index.ts";
@@ -19,7 +19,7 @@ function editsIn(before: unknown, after: unknown, field: string): readonly Field
   return edits.length > 0 ? edits : [{ field, values: [before, after] }];
 }
 
-/** Fields with free text, or with the configuration of other programs. Users write passwords and tokens into these. */
+/** Fields with free text or the configuration of other programs, into which users write passwords. */
 const mayBeSecret = /typedConfig|Config(?:Text)?\b|\bpatch\b|inlineCode|\b(?:env|body|args|command|value)\b/;
 
 /** Whether a text has a URL with a password or a query, which may be a token. */

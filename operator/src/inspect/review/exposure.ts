@@ -1,3 +1,5 @@
+// Computes `gatewright exposure`: a table of all requests that Gateways serve, and whether each is open or passes a
+// guard (an authentication or other fail-closed filter). A gap is a part of the input whose effect is unknown.
 import { compareText } from "../../core/lib/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
@@ -33,7 +35,7 @@ export type ExposureEntry = {
   readonly rule: ObjectFieldRef | undefined;
   /** Set if `hostOwners` keeps other namespaces from the host. */
   readonly hasOwner?: boolean;
-  /** Set if the rule is for a less specific hostname, and takes the requests that no rule of this host matches. */
+  /** Set if the rule is for a less specific hostname, and takes what no rule of this host matches. */
   readonly isFallback: boolean;
   /** `pods` is equal for Services that select the same port of the same pods. */
   readonly backends: readonly (ObjectFieldRef & { readonly pods?: string | undefined })[];
@@ -41,14 +43,14 @@ export type ExposureEntry = {
   readonly named: ReadonlyMap<string, ObjectFieldRef | undefined>;
 };
 
-function entriesOfClass(of: RequestClass | UndecidedClass): readonly ExposureEntry[] {
-  const outcome = of.outcomes[1];
-  const { gateway, port, scheme, host } = of.listenerHost;
-  const parents = of.selected[1].configuration.attachments.get(
+function entriesOfClass(cls: RequestClass | UndecidedClass): readonly ExposureEntry[] {
+  const outcome = cls.outcomes[1];
+  const { gateway, port, scheme, host } = cls.listenerHost;
+  const parents = cls.selected[1].configuration.attachments.get(
     outcome?.rule ? routeKeyOf(outcome.rule.ref) : "",
   )?.parents;
   const isFallback = parents?.every(({ listeners }) => listeners.every(({ hosts }) => !hosts.includes(host))) ?? false;
-  const hasOwner = (of.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
+  const hasOwner = (cls.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
   const common = {
     isFallback,
     hasOwner,
@@ -58,12 +60,12 @@ function entriesOfClass(of: RequestClass | UndecidedClass): readonly ExposureEnt
   };
   if (outcome === undefined) {
     const unknown = { rule: "", backends: [], answer: "", access: "cannot-say", guards: [], otherGuards: [] } as const;
-    const remark = `exposure does not evaluate ${of.kind === "undecided" ? of.reason : ""}`;
-    return [{ ...common, line: { ...toReportedRequests(of), ...unknown, remark }, backends: [], named: new Map() }];
+    const remark = `exposure does not evaluate ${cls.kind === "undecided" ? cls.reason : ""}`;
+    return [{ ...common, line: { ...toReportedRequests(cls), ...unknown, remark }, backends: [], named: new Map() }];
   }
   if (outcome.rule === undefined) return [];
-  const requests = toReportedRequests(of);
-  const remark = of.kind === "undecided" && { remark: `other rules may take all of these requests: ${of.reason}` };
+  const requests = toReportedRequests(cls);
+  const remark = cls.kind === "undecided" && { remark: `other rules may take all of these requests: ${cls.reason}` };
   // Backends with different guards get a line each.
   const groups = Map.groupBy(outcome.shares, (share) =>
     [accessOfShare(share), ...toReportedOutcome(outcome, [share]).guards].join(),
@@ -87,8 +89,8 @@ const isUnguarded = ({ line }: ExposureEntry): boolean => line.access === "open"
 
 /** What the Gateways of a configuration serve, sorted by Gateway, host and URL. */
 export function listExposureEntries(configuration: Configuration): readonly ExposureEntry[] {
-  const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (of) =>
-    of.kind === "class" && (of.isUnusual || hasOnlyOddPaths(of)) ? "unusual" : "usual",
+  const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (cls) =>
+    cls.kind === "class" && (cls.isUnusual || hasOnlyOddPaths(cls)) ? "unusual" : "usual",
   );
   const served = usual.flatMap(entriesOfClass);
   // Unusual requests get their own line only if they pass without a guard, and the usual ones do not.
@@ -174,7 +176,7 @@ export function computeExposure(
   const servesNothing = servedGateways === 0;
   const vague = servedGateways > 1 ? (listed ?? []).filter(({ gateway }) => gateway === undefined) : [];
   const allowed = isStrict ? listed?.filter((entry) => !vague.includes(entry)) : listed;
-  const ofVague = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
+  const vagueEffect = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
   // A route of ours that only a MeshConfig could admit may be unprotected, so it counts as a gap. If nothing is served,
   // our Gateways that are not accepted count as gaps too; otherwise an empty table would pass the check.
   const isRefused = ({ kind, key }: ObjectFieldRef) =>
@@ -196,7 +198,7 @@ export function computeExposure(
     gaps: [...forbiddenKinds(version), ...unseen.gaps, ...unseenObjects([version], ours)],
     notes: [
       ...(vague.length > 0
-        ? [`These entries name none of the Gateways, ${ofVague}: ${formatFirstFew(vague.map(({ url }) => url))}.`]
+        ? [`These entries name none of the Gateways, ${vagueEffect}: ${formatFirstFew(vague.map(({ url }) => url))}.`]
         : []),
       ...(unused.length > 0 ? [`Allowed, but not open: ${formatFirstFew(unused)}.`] : []),
       ...(foreign.length > 0 ? [`Not served by Gatewright: ${formatFirstFew(foreign.map(kindAndKey), 3)}.`] : []),

@@ -1,3 +1,4 @@
+// Formats the result of `gatewright diff` as text or Markdown. A class is a set of requests that are routed alike.
 import { counted } from "../../core/lib/index.ts";
 import {
   formatLocation,
@@ -139,7 +140,6 @@ function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly st
   ];
 }
 
-/** The most entries with one title that are shown in full. */
 const maxInFull = 5;
 
 /** Further entries with the same title share one entry, in which each has a line with its first cause. */

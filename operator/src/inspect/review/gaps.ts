@@ -1,9 +1,9 @@
-// Finds the parts of the input whose effect the classes of requests do not show. If these gaps were not reported, an
-// empty report would be read as "no change".
+// Finds gaps: the parts of the input whose effect `diff` and `exposure` cannot see, such as invalid files or detached
+// routes. If these were not reported, an empty report would be read as "no change".
 import { hash } from "node:crypto";
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind } from "../../core/store/index.ts";
-import { disallowancesOf } from "../../gatewayapi/index.ts";
+import { disallowedFilters } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { findReferences, getStoredObject, type ObjectFieldRef } from "../overview/index.ts";
@@ -52,10 +52,7 @@ function gapsFor(findings: readonly Finding[]): readonly ReviewGap[] {
   return [...new Map(gaps.toReversed().map((gap) => [gap.object ?? gap.place, gap])).values()].toReversed();
 }
 
-/**
- * The templates, unreadable files and conflicting duplicates. Unlike an invalid object, they may still reach the
- * cluster.
- */
+/** Templates, unreadable files and conflicting duplicates. Unlike invalid objects, they may reach the cluster. */
 export const unreadableInputGaps = (version: ReviewVersion): readonly ReviewGap[] =>
   gapsFor(omissionsIn(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)));
 
@@ -184,7 +181,7 @@ function whyRefusalUncertain(
   const { attachments, rules, classFilters } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   const view = rules.get(routeKeyOf(ref));
-  const [refused] = parents.flatMap(({ gateway }) => (view ? disallowancesOf(view, classFilters.get(gateway)) : []));
+  const [refused] = parents.flatMap(({ gateway }) => (view ? disallowedFilters(view, classFilters.get(gateway)) : []));
   return refused && !isComplete && !changes.some(({ kind }) => kind === "MeshConfig")
     ? `${refused.message}, unless a MeshConfig that is not in the input allows it`
     : undefined;
@@ -238,10 +235,7 @@ export function forbiddenKinds({ cluster }: ReviewVersion): readonly ReviewGap[]
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
-/**
- * `kubectl apply --namespace` or a GitOps tool may apply an object without a namespace over an existing object of the
- * same name.
- */
+/** A tool may apply an object without a namespace over an existing object of the same name. */
 export function objectsWithoutNamespace(version: ReviewVersion): readonly ReviewGap[] {
   const { cluster, manifests } = version;
   const stored = Map.groupBy(cluster?.changes ?? [], ({ kind, key }) => `${kind} ${key.split("/")[1]}`);
@@ -255,7 +249,6 @@ export function objectsWithoutNamespace(version: ReviewVersion): readonly Review
   });
 }
 
-/** Notes on the assumptions behind the result. */
 export function assumptionNotes(version: ReviewVersion, other?: ReviewVersion): readonly string[] {
   const { assumed, manifests } = version;
   const names = [...assumed].filter((name) => !name.startsWith("ReferenceGrant ")).toSorted();

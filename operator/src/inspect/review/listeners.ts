@@ -1,4 +1,4 @@
-// What the edit of a listener means for the routes that the input lacks, such as those of charts or other repositories.
+// Says in `diff` what a listener's edit means for routes that the input lacks, such as those of charts.
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import { mapPair, type Pair, type RequestClass, shareAccess } from "../request-classes/index.ts";
@@ -9,9 +9,8 @@ import { generatorsIn } from "./unseen/index.ts";
 import type { ReviewVersion } from "./versions.ts";
 
 /**
- * Returns a function that extends a verdict. Requests that match no rule reach no backend, so normally they cannot lose
- * a guard. But they can if the input lacks routes: if a generator is not rendered (even an accepted one), or if their
- * Gateway has no route at all.
+ * Returns a function that adds `lost-guard` to a verdict if a listener loses its authentication and may have such
+ * routes: a generator is not rendered (even an accepted one), or the Gateway has no route at all.
  */
 export function createListenerClassifier(
   versions: Pair<ReviewVersion>,
@@ -23,10 +22,10 @@ export function createListenerClassifier(
     );
   return (verdict, { outcomes, selected, isUnusual, listenerHost }) => {
     if (isUnusual || outcomes.some(({ rule }) => rule) || selected[1].chain?.http === undefined) return verdict;
-    const [was, is] = mapPair(outcomes, ({ shares }) =>
+    const [wasGuarded, isGuarded] = mapPair(outcomes, ({ shares }) =>
       shares.some((share) => share.refusedBy ?? shareAccess(share) === "guarded"),
     );
-    if (!was || is) return verdict;
+    if (!wasGuarded || isGuarded) return verdict;
     if (generatorsIn(after).unrendered.length === 0 && (after.isComplete || hasRoutes(listenerHost.gateway)))
       return verdict;
     return {

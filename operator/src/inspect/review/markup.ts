@@ -1,4 +1,4 @@
-// The parts that the reports of both commands share, as text and as Markdown.
+// The text and Markdown helpers that the reports of `diff` and `exposure` share.
 import { printable } from "../../core/lib/index.ts";
 import type { ObjectLocation, ReportedOutcome, ReportedRequests, ReviewGap } from "./results.ts";
 

@@ -1,4 +1,5 @@
-// A weaker list of `hostOwners` changes no request until another team uses it, so no class of requests shows the loss.
+// Reports in `diff` when `hostOwners`, which reserves hostnames for namespaces, becomes weaker. That changes no request
+// until another team uses it. A share is the part of a host that a namespace may use: all, or path prefixes.
 import { deepEqual } from "../../core/lib/index.ts";
 import { type HostShare, includesPath, isNothing } from "../../gatewayapi/index.ts";
 import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
@@ -30,10 +31,11 @@ function lossesAt(versions: Pair<ReviewVersion>, gateways: Pair<string>, host: s
   }));
   const gains = all.map(({ namespace, pair }) => ({ namespace, gain: addedShare(pair) }));
   const hadOwner = all.some(({ pair: [before] }) => before === "all");
-  const ofAll = gains[0]?.gain ?? [];
+  const gainOfAny = gains[0]?.gain ?? [];
   return gains
     .filter(
-      ({ namespace, gain }) => !isNothing(gain) && (namespace === anyOther || (hadOwner && !deepEqual(gain, ofAll))),
+      ({ namespace, gain }) =>
+        !isNothing(gain) && (namespace === anyOther || (hadOwner && !deepEqual(gain, gainOfAny))),
     )
     .map(({ namespace, gain }) => {
       const who = namespace === anyOther ? "every namespace" : `namespace ${namespace}`;
@@ -57,7 +59,7 @@ function causesAt(
   return settings.length > 0 ? settings : own.filter(({ kind }) => kind.startsWith("Gateway"));
 }
 
-/** A lost guard for each hostname of which some namespace may now use more. `renamed` is as for `portsOf`. */
+/** One change for each hostname of which some namespace may now use more. `renamed` is as for `pairListeners`. */
 export function hostOwnerLosses(
   versions: Pair<ReviewVersion>,
   changed: readonly ObjectFieldRef[],

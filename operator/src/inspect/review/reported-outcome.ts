@@ -1,3 +1,5 @@
+// Converts the requests and outcomes that `diff` and `exposure` have analyzed to the form of their reports. A share is
+// a weighted part of the traffic. A guard is an authentication or other fail-closed filter.
 import { listenersOfGateway } from "../../gatewayapi/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import {
@@ -17,17 +19,16 @@ import type { ReviewSource } from "./versions.ts";
 
 export const distinct = <T>(items: readonly T[]): readonly T[] => [...new Set(items)];
 
-/** The first few of a list, and the number of the others. */
 export const formatFirstFew = (items: readonly string[], most = 5): string =>
   items.slice(0, most).join(", ") + (items.length > most ? ` and ${items.length - most} more` : "");
 
-export function toReportedRequests(of: RequestClass | UndecidedClass): ReportedRequests {
-  const { gateway, port } = of.listenerHost;
-  if (gateway === undefined) return describeRequests(of);
-  const { isAssumed, listenerGroups } = of.selected[1].configuration;
+export function toReportedRequests(requests: RequestClass | UndecidedClass): ReportedRequests {
+  const { gateway, port } = requests.listenerHost;
+  if (gateway === undefined) return describeRequests(requests);
+  const { isAssumed, listenerGroups } = requests.selected[1].configuration;
   const listeners = isAssumed?.({ kind: "Gateway", key: gateway }) ? listenersOfGateway(listenerGroups, gateway) : [];
   const listener = listeners.find((each) => each.port === port)?.name.replace(/^[a-z]+-any$/, "any");
-  return { ...describeRequests(of), gateway, ...(listener && { listener }) };
+  return { ...describeRequests(requests), gateway, ...(listener && { listener }) };
 }
 
 export function accessOfShare(share: TrafficShare): AccessLevel {
@@ -42,9 +43,7 @@ const reasonsByEffect: Readonly<Record<string, string>> = {
   jwt: "the token is optional",
 };
 
-/**
- * Like assumptions, these texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication.
- */
+/** These texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication. */
 function whyUnauthenticatedPass({ effect, premises = [], type }: AppliedFilter): readonly string[] {
   if (effect !== "restricts") return [];
   const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));

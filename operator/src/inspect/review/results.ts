@@ -1,7 +1,7 @@
 // The results of `diff` and `exposure`, as `-o json` prints them. The dashboard's page is compiled against this file,
 // which must import nothing.
 
-/** A class of requests. */
+/** A class of requests: a set of requests that are routed alike. */
 export type ReportedRequests = {
   /** The host may be a wildcard, and the path a regular expression. */
   readonly url: string;
@@ -28,15 +28,15 @@ export type ReportedOutcome = {
   /** The backends with their weights, or what Envoy returns instead. */
   readonly answer: string;
   readonly access: AccessLevel;
-  /** The guards that keep unauthenticated clients out. */
+  /** The guards (fail-closed filters) that keep unauthenticated clients out. */
   readonly guards: readonly string[];
-  /** The guards that let unauthenticated clients pass, such as rate limits, or that may do so, such as scripts. */
+  /** The guards that do or may let unauthenticated clients pass, such as rate limits and scripts. */
   readonly otherGuards: readonly string[];
-  /** Set if the guards rest on something that Envoy cannot verify, such as "only your proxies can reach the port". */
+  /** What the guards rest on that Envoy cannot verify, such as "only your proxies can reach the port". */
   readonly conditions?: readonly string[];
   /** Set if the requests are open in spite of guards: why these guards let unauthenticated clients pass. */
   readonly reasons?: readonly string[];
-  /** The servers of error pages, which unauthenticated clients get too. Each in the form `Service demo/pages:80`. */
+  /** The servers of error pages, which unauthenticated clients get too, as `Service demo/pages:80`. */
   readonly errorPages?: readonly string[];
 };
 

@@ -1,4 +1,4 @@
-// Reads versions whose objects have placeholders without values. Each gets a sample, the same in all versions.
+// Reads manifests for `diff` and `exposure`, and fills placeholders such as `${HOST}` with the same sample values.
 import {
   chooseForms,
   filled,

@@ -1,6 +1,5 @@
-// "No request changes" needs a proof. The classes of requests explain the differences between rules. Any other
-// difference is reported as a gap, unless it is listed here as having no effect on requests. So a new setting cannot be
-// missed.
+// The safety net of `diff`: reports as a gap ("cannot say") each difference between two configurations that the
+// comparison of routes does not cover, unless it is listed here as harmless. So a new setting cannot be missed.
 import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
 import { deepEqual, type Fields, fieldOf, type Table } from "../../core/lib/index.ts";
 import { isBackendKind } from "../../core/store/index.ts";
@@ -19,7 +18,7 @@ import type { ReviewGap } from "./results.ts";
 import { distinct, locateObject } from "./reported-outcome.ts";
 import type { ReviewVersion } from "./versions.ts";
 
-/** The members that the classes compare, that are only names, or that decide nothing about a request. */
+/** The IR's fields that are compared elsewhere, that are only names, or that decide nothing about a request. */
 const explained = {
   proxy: "namespace name uid generation className ports deployment clients hasAgent watchesCgroup",
   deployment:
@@ -139,20 +138,14 @@ function mtlsGaps([before, after]: Pair<ReviewVersion>, changed: readonly Object
 
 const isOfClass = ({ kind }: ObjectFieldRef): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
 
-/**
- * What translation asks the operator to fetch, in addition to Envoy's resources. `diff` fetches nothing, so it cannot
- * see the effect of these.
- */
+/** What translation asks the operator to fetch. `diff` fetches nothing, so it cannot see the effect. */
 const fetchRequests: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
   "how modules are fetched and admitted": ({ extensionPlans }) => extensionPlans,
   "how the keys of providers are fetched": ({ providerOrders }) => providerOrders,
   "which GeoIP databases are fetched": ({ databaseOrders }) => databaseOrders,
 };
 
-/**
- * The settings of GatewayClasses that do not reach Envoy. Edits of the filters and extensions themselves show in the
- * classes of requests.
- */
+/** The settings of GatewayClasses that do not reach Envoy. */
 function classSettingGaps(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]): readonly ReviewGap[] {
   const causes = changed.filter((ref) => isOfClass(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
   const edited = new Set(changed.filter((ref) => !causes.includes(ref)).map(({ key }) => key));
@@ -175,10 +168,7 @@ function classSettingGaps(versions: Pair<ReviewVersion>, changed: readonly Objec
     : [{ ...locateObject(versions[1], first), text: withEdits(text, versions, causes) }];
 }
 
-/**
- * The stand-ins of these kinds depend on their names, so a reference to a different one changes a class of requests or
- * a port.
- */
+/** The stubs of these kinds depend on their names, so a changed reference shows in the comparison. */
 const hasDistinctStandIns = (kind: string): boolean =>
   isBackendKind(kind) || /^(Secret|ConfigMap|ClusterTrustBundle|HTTPFilter|Gateway|ListenerSet)$/.test(kind);
 

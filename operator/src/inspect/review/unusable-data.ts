@@ -1,5 +1,5 @@
-// Renderers mask the data of Secrets, and other tools fill them in later. Masked data would make a listener or a guard
-// invalid, and so hide its routes from a review. The review therefore treats such data as encrypted.
+// Lets `diff` and `exposure` treat Secrets with masked or missing data as encrypted, so that they get valid stubs.
+// Otherwise such data would make a listener or a filter invalid, and hide its routes from the report.
 import { fieldsOf, memoize } from "../../core/lib/index.ts";
 import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
 import { kindAndKey } from "./assumptions.ts";
@@ -33,10 +33,7 @@ function unusableIn(version: ReviewVersion): readonly string[] {
   );
 }
 
-/**
- * The Secrets and ConfigMaps whose data are unusable in every version. If one version can use them, the other's data
- * are a real change.
- */
+/** The Secrets and ConfigMaps whose data no version can use. If one can, the other's data are a real change. */
 function unusableData(versions: readonly ReviewVersion[]): ReadonlySet<string> {
   const sides = versions.map((version) => ({ version, unusable: new Set(unusableIn(version)) }));
   const names = new Set(sides.flatMap(({ unusable }) => [...unusable]));

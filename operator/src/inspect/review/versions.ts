@@ -1,4 +1,5 @@
-// Turns files, or a cluster with files applied to it, into configurations.
+// Translates the input of `diff` and `exposure`: files, or a cluster with files applied to it. Referenced objects that
+// the input lacks get made-up stubs (stand-ins).
 import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
@@ -26,7 +27,6 @@ export type ReviewOptions = PlaceholderValues & {
   readonly accepted?: readonly string[] | undefined;
 };
 
-/** What a user may read of a cluster. */
 export type ClusterObjects = {
   readonly changes: readonly Change[];
   /** The kinds that the user may not read everywhere. */

@@ -1,4 +1,5 @@
-// The keys with which Envoys prove identities in the mesh. Each replica issues them in memory, for the Envoys that are connected to it.
+// Issues and renews the mesh's SPIFFE certificates (SVIDs) and keys. Each replica does so in memory for the Envoys that
+// are connected to it, and serves them by SDS.
 import { issueCertificate, type KeyPair, validityFrom } from "../../cluster/identity/index.ts";
 import {
   gatewayId,
@@ -58,10 +59,7 @@ export function createIssuedKeys({ logger, clock, now = Date.now }: IssuedKeysOp
   /** Keys are issued one at a time, so that a thousand nodes that connect at once do not starve the loop. */
   let work = Promise.resolve();
 
-  /**
-   * The SPIFFE IDs whose keys an Envoy may have, by the name of their secret. Only the Envoy's certificate counts,
-   * never the name that it claims.
-   */
+  /** The SPIFFE IDs that an Envoy may have, by secret name. Only its certificate counts, never what it claims. */
   function grantsOf({ proxy, node }: SecretsClient): ReadonlyMap<string, string> {
     if (trustDomain === undefined) return new Map();
     const own = ownKeyName(trustDomain);

@@ -32,10 +32,7 @@ const signerName = "gatewright.dev/mesh";
 const name = "gatewright.dev:mesh:roots";
 const retryMs = 5_000;
 
-/**
- * Publishes the root certificates of the mesh as a ClusterTrustBundle, for other clusters and programs. Our Envoys get
- * them from the operator instead.
- */
+/** Publishes the mesh's root CAs as a ClusterTrustBundle for others. Our Envoys get them from the operator. */
 export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
   const { api, controllerName, logger, clock } = options;
   let stored: { readonly roots: string; readonly isOurs: boolean } | undefined;

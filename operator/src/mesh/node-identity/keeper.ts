@@ -1,3 +1,4 @@
+// Runs on each mesh node: gets and renews the client certificate with which the node's Envoy connects to xDS.
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -37,25 +38,16 @@ export type NodeIdentityOptions = {
 };
 
 export type NodeIdentity = {
-  /**
-   * The file with the certificate and key for Envoy: the node's own while they are valid, otherwise those that all
-   * nodes share.
-   */
+  /** The file with Envoy's certificate and key: the node's own while valid, otherwise those that all nodes share. */
   readonly pairFile: string;
-  /**
-   * Why the node has no certificate that proves its name. Undefined while it has a valid one, even if renewing it
-   * fails.
-   */
+  /** Why the node has no certificate of its own. Undefined while it has a valid one, even if renewal fails. */
   readonly problem: () => string | undefined;
   readonly close: () => void;
 };
 
 const renewalFraction = 1 / 3;
 
-/**
- * Gets a certificate that names this node, and renews it with a new key. Resolves at once if a valid one is stored,
- * otherwise after the first attempt.
- */
+/** Resolves at once if a valid certificate is stored, otherwise after the first attempt. */
 export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<NodeIdentity> {
   const { secretFolder, folder, logger, clock = systemClock, now = Date.now } = options;
   const pairFile = join(folder, "identity", "pair.pem");
@@ -153,9 +145,7 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
 
 const refusal = (error: unknown): CertificateReply => ({ kind: "refused", message: messageOf(error) });
 
-/**
- * The node that a certificate names. Undefined if it names none, or if a crash of the machine has cut the file short.
- */
+/** The node that a certificate names. Undefined if it names none, or if a crash has cut the file short. */
 function nodeOf(pair: string): string | undefined {
   try {
     const certificate = new X509Certificate(pair);

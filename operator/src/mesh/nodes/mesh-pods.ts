@@ -1,3 +1,4 @@
+// Counts the nodes on which the mesh's Envoy is ready and passes its traffic capture test, for statuses.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import { type MeshPod, meshPodOf, type NodeState, nodeStates } from "../../cluster/discovery/index.ts";
@@ -9,10 +10,7 @@ export const meshNotInstalled: MeshNodes = {
   message: "its DaemonSet is not installed; install Gatewright with the value mesh=true",
 };
 
-/**
- * The minimum time between two counts of nodes. The count is in the status of every route of the mesh, so each change
- * costs many writes.
- */
+/** The minimum time between two counts. Every mesh route's status has the count, so a change costs many writes. */
 const minCountIntervalMs = 10_000;
 
 /**

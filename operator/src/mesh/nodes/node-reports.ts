@@ -1,4 +1,5 @@
-// Each replica asks the testing pod of each node what the node enforces: commands/capture-test/dial-test.ts
+// Polls the probe pod (tester) on each mesh node for whether the node enforces mTLS on the ports that require it
+// ("enrolled" ports). The pod's side is in commands/capture-test/dial-test.ts.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { meshPodOf } from "../../cluster/discovery/index.ts";
 import { enrolledPortKey, type NodeReport, parseNodeReport, reportPath, silentReport } from "../../core/ir/index.ts";
@@ -8,10 +9,7 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 /** The default port of `gatewright capture-test`, which the charts use. */
 const captureTestPort = 15_020;
 
-/**
- * The nodes with a ready proxy, each with its testing pod. During an update a node has two testing pods, and a ready
- * one is preferred.
- */
+/** The nodes with a ready proxy, each with its testing pod. Of two during an update, a ready one is preferred. */
 export function testersOf(pods: Iterable<Pod>): readonly Tester[] {
   const all = [...pods].map((pod) => ({ ...meshPodOf(pod), pod }));
   return [...Map.groupBy(all, ({ node }) => node)].flatMap(([node, own]) => {
@@ -48,10 +46,7 @@ const untested = silentReport("the test has not run yet");
 const isGood = ({ problem, targets }: NodeReport): boolean =>
   problem === undefined && targets.every(({ failure }) => failure !== "unreachable");
 
-/**
- * Asks the nodes for their reports while a port is enrolled, and gives them to the reconciler. Returns a function that
- * stops it.
- */
+/** Polls while any port has mTLS, and gives the reports to the reconciler. Returns a function that stops it. */
 export function followNodeReports({ reconciler, testers, clock }: NodeReportOptions): () => void {
   const {
     meshNodes,

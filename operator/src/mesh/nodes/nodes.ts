@@ -1,3 +1,4 @@
+// The operator's support for the mesh's DaemonSet: its shared certificate, the count of nodes, and pod addresses.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { AdsServer } from "../../serve/ads/index.ts";
 import { nodesConfiguration } from "../../core/ir/index.ts";
@@ -14,8 +15,7 @@ import {
 } from "../node-identity/kubernetes/index.ts";
 import { createPodAddresses } from "./pod-addresses.ts";
 import { createNodeCounter, isPod, meshNotInstalled } from "./mesh-pods.ts";
-import { followNodeReports } from "./node-reports.ts";
-import { testersOf } from "./node-reports.ts";
+import { followNodeReports, testersOf } from "./node-reports.ts";
 
 export type MeshNodeManagerOptions = SharedCertificateOptions & {
   /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
@@ -26,7 +26,6 @@ export type MeshNodeManagerOptions = SharedCertificateOptions & {
   readonly ads: Pick<AdsServer, "publish" | "adapt" | "reauthorize">;
 };
 
-/** What the nodes' proxies need from the cluster: a certificate, and the addresses of pods. */
 export type MeshNodeManager = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Resolves when the pods are listed, if they are needed. */
@@ -108,10 +107,7 @@ function countNodes(options: MeshNodeManagerOptions, namespace: string): Omit<Me
   };
 }
 
-/**
- * Watches pods, and gives each node's Envoy the addresses of the pods on that node. Only consumer routes need them, so
- * the watch runs only while such routes are allowed.
- */
+/** Gives each node's Envoy the addresses of its pods. The watch runs only while consumer routes are allowed. */
 function watchPods({
   api,
   namespaces,

@@ -1,3 +1,4 @@
+// Tracks the pod IPs on each node, by which the node's Envoy tells a client's namespace for consumer routes.
 import { isIP } from "node:net";
 import type { PodAddress } from "../../core/ir/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
@@ -14,21 +15,21 @@ export function createPodAddresses(
   const byNode = new Map<string, Set<PodOnNode>>();
   const changed = new Map<string, ReadonlySet<PodOnNode>>();
 
-  function neighboursOf({ node }: PodOnNode): Set<PodOnNode> {
-    const neighbours = byNode.get(node) ?? new Set();
-    byNode.set(node, neighbours);
-    changed.set(node, neighbours);
-    return neighbours;
+  function podsOfNode({ node }: PodOnNode): Set<PodOnNode> {
+    const onNode = byNode.get(node) ?? new Set();
+    byNode.set(node, onNode);
+    changed.set(node, onNode);
+    return onNode;
   }
 
   function replace(key: string, pod: PodOnNode | undefined): void {
     const old = pods.get(key);
     if (deepEqual(old, pod)) return;
     pods.delete(key);
-    if (old !== undefined) neighboursOf(old).delete(old);
+    if (old !== undefined) podsOfNode(old).delete(old);
     if (pod === undefined) return;
     pods.set(key, pod);
-    neighboursOf(pod).add(pod);
+    podsOfNode(pod).add(pod);
   }
 
   return (events) => {
@@ -41,10 +42,7 @@ export function createPodAddresses(
   };
 }
 
-/**
- * The addresses of these pods. A pod's object can outlive its address, so an address that several pods report belongs
- * to the one that started last.
- */
+/** A pod's object can outlive its address, so one that several pods report belongs to the latest of them. */
 function addressesOf(pods: ReadonlySet<PodOnNode>): readonly PodAddress[] {
   const claims = [...pods]
     .toSorted((left, right) => compareText(left.startedAt, right.startedAt))
@@ -53,10 +51,7 @@ function addressesOf(pods: ReadonlySet<PodOnNode>): readonly PodAddress[] {
   return [...owners.values()].toSorted((left, right) => compareText(left.address, right.address));
 }
 
-/**
- * Reads the node and addresses of a pod. Undefined if it has no address of its own, or has finished: a finished pod
- * still reports the address that it has released.
- */
+/** Undefined for a pod without an address of its own. A finished pod still reports the one that it has released. */
 function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject): PodOnNode | undefined {
   const [phase, podIPs, startTime] = ["phase", "podIPs", "startTime"].map((name) => fieldOf(status, name));
   if (fieldOf(spec, "hostNetwork") === true || phase === "Succeeded" || phase === "Failed" || !Array.isArray(podIPs))

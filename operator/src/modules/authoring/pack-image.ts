@@ -1,4 +1,4 @@
-// https://github.com/opencontainers/image-spec/blob/v1.1.1/manifest.md
+// Packs a module as an OCI image: https://github.com/opencontainers/image-spec/blob/v1.1.1/manifest.md
 import { gzipSync } from "node:zlib";
 import { packTar } from "modern-tar";
 import type { LocalImage } from "../oci/index.ts";
@@ -6,10 +6,7 @@ import { sha256Digest } from "../oci/registry.ts";
 
 export type ArchitectureBuild = { readonly architecture: string; readonly bytes: Buffer };
 
-/**
- * Packs a build into an OCI image, as the file `name`. Several builds give an index with an image for each. The same
- * input gives the same digest.
- */
+/** `name` is the file in the image. Several builds give an index. The same input gives the same digest. */
 export async function packImage(
   name: string,
   builds: readonly ArchitectureBuild[],

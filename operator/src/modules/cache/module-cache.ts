@@ -1,3 +1,4 @@
+// The on-disk, content-addressed cache of wasm modules, dynamic modules and GeoIP databases.
 import { createHash } from "node:crypto";
 import { createReadStream, statSync } from "node:fs";
 import { mkdir, mkdtemp, open, readdir, readFile, rename, rm, stat, utimes } from "node:fs/promises";
@@ -24,10 +25,7 @@ export type NewModule = CachedModule & {
   readonly aliases: readonly string[];
 };
 
-/**
- * A persistent, content-addressed file cache. Writes are atomic, and lookups verify the hash: someone who shares the
- * disk must not be able to change the code that Envoy runs.
- */
+/** Writes are atomic, and lookups verify the hash: someone who shares the disk must not change Envoy's code. */
 export type ModuleCache = {
   /** Finds a module by its hash, digest or alias, each in hex digits. A file that was changed is removed. */
   readonly find: (key: string) => Promise<CachedModule | undefined>;
@@ -92,8 +90,7 @@ export function createModuleCache(folder: string): ModuleCache {
     const stamp = fileStamp(path);
     if ((await hashFile(path)) === known.sha256) {
       const now = new Date();
-      // Record the use, for `purge`, in the record's modification time. Touching the module's file would make it look
-      // changed.
+      // Record the use for `purge` in the record's mtime. Touching the module's file would make it look changed.
       await utimes(recordPath(key), now, now);
       fileStamps.set(known.sha256, { path, mark: stamp });
       return { path, ...known };
@@ -102,10 +99,7 @@ export function createModuleCache(folder: string): ModuleCache {
     return undefined;
   }
 
-  /**
-   * Returns the hash of the module to which an entry of the cache's folder belongs, and when the entry was last used.
-   * An entry that belongs to no module, such as a work folder, has its name in place of a hash.
-   */
+  /** The hash of an entry's module, or else the entry's name, and when the entry was last used. */
   async function describeEntry(name: string) {
     const path = join(folder, name);
     const key = name.split(".")[0] || name;

@@ -17,7 +17,7 @@ type PeerRequest = {
 const what = "the module of another replica";
 const maxRecordBytes = 64 * 1024;
 
-/** Copies a module into the cache. Undefined if the peer lacks it or does not respond. */
+/** Copies a module from another operator replica's cache. Undefined if that lacks it or does not respond. */
 export async function copyFromPeer(
   peer: PeerCache,
   cache: ModuleCache,

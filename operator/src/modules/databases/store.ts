@@ -1,3 +1,4 @@
+// Downloads and refreshes the GeoIP databases of GatewayClasses. After a failure, the last good one stays in use.
 import { hash } from "node:crypto";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -34,10 +35,7 @@ export type DatabaseSource = Pick<FileRequest, "url" | "sha256" | "pullSecret"> 
   readonly fetch?: FetchPolicy;
 };
 
-/**
- * The hash of the last good database, and why the last fetch failed. With neither, the first download is under way.
- * With both, the last good database stays in use.
- */
+/** The hash of the last good database, and why the last fetch failed. Neither is set during the first download. */
 export type DatabaseState = { readonly sha256?: string; readonly failure?: string };
 
 /**
@@ -82,10 +80,6 @@ type DatabaseSlot = {
 export const databaseKey = ({ className, kind }: Pick<WantedDatabase, "className" | "kind">): string =>
   `${className} ${kind}`;
 
-/**
- * Fetches GeoIP databases with the fetcher of modules, and refreshes each every `refreshMs`. After a failure, the last
- * good database stays in use.
- */
 export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabaseStore {
   const { logger, clock = systemClock } = options;
   const folder = join(options.cacheFolder, "databases");

@@ -1,6 +1,6 @@
-// Reads every node and record of a database before any Envoy gets the file. Envoy rejects a route table whose database
-// it cannot open. Worse, it treats addresses in a damaged part as unknown, so a list of denied countries would let them
-// through.
+// Reads every node and record of a GeoIP (MaxMind) database before any Envoy gets the file. Envoy rejects a route table
+// whose database it cannot open. Worse, it treats addresses in a damaged part as unknown, so a list of denied countries
+// would let them through.
 //
 // We use no library, because the check must demand the field types of Envoy's reader, in bounded time, and libraries
 // for lookups hide the encoding.
@@ -17,10 +17,7 @@ const separatorBytes = 16;
 /** How long the work may block the event loop. */
 const sliceMs = 8;
 
-/**
- * For each kind of database: the path of the value that Envoy reads in a record, and a test of whether Envoy can put
- * that value into a header.
- */
+/** For each kind of database: the path of the value that Envoy reads, and whether that fits into a header. */
 const lookupResults: {
   readonly [kind in DatabaseKind]: {
     readonly path: readonly string[];
@@ -35,7 +32,7 @@ const lookupResults: {
   asn: { path: ["autonomous_system_number"], isValid: (_, { type }) => type === mmdbTypes.uint32 },
 };
 
-/** The files that have passed already. Each fetch checks its file several times, and a large database takes seconds. */
+/** The files that have passed. Each fetch checks its file several times, and a large one takes seconds. */
 const verified = new Set<string>();
 
 export async function assertDatabase(

@@ -4,7 +4,7 @@ const chunkBytes = 1024 * 1024;
 /** How far the chunks that we search overlap. It must be longer than the version string. */
 const overlap = 32;
 
-/** The Envoy ABI version that a module returns when it is loaded, such as `v0.2.0`. Undefined if it is missing or ambiguous. */
+/** Searches a dynamic module's file for its Envoy ABI version, such as `v0.2.0`. Undefined unless there is just one. */
 export async function findAbiVersion(file: FileHandle): Promise<string | undefined> {
   const { size } = await file.stat();
   const found = new Set<string>();

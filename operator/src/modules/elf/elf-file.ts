@@ -102,8 +102,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
   const names = await read(offsetOf(tags.strings, "names of symbols"), namesBytes, "the list of names");
   const needed = entries.filter(([tag]) => tag === tags.needed).slice(0, maxLibraries);
   const libraries = needed.map(([, at]) => names.toString("latin1", at, at + maxFileNameBytes).replace(/\0.*/s, ""));
-  // The glibc versions that the library needs, such as `GLIBC_2.34`, are in the same string table as the symbols'
-  // names.
+  // The needed glibc versions, such as `GLIBC_2.34`, are in the same string table as the symbols' names.
   const versions = names.toString("latin1").matchAll(/\0GLIBC_2\.(\d{1,3})/g);
   const glibcMinor = versions.reduce((newest, [, minor]) => Math.max(newest, Number(minor)), 0);
   return { architecture, libraries, glibcMinor, ...parseSymbols(symbols, names) };
@@ -111,10 +110,7 @@ export async function readSharedLibrary(file: FileHandle): Promise<SharedLibrary
 
 type ElfSegment = { readonly type: number; readonly offset: number; readonly address: number; readonly bytes: number };
 
-/**
- * Reads a 64-bit number. Precision does not matter beyond JavaScript's safe integers, since such an offset is outside
- * any file.
- */
+/** Reads a 64-bit number. An offset beyond JavaScript's safe integers is outside any file anyway. */
 const numberAt = (buffer: Buffer, at: number): number => Number(buffer.readBigUInt64LE(at));
 
 function parseSegments(list: Buffer): readonly ElfSegment[] {

@@ -1,4 +1,5 @@
-// A forward proxy resolves names itself, and often nothing else can. But we cannot check the address that it finds. So
+// Prevents SSRF: resolves the host of a user's URL, checks its addresses, and chooses the forward proxy, if any. A
+// forward proxy resolves names itself, and often nothing else can. But we cannot check the address that it finds. So
 // the proxy gets a name only where that address cannot matter, or if the administrator lists the name. Otherwise it
 // gets the address that we have checked. If the administrator has set no address ranges, TLS is protection enough: a
 // metadata service has no certificate for a name that an author controls.
@@ -44,7 +45,7 @@ const lookupMs = 1_000;
 const resolveHost = async (host: string): Promise<readonly string[]> =>
   (await lookup(host, { all: true })).map(({ address }) => address);
 
-/** Returns a function that says where the connection for a URL goes, or throws a `ModuleFault` if it may go nowhere. */
+/** Returns a function that says where a URL's connection goes, or throws a `ModuleFault` if it is forbidden. */
 export function createDestinationResolver(rules: DestinationRules): (url: URL) => Promise<ResolvedDestination> {
   const {
     content = "modules",

@@ -1,8 +1,8 @@
-// Each request, also after a redirect or to a token server, may use plain HTTP only for loopback and for
-// `insecureHosts`. Otherwise whoever is on the path could replace a module that is named by its tag. A total ban would
-// lock out registries in a cluster or on a laptop. As in containerd, the name decides what is loopback, and not DNS.
-// The exception is content that is verified by a hash, if somebody has allowed plain HTTP for its first URL.
-// Credentials never follow a redirect.
+// The HTTP client for URLs that users supply. Each request, also after a redirect or to a token server, may use plain
+// HTTP only for loopback and for `insecureHosts`. Otherwise whoever is on the path could replace a module that is named
+// by its tag. A total ban would lock out registries in a cluster or on a laptop. As in containerd, the name decides
+// what is loopback, and not DNS. The exception is content that is verified by a hash, if somebody has allowed plain
+// HTTP for its first URL. Credentials never follow a redirect.
 export { type AddressRules, createAddressGuard } from "../../core/lib/index.ts";
 export {
   createHttpClient,

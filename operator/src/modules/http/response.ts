@@ -11,17 +11,14 @@ export async function expectOk(response: HttpResponse, what: string, expected = 
     throw new ModuleFault("Unauthorized", `${what}: the server does not allow it (HTTP ${status})${detail}`);
   if (status === 404) throw new ModuleFault("NotFound", `${what}: the server does not have it${detail}`);
   // The statuses 501, 505 and 511 are permanent, unlike other server errors.
-  const isPassing = status === 408 || status === 429 || (status >= 500 && ![501, 505, 511].includes(status));
+  const isTransient = status === 408 || status === 429 || (status >= 500 && ![501, 505, 511].includes(status));
   throw new ModuleFault("FetchFailed", `${what}: the server answers HTTP ${status}${detail}`, {
-    isPassing,
+    isPassing: isTransient,
     retryAfterMs: retryAfterMs(response),
   });
 }
 
-/**
- * How long to wait before another attempt, by `Retry-After`. A 429 without that header gets 30 s, because a rate limit
- * is rarely over sooner.
- */
+/** The wait by `Retry-After`. A 429 without that header gets 30 s, because a rate limit is rarely over sooner. */
 function retryAfterMs({ status, headers: { "retry-after": after = "", date = "" } }: HttpResponse): number {
   const delayMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.parse(date);
   if (!Number.isNaN(delayMs)) return delayMs;

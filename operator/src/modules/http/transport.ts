@@ -1,3 +1,4 @@
+// Sends one HTTP request to addresses that were already checked, directly or through a forward proxy.
 import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { isIP, type LookupFunction, type Socket } from "node:net";
@@ -57,8 +58,7 @@ export const sendRequest: Transport = async (request) => {
   const blameProxy = (error: unknown): never => {
     throw new Error(`forward proxy ${proxy.hostname}:${proxy.port}: ${messageOf(error)}`);
   };
-  // Most proxies open tunnels only to port 443, so plain HTTP uses a tunnel only if we must choose the address
-  // ourselves.
+  // Most proxies tunnel only to port 443, so plain HTTP uses a tunnel only if we must choose the address.
   if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(blameProxy);
   const socket = await openTunnel(proxy, request).catch(blameProxy);
   const createConnection = () =>

@@ -1,3 +1,4 @@
+// Sends requests to an OCI registry, answers its authentication challenges, and falls back on plain HTTP if allowed.
 import type { Sensitive } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { type HttpGetOptions, type HttpResponse, UnreachableFault } from "../http/index.ts";
@@ -30,10 +31,7 @@ export function connectToRegistry(
   /** Keyed by origin. */
   const authorizations = new Map<string, Sensitive>();
 
-  /**
-   * Sends a request, and responds to one challenge of each server. A server challenges the first request, or one whose
-   * token has expired or lacks a permission.
-   */
+  /** Responds to one challenge of each server: at the first request, or when a token has expired or lacks a scope. */
   const send: RegistryConnection["send"] = async (target, request) => {
     function sendAuthorized(at: URL): Promise<HttpResponse> {
       const url = new URL(target, new URL(`/v2/${repository}/`, at));
@@ -65,10 +63,7 @@ export function connectToRegistry(
     }
   };
 
-  /**
-   * Sends a request over TLS, and falls back on plain HTTP if the registry has no TLS. The HTTP client throws if plain
-   * HTTP is not allowed for this host.
-   */
+  /** The HTTP client throws if plain HTTP is not allowed for this host. */
   async function sendWithFallback(sendAuthorized: (at: URL) => Promise<HttpResponse>): Promise<HttpResponse> {
     try {
       return await sendAuthorized(origin);

@@ -40,10 +40,7 @@ export const findCredentials = (config: Sensitive, image: ImageName): RegistryCr
 const memberOf = (value: unknown, name: string): unknown =>
   Object.entries(fieldsOf(value)).findLast(([key]) => key.toLowerCase() === name)?.[1];
 
-/**
- * The host and path that a key in `auths` stands for. Some keys are URLs with an API version, such as
- * `https://index.docker.io/v1/`; that version is not part of the path.
- */
+/** The host and path of a key in `auths`, without an API version as in `https://index.docker.io/v1/`. */
 function parseAuthKey(key: string): { readonly host: string; readonly path: string } {
   const [host = "", ...path] = key.replace(/^https?:\/\//, "").split("/");
   const isHub = ["docker.io", "index.docker.io"].includes(host);
@@ -53,10 +50,7 @@ function parseAuthKey(key: string): { readonly host: string; readonly path: stri
   };
 }
 
-/**
- * Whether a host matches a pattern. `*` stands for any text within one label, as in `*-docker.pkg.dev`, but not for a
- * port.
- */
+/** `*` stands for any text within one label, as in `*-docker.pkg.dev`, but not for a port. */
 function matchesHost(pattern: string, host: string): boolean {
   const [wanted, has] = [pattern.split(/\.|(?=:)/), host.split(/\.|(?=:)/)];
   return wanted.length === has.length && wanted.every((part, at) => matchesLabel(part, has[at] ?? ""));

@@ -1,4 +1,4 @@
-// https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#push
+// Pushes an OCI image: https://github.com/opencontainers/distribution-spec/blob/v1.1.1/spec.md#push
 import { fieldOf, listOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
 import { expectOk, withRetries } from "../http/index.ts";
@@ -44,10 +44,7 @@ export async function requirePushAccess(repository: string, options: UserClientO
   (await withRetries(start, user)).body.destroy();
 }
 
-/**
- * Pushes an image to `registry/repository:tag` with the user's Docker credentials. The tag is set last, when all parts
- * are there. Throws a `ModuleFault`.
- */
+/** Pushes to `registry/repository:tag` with the user's Docker login. The tag is set last. Throws a `ModuleFault`. */
 export async function pushImage(target: string, image: LocalImage, options: PushOptions): Promise<void> {
   const reference = parseImageReference(target);
   const name = formatImageReference(reference);

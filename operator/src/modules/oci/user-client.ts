@@ -1,4 +1,4 @@
-// How a command reaches a registry for its user.
+// Creates the OCI registry client of CLI commands, with the user's Docker credentials.
 import { commandClock } from "../command-clock.ts";
 import { createHttpClient } from "../http/index.ts";
 import { findDockerLogin } from "./docker-config.ts";
@@ -16,7 +16,6 @@ export type UserClientOptions = {
   readonly onLoginFailure?: (error: unknown) => undefined;
 };
 
-/** A client with the user's Docker credentials. */
 export async function createUserClient(
   reference: ImageReference,
   { env, authorities = [], isInsecure, onLoginFailure }: UserClientOptions,

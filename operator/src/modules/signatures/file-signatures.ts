@@ -1,3 +1,4 @@
+// Finds and verifies the cosign signature beside a module that is a plain file, not an OCI image.
 import { once } from "node:events";
 import { stat } from "node:fs/promises";
 import { extname } from "node:path";
@@ -7,18 +8,12 @@ import { type SignedFile, verifyFileSignature } from "./verify-file.ts";
 import type { SignatureVerdict, SignedArtifact } from "./verify.ts";
 
 const suffixes = [".sigstore.json", ".sig"];
-/**
- * The largest file that is verified on the main thread. A larger file would stall the event loop, since it is hashed in
- * one piece for each key.
- */
+/** The largest file that is verified on the main thread. It is hashed in one piece for each key. */
 const maxInlineBytes = 1024 * 1024;
 /** At most two threads run at once, because each holds a whole file in the memory of this process. */
 const threads = new Semaphore(2);
 
-/**
- * Describes where the signatures of a plain file can be. `readSibling` reads the file that has the module's name plus a
- * suffix, and returns undefined if there is none.
- */
+/** `readSibling` reads the file with the module's name plus a suffix, and returns undefined if there is none. */
 export const signedFile = (
   path: string,
   name: string,

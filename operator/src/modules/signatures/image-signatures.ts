@@ -9,10 +9,7 @@ import { readBundle, readSignedLayer, type SignatureOrProblem } from "./signatur
 import { type SignedArtifact, verifySignature } from "./verify.ts";
 
 const maxSignatureBytes = 1024 * 1024;
-/**
- * The maximum number of downloads for each location where signatures can be, so that a registry cannot keep the
- * operator busy.
- */
+/** The most downloads for each location of signatures, so that a registry cannot keep the operator busy. */
 const maxDownloads = 200;
 
 const bundleType = /^application\/vnd\.dev\.sigstore\.bundle/;
@@ -40,7 +37,7 @@ export function signedImage(repository: Repository, digests: readonly string[], 
   }
 
   /** Yields the signatures in a manifest, or in an index of such manifests, the latest first. */
-  async function* within(
+  async function* signaturesIn(
     bytes: Buffer | undefined,
     budget: { left: number },
     isEntry = false,
@@ -55,7 +52,7 @@ export function signedImage(repository: Repository, digests: readonly string[], 
       if (budget.left-- <= 0) throw new ModuleFault("TooLarge", "it has too many signatures to read them all");
       try {
         if (manifest.kind === "image") yield await read(part);
-        else yield* within(await repository.findManifest(part.digest), budget, true);
+        else yield* signaturesIn(await repository.findManifest(part.digest), budget, true);
       } catch (error) {
         // One broken entry must not hide the others.
         if (!(error instanceof ModuleFault) || error.isPassing || budget.left < 0) throw error;
@@ -66,13 +63,13 @@ export function signedImage(repository: Repository, digests: readonly string[], 
 
   const atTag = (tag: string) =>
     async function* () {
-      yield* within(await repository.findManifest(tag), { left: maxDownloads });
+      yield* signaturesIn(await repository.findManifest(tag), { left: maxDownloads });
     };
 
   const referring = (digest: string) =>
     async function* () {
       const budget = { left: maxDownloads };
-      for await (const page of repository.referrers(digest)) yield* within(page, budget);
+      for await (const page of repository.referrers(digest)) yield* signaturesIn(page, budget);
     };
 
   const verified = (location: () => AsyncIterable<SignatureOrProblem>) =>

@@ -6,7 +6,9 @@ import { parsePublicKey } from "./signer.ts";
 /** A mistake in a signature policy. `field` is relative to the policy. */
 export type PolicyProblem = { readonly field: string; readonly message: string };
 
-/** Finds the entries of a policy that cannot be read, and so accept no signature. The other entries stay in effect. */
+/**
+ * Finds the unreadable entries of a MeshConfig's cosign policy. They accept no signature; the others stay in effect.
+ */
 export function signaturePolicyProblems(policy: SignaturePolicy): readonly PolicyProblem[] {
   const { publicKeys = [], identities = [], trustRoot } = policy;
   const at = (field: string, message: unknown) => (typeof message === "string" ? [{ field, message }] : []);

@@ -1,3 +1,4 @@
+// Verifies a module's cosign signatures, by key or keyless, against the administrator's policy. It works offline.
 import { constants, type KeyObject, verify } from "node:crypto";
 import { derElements, messageOf } from "../../core/lib/index.ts";
 import { ModuleFault } from "../fault.ts";
@@ -27,7 +28,7 @@ const maxProblems = 3;
 /** The extension "Source Repository URI": https://github.com/sigstore/fulcio/blob/main/docs/oid-info.md */
 const sourceRepositoryOid = "1.3.6.1.4.1.57264.1.12";
 
-/** Returns the first signer that the policy accepts. Throws a `ModuleFault` if there is none. Asks no service of Sigstore. */
+/** Returns the first signer that the policy accepts. Throws a `ModuleFault` if there is none. */
 export async function findSigner(
   { name, locations, advice }: SignedArtifact,
   policy: SignaturePolicy,
@@ -61,10 +62,7 @@ export async function findSigner(
   );
 }
 
-/**
- * Returns the signer if the policy accepts a signature, and that signature names one of `digests`. Otherwise it says
- * why not.
- */
+/** Returns the signer if the policy accepts a signature that names one of `digests`. Otherwise it says why not. */
 export function verifySignature(
   signature: SignatureOrProblem,
   digests: readonly string[],
@@ -93,10 +91,7 @@ export function verifySignature(
 
 const quoted = (text: string, maxLength: number): string => text.replaceAll(/[^ -~]+/g, " ").slice(0, maxLength);
 
-/**
- * Verifies a signature by a key. The administrator has named the key itself, so no log or authority has to vouch for
- * it.
- */
+/** The administrator has named the key itself, so no log or authority has to vouch for it. */
 function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject): boolean {
   const [bytes, signature = Buffer.of()] =
     content.$case === "messageSignature"
@@ -121,8 +116,7 @@ function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject)
  */
 function certifiedSigner({ bundle, message }: Signature, policy: SignaturePolicy): Signer & { kind: "identity" } {
   const root = TrustedRoot.fromJSON(JSON.parse(policy.trustRoot ?? publicRoot()));
-  // Demand an entry in a transparency log only if the trust root has such a log. A private Sigstore instance may have
-  // none.
+  // Demand a log entry only if the trust root has a transparency log. A private Sigstore may have none.
   const verifier = new Verifier(toTrustMaterial(root), {
     tlogThreshold: Math.min(root.tlogs.length, 1),
     ctlogThreshold: Math.min(root.ctlogs.length, 1),

@@ -1,3 +1,4 @@
+// Picks the module's file (.so, .wasm or .mmdb) among the files of an OCI image or an archive.
 import { createHash } from "node:crypto";
 import { open, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -15,10 +16,7 @@ export type CandidateFile = {
 };
 
 export type FileCollector = FileSink & {
-  /**
-   * Takes the files of one layer. A layer that is not an archive is one file called `title`: the module, another file
-   * of an artifact, or padding.
-   */
+  /** Takes the files of one layer. A layer that is not an archive is one file called `title`. */
   readonly forLayer: (title: string) => FileSink;
   readonly candidates: () => readonly CandidateFile[];
   /** The text of a top-level `manifest.yaml`, which modules of the *Built on Envoy* collection have. */

@@ -1,3 +1,4 @@
+// Decides which Envoy versions may load a dynamic module, by its annotation, its manifest.yaml or its ABI.
 import { compareEnvoyVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";
 
 /** The range of Envoy versions that a module declares. Either end may be open. */
@@ -6,10 +7,7 @@ export type VersionClaim =
   /** The declared value is not a version. */
   | { readonly kind: "unreadable"; readonly text: string };
 
-/**
- * The annotation that says which Envoy version a module was built for. It can be on the manifest or on its entry in an
- * index, or be a label of the image.
- */
+/** Says which Envoy a module was built for: on the manifest, on its entry in an index, or as a label of the image. */
 export const envoyVersionAnnotation = "io.envoyproxy.envoy.version";
 
 /**

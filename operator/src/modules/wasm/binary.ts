@@ -1,4 +1,4 @@
-// https://webassembly.github.io/spec/core/binary/
+// Reads and writes the primitives of wasm's binary format: https://webassembly.github.io/spec/core/binary/
 import { ModuleFault } from "../fault.ts";
 
 export const unreadableWasm = (why: string) =>

@@ -1,3 +1,4 @@
+// Decodes wasm instructions to redirect their function calls, so that wrappers can restrict a plugin's host calls.
 // https://webassembly.github.io/spec/core/binary/instructions.html
 import { unsupportedWasm, type WasmCursor } from "./binary.ts";
 
@@ -20,7 +21,7 @@ const one: Operands = (cursor) => cursor.integer();
 const two: Operands = (cursor) => cursor.integer() + cursor.integer();
 const fixed = (length: number) => (cursor: WasmCursor) => cursor.bytes(length);
 
-function address(cursor: WasmCursor): void {
+function memoryArgument(cursor: WasmCursor): void {
   const alignment = cursor.integer();
   // A larger value would have flag bits that announce more operands, such as the index of a memory.
   if (alignment > 4) throw unsupportedWasm("alignment", alignment);
@@ -43,12 +44,12 @@ function prefixed(...rows: Parameters<typeof byOpcode>): Operands {
 }
 
 const bulk = prefixed([none, range(0, 7)], [one, [9, 11, 13, 15, 16, 17]], [two, [8, 10, 12, 14]]);
-const atomic = prefixed([address, [0, 1, 2, ...range(0x10, 0x4e)]], [fixed(1), [3]]);
+const atomic = prefixed([memoryArgument, [0, 1, 2, ...range(0x10, 0x4e)]], [fixed(1), [3]]);
 const vector = prefixed(
-  [address, [...range(0, 11), 92, 93]],
+  [memoryArgument, [...range(0, 11), 92, 93]],
   [fixed(16), [12, 13]],
   [fixed(1), range(21, 34)],
-  [(cursor) => [address(cursor), cursor.byte()], range(84, 91)],
+  [(cursor) => [memoryArgument(cursor), cursor.byte()], range(84, 91)],
   [none, [...range(14, 20), ...range(35, 83), ...range(94, 0x113)]],
 );
 
@@ -59,10 +60,7 @@ function tryTable(cursor: WasmCursor, redirects: Redirects): void {
 
 const [end, call, returnCall, functionReference] = [0x0b, 0x10, 0x12, 0xd2];
 
-/**
- * The instructions that we know: WebAssembly 2.0 with tail calls, atomics and exceptions. An unknown one could hide a
- * call, so it is an error.
- */
+/** WebAssembly 2.0 with tail calls, atomics and exceptions. An unknown one could hide a call, so it is an error. */
 const instructions = byOpcode(
   [(cursor, redirects) => cursor.replaceIndex(redirects), [call, returnCall, functionReference]],
   [none, [0x00, 0x01, 0x05, 0x0a, end, 0x0f, 0x19, 0x1a, 0x1b, ...range(0x45, 0xc4), 0xd1]],
@@ -73,7 +71,7 @@ const instructions = byOpcode(
   [(cursor) => [cursor.list(() => cursor.integer()), cursor.integer()], [0x0e]],
   [(cursor) => cursor.list(() => cursor.valueType()), [0x1c]],
   [(cursor) => cursor.valueType(), [0xd0]],
-  [address, range(0x28, 0x3e)],
+  [memoryArgument, range(0x28, 0x3e)],
   [fixed(4), [0x43]],
   [fixed(8), [0x44]],
   [bulk, [0xfc]],
@@ -90,10 +88,7 @@ export function redirectInstruction(cursor: WasmCursor, redirects: Redirects): n
   return opcode;
 }
 
-/**
- * Replaces the function indices in a constant expression. Such an expression has no nested blocks, so it ends at the
- * first `end`.
- */
+/** Replaces the function indices in a constant expression, which has no blocks and ends at the first `end`. */
 export function redirectConstant(cursor: WasmCursor, redirects: Redirects): void {
   while (redirectInstruction(cursor, redirects) !== end);
 }

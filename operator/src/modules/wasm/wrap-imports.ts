@@ -1,3 +1,4 @@
+// Rewrites a wasm module so that it calls chosen host functions only through wrappers.
 // https://webassembly.github.io/spec/core/binary/modules.html
 import { encodeBytes, encodeInteger, encodeList, unreadableWasm, unsupportedWasm, WasmCursor } from "./binary.ts";
 import { redirectConstant, redirectInstruction, type Redirects } from "./instructions.ts";
@@ -30,8 +31,7 @@ export function wrapImports(
     return body === undefined ? [] : { index, type, body };
   });
   if (wrappers.length === 0) return undefined;
-  // Demand a single memory. Otherwise a wrapper might check arguments in one memory while Envoy reads them from
-  // another.
+  // With several memories, a wrapper might check arguments in one while Envoy reads them from another.
   if (imports.filter(({ kind }) => kind === kinds.memory).length + entriesOf(ids.memory, skipLimits).length !== 1)
     throw unreadableWasm("it must have exactly one memory");
 

@@ -9,12 +9,12 @@ export type ChainFilters = {
   readonly list: () => readonly HTTPFilter[];
 };
 
-/** Tracks the HTTPFilters of scope `chain`. */
+/** Tracks the HTTPFilters of scope `chain`, so that the admission webhook can refuse a second one for a Service. */
 export function createChainFilters(): ChainFilters {
   const filters = new Map<string, HTTPFilter>();
   let listed: readonly HTTPFilter[] | undefined;
 
-  function note(key: string, object: HTTPFilter | undefined): void {
+  function track(key: string, object: HTTPFilter | undefined): void {
     if (object !== undefined && hasChainScope(object)) filters.set(key, withoutConfig(object));
     else if (!filters.delete(key)) return;
     listed = undefined;
@@ -22,7 +22,7 @@ export function createChainFilters(): ChainFilters {
 
   return {
     observe: (changes) => {
-      for (const change of changes) if (change.kind === "HTTPFilter") note(change.key, change.object);
+      for (const change of changes) if (change.kind === "HTTPFilter") track(change.key, change.object);
     },
     list: () => (listed ??= [...filters.values()]),
   };

@@ -1,3 +1,4 @@
+// Keeps the operator's ValidatingWebhookConfiguration up to date, with its CA bundle, and reverts others' edits.
 import { lifetimeElapsed, splitCertificates } from "../../cluster/identity/index.ts";
 import {
   apiFailure,
@@ -59,10 +60,8 @@ export type WebhookRegistration = {
 };
 
 const group = { group: "admissionregistration.k8s.io", version: "v1", plural: "validatingwebhookconfigurations" };
-/**
- * How long we wait after our Service has a ready endpoint, because kube-proxy learns of it a moment later than we do.
- */
-const spreadMs = 2_000;
+/** The wait after our Service has a ready endpoint: kube-proxy learns of it a moment later than we do. */
+const propagationMs = 2_000;
 /** The delay between two writes. */
 const writeIntervalMs = 1_000;
 const retryMs = 5_000;
@@ -140,7 +139,7 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
         body: { metadata: { resourceVersion }, webhooks },
       });
       if (isSuccess(response)) {
-        logFailure(before, webhooks);
+        logWrite(before, webhooks);
         return true;
       }
       // After a conflict or deletion, the watch delivers the new state.
@@ -155,18 +154,18 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
     return false;
   }
 
-  function logFailure(before: RawObject, webhooks: readonly object[]): void {
-    const [then] = listOf(before["webhooks"]);
+  function logWrite(before: RawObject, webhooks: readonly object[]): void {
+    const [previous] = listOf(before["webhooks"]);
     const [after] = webhooks;
     if (after === undefined) return logger.info({ configuration: name }, "the admission webhook is not used any more");
-    if (then === undefined) return logger.info({ configuration: name }, "registered the admission webhook");
-    if (deepEqual(fixedPartOf(then), fixedPartOf(after)))
+    if (previous === undefined) return logger.info({ configuration: name }, "registered the admission webhook");
+    if (deepEqual(fixedPartOf(previous), fixedPartOf(after)))
       return logger.info({ configuration: name }, "updated the CAs or namespaces of the admission webhook");
     logger.warn({ configuration: name }, "restored the admission webhook after a change by somebody else");
     options.onRestored?.(before);
   }
 
-  function note(object: RawObject | undefined): void {
+  function setConfiguration(object: RawObject | undefined): void {
     configuration = object;
     onBelieved(registeredBundle());
   }
@@ -181,7 +180,7 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
     // Not needed for readiness: without the registration, API servers skip the webhook, and everything else works.
     isOptional: true,
     onEvents: (events) => {
-      for (const event of events) note(event.kind === "present" ? event.object : undefined);
+      for (const event of events) setConfiguration(event.kind === "present" ? event.object : undefined);
       update();
     },
   });
@@ -189,7 +188,7 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
   function observe(changes: readonly Change[]): void {
     for (const change of changes) if (change.kind === "EndpointSlice") noteSlice(change.key, change.object);
     if (slices.size === 0 || isReachable) return;
-    cancelReachable ??= clock.after(spreadMs, () => {
+    cancelReachable ??= clock.after(propagationMs, () => {
       cancelReachable = undefined;
       isReachable = slices.size > 0;
       update();

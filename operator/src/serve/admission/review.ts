@@ -47,14 +47,14 @@ export function reviewAdmission(text: string, surroundings: ValidationContext): 
   const { object, oldObject } = request;
   if (kind === undefined || !isFields(object))
     return { ...(kind && { kind }), outcome: "allowed", answer: reviewWith({ uid, allowed: true }) };
-  const { problems, warnings } = leavesSpec(object, oldObject)
+  const { problems, warnings } = keepsSpec(object, oldObject)
     ? { problems: [], warnings: [] }
     : validateObject(kind, { object, isNew: !isFields(oldObject) }, surroundings);
   const acknowledged = acknowledgedBy(object);
   const all = [
     ...warnings.filter(({ reason }) => reason === undefined || !acknowledged.includes(ruleOfWarning({ reason }))),
     ...unknownAcknowledgements(object),
-    ...(kind === "MeshConfig" && problems.length === 0 ? removals(object, oldObject) : []),
+    ...(kind === "MeshConfig" && problems.length === 0 ? removalWarnings(object, oldObject) : []),
   ];
   const messages = all.length > 0 && { warnings: all.map(describe) };
   if (problems.length === 0)
@@ -83,17 +83,14 @@ function kindOf({ kind: stated, subResource, operation }: Fields): ValidatedKind
   return kind !== undefined && isValidated(kind) ? kind : undefined;
 }
 
-/**
- * Whether an update leaves the spec as it is. That is always allowed, so that labels and finalizers can be changed even
- * if the stored spec is invalid.
- */
-const leavesSpec = (object: Fields, oldObject: unknown): boolean =>
-  isFields(oldObject) && !isDeep(oldObject["spec"]) && deepEqual(object["spec"], oldObject["spec"]);
+/** An update that keeps the spec is always allowed, so that labels and finalizers of invalid objects can change. */
+const keepsSpec = (object: Fields, oldObject: unknown): boolean =>
+  isFields(oldObject) && !isTooDeep(oldObject["spec"]) && deepEqual(object["spec"], oldObject["spec"]);
 
 /** Warns of the settings that an update removes, as applying an example over a class's MeshConfig does. */
-function removals({ spec = {} }: Fields, oldObject: unknown): readonly FieldMessage[] {
+function removalWarnings({ spec = {} }: Fields, oldObject: unknown): readonly FieldMessage[] {
   const before = fieldOf(oldObject, "spec");
-  if (isDeep(before)) return [];
+  if (isTooDeep(before)) return [];
   const message = "this update removes the setting; if you only meant to add other settings, include this one too";
   // A setting that is removed as a whole gets a single warning.
   const tops = removedFields(before, spec).map((path) => {
@@ -103,7 +100,7 @@ function removals({ spec = {} }: Fields, oldObject: unknown): readonly FieldMess
   return [...new Set(tops)].map((path) => ({ field: `spec.${path}`, message }));
 }
 
-function isDeep(root: unknown): boolean {
+function isTooDeep(root: unknown): boolean {
   let level: readonly unknown[] = [root];
   for (let depth = 0; level.length > 0; depth++) {
     if (depth > maxComparedDepth) return true;
@@ -136,8 +133,7 @@ function validateObject(
     },
   });
   if (parsed.kind === "problems") return { problems: parsed.problems.map((message) => ({ message })), warnings: [] };
-  // The API server has already checked the object against the cluster's CRDs. So if it has fields that we cannot read,
-  // those CRDs are from another release.
+  // The API server has checked the object against its CRDs, so fields that we cannot read are of another release.
   const unread = parsed.change.object === undefined ? [] : unreadFieldsOf(parsed.change.object);
   if (unread.length === 0) return validateChange(parsed.change, surroundings);
   // Unknown fields only get a warning, since a newer replica or another controller may know them.

@@ -18,10 +18,7 @@ export type Reviewer = {
   readonly close: () => Promise<void>;
 };
 
-/**
- * The largest review that runs on the main thread. These take a few milliseconds, 50 at worst. Most HTTPFilters are far
- * smaller.
- */
+/** The largest review that runs on the main thread. These take a few milliseconds, 50 at worst. */
 const maxInlineBytes = 8 * 1024;
 /** How long a review may take, including its time in the queue. It equals the API server's timeout for the webhook. */
 const deadlineMs = 10_000;

@@ -1,3 +1,4 @@
+// Delays the rotation of the admission webhook's serving certificate until API servers trust the new CA.
 import { isIssuedBy, type ServerCredentials } from "../../cluster/identity/index.ts";
 import { type Clock, isValidAt } from "../../core/lib/index.ts";
 
@@ -17,9 +18,8 @@ export type TrustedCredentials = {
 };
 
 /** API servers learn of a changed configuration by a watch, as we do, so it takes them a moment. */
-const spreadMs = 5_000;
+const propagationMs = 5_000;
 
-/** A server certificate that is replaced only once API servers trust the issuer of the new one. */
 export function createTrustedCredentials({ issued, clock, now }: TrustedCredentialsOptions): TrustedCredentials {
   const listeners = new Set<() => void>();
   let current = issued.material();
@@ -61,7 +61,7 @@ export function createTrustedCredentials({ issued, clock, now }: TrustedCredenti
       cancel?.();
       // Give API servers time to receive a changed bundle. The first bundle that we hear of needs no wait: it was
       // stored before we started.
-      if (hasBundle && caBundle !== undefined) cancel = clock.after(spreadMs, settle);
+      if (hasBundle && caBundle !== undefined) cancel = clock.after(propagationMs, settle);
       else settle();
       hasBundle = true;
     },

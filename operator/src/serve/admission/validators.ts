@@ -1,3 +1,4 @@
+// Validates HTTPFilters, MeshConfigs and TrafficExtensions for the admission webhook.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { notAllowedMessage, validateExtension, validateFilter, validateMeshConfig } from "../../gatewayapi/index.ts";
 import { type Change, isStoredKind, type StoredKind, type StoredKinds, storedKinds } from "../../core/store/index.ts";
@@ -67,7 +68,6 @@ export const validatedKinds: readonly ValidatedKind[] = Object.keys(storedKinds)
   .filter(isStoredKind)
   .filter(isValidated);
 
-/** Validates an object before it is stored. */
 export const validateChange = (change: Change, surroundings: ValidationContext): AdmissionResult =>
   isValidated(change.kind) ? validators[change.kind](change, surroundings) : nothing;
 
@@ -75,8 +75,7 @@ function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }
   const older = chainFilters.filter((other) => isOlder(other, filter));
   const { problems, warnings, config } = validateFilter(filter, checkExtension, older);
   const { typedConfig } = filter.spec;
-  // Warn of deprecated fields only in `typedConfig`, where the user has written Envoy's fields. For a typed form, such
-  // as `forwardAuth`, we choose them.
+  // Warn only for `typedConfig`, where the user has written Envoy's fields. For a typed form we choose them.
   const deprecated = config === undefined || typedConfig === undefined ? [] : deprecatedFields(config, typedConfig);
   const message = "is deprecated in Envoy's API: a later version of Envoy may refuse it";
   const { filter: name } = filter.spec;

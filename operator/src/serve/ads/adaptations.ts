@@ -2,7 +2,7 @@ import type { Adaptation } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** The adaptations of single clients, by node ID and by who has set them. */
+/** Stores adaptations: functions that rewrite a shared xDS resource for one Envoy. Keyed by node ID and owner. */
 export class Adaptations {
   readonly #byNode = new Map<string, Map<string, readonly Adaptation[]>>();
 
@@ -22,10 +22,7 @@ export class Adaptations {
   }
 }
 
-/**
- * Node IDs are unique only within a proxy, so a client must not get what is meant for another proxy's node of the same
- * ID.
- */
+/** Keeps those for one configuration (proxy), since node IDs are unique only within it. */
 export const forProxy = (key: string, adaptations: readonly Adaptation[]): readonly Adaptation[] =>
   adaptations.filter(({ proxy = key }) => proxy === key);
 

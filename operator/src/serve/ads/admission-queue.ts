@@ -1,3 +1,4 @@
+// Admission control for new xDS streams.
 import type { Clock } from "../../core/lib/index.ts";
 import type { GrpcCall } from "./grpc/index.ts";
 
@@ -28,7 +29,7 @@ export class AdmissionQueue {
     this.#paused.add(call);
   }
 
-  /** The call's first request has arrived, so it keeps its slot until it leaves. */
+  /** The call's first request has arrived, so its timeout ends, and it keeps its slot until it leaves. */
   heard(call: NewCall): void {
     this.#seated.get(call)?.();
   }

@@ -7,17 +7,17 @@ const maxMentioned = 8;
 /** Only this much of an error is searched for names; Envoy truncates it too. */
 const maxText = 8192;
 
-type SuspectResource = { readonly resource: XdsResource; readonly message: string; readonly acceptedBefore: number };
+type NackedResource = { readonly resource: XdsResource; readonly message: string; readonly acceptedBefore: number };
 
 /**
- * Finds the bad resources in a rejected response by sending parts of it: Envoy rejects a response as a whole.
+ * Finds the bad resources in a NACKed xDS response by sending parts of it: Envoy rejects a response as a whole.
  *
  * Some resources are rejected only because another is missing, as when two virtual hosts swap a domain. So a resource
  * that was rejected on its own is tried again if others were accepted after it.
  */
 export class Bisection {
   readonly #queue: (readonly XdsResource[])[];
-  #doubtful: SuspectResource[] = [];
+  #doubtful: NackedResource[] = [];
   #accepted = 0;
   readonly #retried = new Set<string>();
 
@@ -44,7 +44,7 @@ export class Bisection {
     this.#reconsider();
   }
 
-  /** Skips the current group without an ACK or NACK, as when all its resources have changed since the search began. */
+  /** Skips the current group without an ACK or NACK, as when all its resources have changed meanwhile. */
   skipped(): void {
     this.#queue.shift();
     this.#reconsider();

@@ -1,11 +1,9 @@
-// What Envoy has of a resource: a version, or one of the states below. We track that only for resources of which Envoy
-// may lack the current version.
+// What the xDS server knows that an Envoy has of a resource: a version, or one of the states below. We track that only
+// for resources of which Envoy may lack the current version.
 
 /** Envoy has nothing and does not wait: the resource is new, was removed, or its first version was rejected. */
 export const absent: unique symbol = Symbol("absent");
-/**
- * Envoy has nothing and waits for a response to its subscription, even one that says that the resource does not exist.
- */
+/** Envoy has nothing and waits for a response to its subscription, even a negative one. */
 export const awaiting: unique symbol = Symbol("awaiting");
 /**
  * Envoy was notified that the resource does not exist. For some types it keeps waiting all the same
@@ -24,8 +22,8 @@ export const inFlight: unique symbol = Symbol("inFlight");
 export const uncertain = "";
 
 /**
- * Appended to a resource's version if a relay has sent Envoy a substitute. At a reconnect the version then differs from
- * the published one, so the resource is sent again.
+ * Appended to a resource's version if the relay (the per-Envoy rewriter) has sent a substitute. At a reconnect the
+ * version then differs from the published one, so the resource is sent again.
  */
 export const substitutedSuffix = "-substituted";
 

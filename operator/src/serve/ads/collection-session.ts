@@ -1,3 +1,5 @@
+// Serves scoped routes (SRDS) to one Envoy. A collection is a listener's set of scopes, its members. Its layout is
+// either one whole route table or the parts of a split one. A loader is a scope that only makes Envoy fetch a table.
 import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
@@ -25,19 +27,15 @@ type CollectionSubscription = {
 };
 
 /**
- * Keeps the collections of one client in the layout whose route tables are published. Envoy returns 404 while a member
- * of a collection names a route table that Envoy lacks. So it first gets loaders, which make it fetch the new tables,
- * and the members change only when it has accepted these. Until then the earlier tables are kept up to date, like all
- * removed tables.
+ * Switches layouts without downtime. Envoy returns 404 while a member names a route table that it lacks, so it first
+ * gets loaders, and the members change only after their ACK. Until then the earlier tables are kept up to date.
  */
 export class CollectionSession {
   readonly #options: CollectionSessionOptions;
   readonly #subscriptions = new Map<string, CollectionSubscription>();
   /** The collections that may need a response. */
   readonly #due = new Set<string>();
-  /**
-   * The nonces of loaders that the client has not acknowledged. Until it does, it may still be dropping their tables.
-   */
+  /** The nonces of loaders without an ACK. Until then, the client may still be dropping their tables. */
   readonly #unacknowledged = new Set<string>();
   /** The collections that the client has from an earlier connection. Undefined after `resume`. */
   #earlier: Set<string> | undefined = new Set();
@@ -89,10 +87,7 @@ export class CollectionSession {
     this.#due.add(collection);
   }
 
-  /**
-   * A layout can change only when a route table is added, removed or starts to drain, so an edit of a table costs
-   * nothing here.
-   */
+  /** Only a route table that is added, removed or starts to drain can change a layout. */
   changed({ type, name, before, after }: AppliedChange): void {
     if (type !== "route" || (before && after && before.isDraining === after.isDraining)) return;
     const collection = this.#options.collectionWith(name);

@@ -15,10 +15,7 @@ export type ConnectedEnvoy = {
 
 /** Envoy reconnects within two seconds, so one that has not done so for this long is gone. */
 const lingerMs = 15_000;
-/**
- * How many Envoys with too old a version we track for a proxy. A client chooses its node ID, so it could otherwise fill
- * our memory.
- */
+/** How many such Envoys we track for a proxy. A client chooses its node ID, so it could fill our memory. */
 const maxEnvoysOfProxy = 1_000;
 
 /** The version that a client reports, if it is too old. Every Envoy reports one; other xDS clients need not. */

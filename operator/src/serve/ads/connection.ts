@@ -1,3 +1,5 @@
+// Connects one Envoy's gRPC call to its ADS stream: admits it, decodes requests with backpressure, and sends responses.
+// A relay, if there is one, rewrites the responses for this Envoy.
 import { type Logger, sumOf } from "../../core/lib/index.ts";
 import { type CallHandlers, type GrpcCall, type GrpcPeer, grpcStatus } from "./grpc/index.ts";
 import type { ClientPipe } from "./outflow.ts";
@@ -36,10 +38,7 @@ export type AdsConnection = {
   /** Writes to the client directly, bypassing the relay, which may rewrite what goes through `send`. */
   readonly write: (bytes: Buffer) => void;
   readonly end: GrpcCall["end"];
-  /**
-   * Ends the stream with an error. It also closes the connection, since a client can present another certificate only
-   * on a new one.
-   */
+  /** Ends the stream with an error, and closes the connection: only a new one can present another certificate. */
   readonly refuse: (message: string) => void;
   /** Closes the connection of a client that no longer reads, and so would not receive a status. */
   readonly cut: (reason: string) => void;
@@ -52,7 +51,6 @@ export type AdsConnection = {
  */
 const maxWaiting = { requests: 16, bytes: 64 * 1024 };
 
-/** Connects a gRPC call to a stream: decodes requests, sends responses, and ends both together. */
 export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe): AdsConnection {
   const { call, protocol, logger, admit, onRequest, onEnd } = options;
   let admission: Extract<ClientAdmission, { kind: "admitted" }> | undefined;
@@ -139,8 +137,7 @@ export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
     if (relayed instanceof Promise) return void relayed.then(dispatch).catch(fail);
     if (ended) return;
-    // Feed the relay's NACK back as if Envoy had sent it. Do so in a microtask, because the stream expects an ACK or
-    // NACK only after it has finished sending.
+    // Feed the relay's NACK back as if from Envoy, in a microtask: the stream must first finish sending.
     if (relayed.kind === "reject") queueMicrotask(() => onMessage(relayed.request));
     if (relayed.kind !== "forward") return;
     pipe.wrote(relayed.framed.length);

@@ -2,7 +2,7 @@ import type { Clock, Logger } from "../../core/lib/index.ts";
 import { handshakeCauses, type HandshakeFailure } from "./grpc/handshake-failure.ts";
 import { perType, type ResourceType } from "./resource-types.ts";
 
-/** Live counts of what was sent and received since the start, for metrics and benchmarks. */
+/** Live counts of the xDS server's streams, responses, ACKs and NACKs, for metrics and benchmarks. */
 export type AdsCounters = {
   readonly streams: {
     open: number;
@@ -36,7 +36,7 @@ export function createCounters(): AdsCounters & { readonly failedHandshakes: Map
   };
 }
 
-/** An Envoy tries again every two seconds, and anybody can connect. So each cause is logged at most once in this time. */
+/** Each cause is logged at most once in this time: an Envoy retries every two seconds, and anybody can connect. */
 const quietMs = 60_000;
 
 /** Returns a function that counts a failed handshake in `counts`, by its cause, and logs it. */

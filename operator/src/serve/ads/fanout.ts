@@ -12,7 +12,7 @@ type EncodedResponse = {
 
 const forgetAfterMs = 1_000;
 
-/** Encodes a response only once for all streams of a proxy that are to get the same response. */
+/** Encodes an xDS response only once for all Envoys that share a configuration and are to get that response. */
 export class Fanout {
   readonly #nextSerial: () => number;
   readonly #clock: Clock;

@@ -36,10 +36,7 @@ export class HostDiscovery {
     return this.#held.has(table);
   }
 
-  /**
-   * Returns `seen`, the content of a virtual host that Envoy was meant to get, or undefined if Envoy lacks the host's
-   * route table and so cannot have the host.
-   */
+  /** Returns `seen`, or undefined if Envoy lacks the virtual host's route table and so cannot have the host. */
   given(name: string, seen: XdsResource | undefined): XdsResource | undefined {
     return this.#held.has(routeTableOf(name)) ? seen : undefined;
   }
@@ -75,10 +72,7 @@ export class HostDiscovery {
     if (this.#hosts.asked && added.size > 0) this.#fill(added, new Map());
   }
 
-  /**
-   * Call it when Envoy subscribes again to a route table, which means that it has dropped the table and its virtual
-   * hosts.
-   */
+  /** Call it when Envoy subscribes again to a route table, and so has dropped it and its virtual hosts. */
   forgotten(table: string): void {
     this.#held.delete(table);
   }
@@ -100,9 +94,7 @@ export class HostDiscovery {
     return names;
   }
 
-  /**
-   * Notes the virtual hosts that Envoy claims to have although it lacks their table, so that it is sent their removal.
-   */
+  /** Records the virtual hosts that Envoy claims to have without their table, so that it is sent their removal. */
   #settleClaims(): void {
     for (const [name, version] of this.#claims)
       if (!this.#held.has(routeTableOf(name))) this.#hosts.know(name, version);

@@ -3,7 +3,7 @@ import { type CallHandlers, frameMessage, type GrpcCall, grpcStatus } from "./gr
 export const keysMethod = "/gatewright.v1.Keys/Fetch";
 
 /**
- * The gRPC method by which an Envoy asks for an identity provider's keys, when it sees a token that the known keys do
+ * The gRPC method by which an Envoy asks for an identity provider's JWKS, when it sees a token that the known keys do
  * not verify. The request is the provider's id, and the response its key set, both as plain text. An empty response
  * says that the fetch has failed. If the call ends without a response, Envoy fetches the keys itself.
  */

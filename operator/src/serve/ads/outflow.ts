@@ -1,10 +1,9 @@
+// Backpressure for the xDS server: limits the bytes that Envoys have not read yet, and disconnects stuck ones.
 import type { Clock } from "../../core/lib/index.ts";
 
 export type OutflowOptions = {
   readonly clock: Clock;
-  /**
-   * Sending stops while this many bytes are unread, so that a thousand clients that connect at once are served in turn.
-   */
+  /** Sending stops while this many bytes are unread, so that a thousand new clients are served in turn. */
   readonly maxBytes: number;
   /** A client that has read nothing for this time is slow: its bytes no longer hold up other clients. */
   readonly slowMs: number;
@@ -21,7 +20,6 @@ export type ClientPipe = {
   readonly close: () => void;
 };
 
-/** Limits the bytes that were sent and not read yet. */
 export class Outflow {
   readonly #options: OutflowOptions;
   /** Unread bytes of all clients that are not slow. */
@@ -92,9 +90,7 @@ export class Outflow {
 }
 
 export type AdsLimits = {
-  /**
-   * Sending pauses while clients have this many bytes unread, not counting slow clients (`slowMs`). Default: 32 MiB.
-   */
+  /** Sending pauses while clients, except slow ones, have this many bytes unread. Default: 32 MiB. */
   readonly maxBytesUnderWay: number;
   /** A client that has read nothing for this time no longer holds up others. Default: 1,000. */
   readonly slowMs: number;

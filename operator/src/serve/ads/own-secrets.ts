@@ -1,6 +1,6 @@
 import type { DesiredAction } from "./view.ts";
 
-/** An admitted client, as its certificate proves it. */
+/** An admitted xDS client, as its certificate proves it. `proxy` is the key of its configuration. */
 export type SecretsClient = {
   readonly proxy: string;
   /** The name of the Kubernetes node, if the client's certificate proves one: see `Authorization`. */
@@ -9,10 +9,7 @@ export type SecretsClient = {
   readonly onChange: (name: string) => void;
 };
 
-/**
- * Secrets that are made for a single client. They are not among the resources that a proxy's clients share, so no other
- * client can get them.
- */
+/** SDS secrets that are made for a single Envoy, such as its mesh certificate. No other client can get them. */
 export type OwnSecrets = {
   /** The client's own secret of this name. Undefined if the name is that of an ordinary, shared secret. */
   readonly get: (name: string) => DesiredAction | undefined;

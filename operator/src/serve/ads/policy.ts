@@ -1,16 +1,13 @@
 import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** Lets a caller hold back resources on one stream, in addition to the order that rollouts enforce. */
+/** Hooks by which a caller delays resources on one Envoy's xDS stream, and handles their ACKs and NACKs. */
 export type StreamPolicy = {
   /** Whether a resource that is due has to wait. `had` is the client's version, if it has one. */
   readonly holds: (type: ResourceType, resource: XdsResource, had: string | undefined) => boolean;
   /** Whether the client still runs old resources because new ones wait. Its clusters are kept meanwhile. */
   readonly isHolding: () => boolean;
-  /**
-   * Called with each rejected response. Returns true if the cause is temporary: the resources are then sent again, and
-   * no object is blamed.
-   */
+  /** Called with each NACK. True means that the cause is temporary: the resources are resent, and nothing is blamed. */
   readonly postpones: (type: ResourceType, resources: readonly XdsResource[], error: string) => boolean;
   /** The client has accepted the resource, or rejected it for good. */
   readonly answered: (type: ResourceType, resource: XdsResource, isAccepted: boolean) => void;
@@ -23,9 +20,7 @@ export type PolicyStream = {
   readonly after: (delayMs: number, action: () => void) => () => void;
   /** Whether a rollout is sending listeners or routes. */
   readonly isRollingOut: () => boolean;
-  /**
-   * Whether all changes are rolled out, and the client has not kept an old version because the new one was rejected.
-   */
+  /** Whether all changes are rolled out, and the client has not kept an old version after a NACK. */
   readonly isSettled: () => boolean;
   readonly published: (type: ResourceType) => readonly XdsResource[];
   /** Whether the client has sent any request for the type. */

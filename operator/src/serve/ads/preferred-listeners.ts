@@ -1,10 +1,9 @@
+// A listener's preferred form uses split route tables, which need a dynamic module that an Envoy may still lack.
 import { backoffDelay, type Clock, type Logger, rejectionMessage } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 
-/**
- * The delays between retries. A kubelet needs up to two minutes to deliver a new file of a ConfigMap to a running pod.
- */
+/** The delays between retries. A kubelet needs up to two minutes to deliver a ConfigMap's new file to a pod. */
 const delays = { firstMs: 1_000, maxMs: 60_000 };
 
 type PreferredListenerOptions = {
@@ -17,9 +16,8 @@ type PreferredListenerOptions = {
 };
 
 /**
- * Gives one client the preferred form of its listeners. If the client cannot load that form, it gets the plain
- * listeners, and the preferred form is retried after growing delays. A failed retry changes nothing, since Envoy keeps
- * the listener that it has.
+ * Sends one Envoy the preferred form. After a NACK it falls back on the plain listeners, and retries with backoff. A
+ * failed retry changes nothing, since Envoy keeps the listener that it has.
  */
 export class PreferredListeners {
   readonly #options: PreferredListenerOptions;
@@ -47,7 +45,7 @@ export class PreferredListeners {
     return { ...content, resources: content.resources.map((each) => ({ ...each, ...each.preferred })) };
   }
 
-  /** Call it when the client has rejected listeners. Returns true if their preferred form is the cause: they are then sent again. */
+  /** Call it at a NACK of listeners. Returns true if their preferred form is the cause: they are then sent again. */
   fallsBack(error: string): boolean {
     if (!this.#sent.some(({ cannotLoad }) => cannotLoad.test(error))) return false;
     const { clock, logger, resend } = this.#options;

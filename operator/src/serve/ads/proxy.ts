@@ -8,11 +8,11 @@ import { Snapshot } from "./snapshot.ts";
 import type { AdsStream } from "./stream.ts";
 
 /** The types whose rejection has effects that only an ACK ends. */
-const confirmedAgain: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint", "secret", "listener"]);
+const typesNeedingAck: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint", "secret", "listener"]);
 
 /**
- * One configuration, with the streams of all clients that are authorized for its key. In this folder, "proxy" means
- * this, and "client" a single Envoy.
+ * One xDS snapshot, with its NACKed resources and the streams of all Envoys that are authorized for it. In this folder,
+ * "proxy" means this, and "client" a single Envoy.
  */
 export class ProxyStreams {
   readonly key: string;
@@ -43,7 +43,7 @@ export class ProxyStreams {
       if (after === undefined) return [];
       const rejection = this.rejections.get(type, after);
       if (rejection !== undefined) return [this.#acknowledge(rejection)];
-      if (after.version !== good?.version || !confirmedAgain.has(type)) return [];
+      if (after.version !== good?.version || !typesNeedingAck.has(type)) return [];
       return [{ kind: "accepted", proxy: this.key, type, resources: [nameAndVersion(after)], message: "" }];
     });
   }
@@ -57,10 +57,7 @@ export class ProxyStreams {
     return this.#acknowledge({ type, name: resource.name, version: resource.version, message });
   }
 
-  /**
-   * Records that a client accepted resources. Returns those that another client had rejected, which can happen: a port
-   * may be in use on one node only.
-   */
+  /** Records an ACK. Returns the resources that another client had rejected, as for a port in use on one node. */
   accept(type: ResourceType, resources: readonly XdsResource[]): readonly XdsResource[] {
     return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));
   }

@@ -3,8 +3,8 @@ import type { AppliedChange } from "./resource.ts";
 type Publication = { readonly changes: readonly AppliedChange[]; left: number };
 
 /**
- * A queue of the changes that some streams of a proxy have not processed yet. Each stream reads it when its turn comes,
- * because applying a thousand changes to a thousand streams at once would block the process.
+ * A queue of the snapshot changes that some xDS streams have not processed yet. Each stream reads it when its turn
+ * comes, because applying a thousand changes to a thousand streams at once would block the process.
  */
 export class PublicationQueue {
   readonly #entries: Publication[] = [];

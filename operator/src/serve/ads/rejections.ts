@@ -1,9 +1,7 @@
 import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/**
- * The maximum number of rejections that we remember, far more than a working proxy has. The oldest are dropped first.
- */
+/** Far more than a working configuration has. The oldest are dropped first. */
 const maxRejections = 4096;
 
 export type ResourceRejection = {
@@ -15,8 +13,8 @@ export type ResourceRejection = {
 };
 
 /**
- * What the clients of a proxy have rejected, by content. It is not sent again, even after a reconnect or when the
- * content comes back: rejecting a resource over and over can cost Envoy half a core.
+ * The xDS content that Envoys have NACKed. It is not sent again, even after a reconnect or when the content comes back:
+ * rejecting a resource over and over can cost Envoy half a core.
  */
 export class RejectedResources {
   readonly #byContent = new Map<string, ResourceRejection>();

@@ -1,7 +1,7 @@
 import type { ClientNode } from "./request-decoding.ts";
 import type { XdsProtocol } from "./request.ts";
 
-/** Adapts the responses, which all clients of a proxy share, to one client. */
+/** Rewrites shared xDS responses for one Envoy, so that they name only the module files which it can load. */
 export type Relay = {
   /** Sees each request of the client. */
   readonly observe: (request: Buffer) => void;

@@ -2,7 +2,7 @@ import type { ResourceType, XdsResource } from "../../core/lib/index.ts";
 
 export type { ResourceChange, XdsAck, XdsResource } from "../../core/lib/index.ts";
 
-/** A change of a resource's version. */
+/** A change of an xDS resource's version in the server's snapshot. */
 export type AppliedChange = {
   readonly type: ResourceType;
   readonly name: string;

@@ -1,3 +1,4 @@
+// Orders the xDS updates of one Envoy. To reveal a resource is to let the stream send its new content.
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 import { routeTableOf } from "./snapshot.ts";
@@ -6,7 +7,6 @@ import { type ResourceType, resourceTypes, type RolloutStep, rolloutSteps, typeT
 /** What a rollout needs of its stream. */
 export type RolloutTarget = {
   readonly contentOf: (type: ResourceType, name: string) => XdsResource | undefined;
-  /** Allows the client to get this content of a resource from now on. */
   readonly reveal: (type: ResourceType, name: string, content: XdsResource | undefined) => void;
   /** Whether the resource was not published before the changes that wait for a rollout. */
   readonly isNew: (type: ResourceType, name: string) => boolean;
@@ -49,7 +49,7 @@ type RunningRollout = {
   awaited: Map<ResourceType, number>;
   /** Clusters whose endpoints the step waits for; undefined until the client has acknowledged the step's responses. */
   warming: Set<string> | undefined;
-  /** When the step after `make` began. The time that the rollout takes from then on decides the delay after it. */
+  /** When the step after `make` began. The time from then on decides the delay after the rollout. */
   routesSince: number | undefined;
   timedOut: boolean;
 };
@@ -231,7 +231,7 @@ export class Rollouts {
         for (const [name, content] of contents) this.#target.reveal(type, name, content);
   }
 
-  /** Sends new route tables before the listeners that switch to them: the client may still have an old version of the table. */
+  /** Sends new route tables before the listeners that switch to them: the client may have an old version. */
   #revealNewTables({ contents }: RunningRollout): void {
     const tables = new Set<string>();
     for (const [name, content] of contents.get("route") ?? []) {
@@ -249,7 +249,7 @@ export class Rollouts {
     const { unused, expired, routesSince } = current;
     const now = this.#now();
     if (!current.isFirst) this.#delayUntil = now + Math.min(now - (routesSince ?? now), maxDelayMs);
-    // After a timeout, the client may still have routes to these clusters, so leave their removal to the next rollout.
+    // After a timeout, the client may still have routes to these clusters, so the next rollout removes them.
     if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unused.add(cluster);
     else {
       if (expired.size > 0) this.#target.removeClusters(expired);

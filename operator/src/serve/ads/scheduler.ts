@@ -2,9 +2,8 @@
 const sliceMs = 5;
 
 /**
- * Lets many streams work one after the other, in slices of `sliceMs`, so that neither a change for a thousand clients
- * nor their requests block the process. Newcomers join that queue one at a time, so that the others never wait for a
- * crowd of them.
+ * Gives xDS streams turns to work, in slices of `sliceMs`, so that a thousand clients never block the event loop.
+ * Newcomers (new streams) join the queue one at a time, so that the others never wait for a crowd of them.
  */
 export class StreamScheduler<T> {
   readonly #work: (item: T) => void;

@@ -1,7 +1,7 @@
+// Coordinates the bisection of NACKed xDS responses among the Envoys (clients) that share one configuration (proxy).
 import type { Clock } from "../../core/lib/index.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-/** A search for the bad resource in a response that a client rejected. */
 export type RunningSearch = { readonly isOver: boolean };
 
 export type OwnSearch = RunningSearch & { readonly end: () => void };

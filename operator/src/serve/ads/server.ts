@@ -1,3 +1,5 @@
+// The gRPC xDS (ADS) server. A proxy is one configuration, and a client is an Envoy that gets it. Adaptations are
+// changes of resources for single clients, and a rollout sends an edit to a client in make-before-break order.
 import {
   type Adaptation,
   type Clock,
@@ -92,7 +94,6 @@ export type ConnectionEvent = {
   readonly streams: number;
 };
 
-/** A connected Envoy. */
 export type AdsClient = {
   readonly proxy: string;
   readonly nodeId: string;
@@ -107,7 +108,7 @@ export type AdsClient = {
 export type AdsServer = {
   /** Publishes changes of a proxy's resources. Each client gets them when its rollout allows. */
   readonly publish: (proxy: string, changes: readonly ResourceChange[]) => void;
-  /** Replaces the adaptations that `owner` has set for one client, and sends the client the variants that change. */
+  /** Replaces the adaptations that `owner` has set for one client, and sends it the variants that change. */
   readonly adapt: (nodeId: string, owner: string, adaptations: readonly Adaptation[]) => void;
   /** Asks `authorize` again for each client of a proxy, and disconnects those that it refuses now. */
   readonly reauthorize: (proxy: string) => void;
@@ -124,10 +125,7 @@ export type AdsServer = {
   readonly onVerdict: (listener: (ack: XdsAck) => void) => () => void;
   /** Calls `listener` asynchronously when a client falls back from preferred listeners, and when it recovers or leaves. */
   readonly onFallback: (listener: (fallback: ListenerFallback) => void) => () => void;
-  /**
-   * Returns a function that tells whether the proxy's clients have acknowledged everything that was published before
-   * this call.
-   */
+  /** Returns a test for whether the proxy's clients have ACKed everything that was published before this call. */
   readonly barrier: (proxy: string) => () => boolean;
   readonly tableSubscriptions: TableSubscriptions;
   readonly onConnection: (listener: (event: ConnectionEvent) => void) => () => void;
@@ -157,7 +155,6 @@ export type EnvoyListing = { readonly attendees: () => readonly ConnectedEnvoy[]
  */
 const maxReceiveBytes = 64 * 1024 * 1024;
 
-/** Serves resources to Envoy over ADS, in the delta and the state-of-the-world protocol. */
 export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyListing {
   const { logger, clock = systemClock, stepTimeoutMs = 10_000 } = options;
   const authorize = options.authorize ?? (({ nodeCluster }): Authorization => ({ kind: "proxy", key: nodeCluster }));
@@ -228,8 +225,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     own: Logger,
     provenNode: string | undefined,
   ): AdsStream {
-    const ofCluster = options.adaptationsOf?.(node.cluster) ?? [];
-    const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...ofCluster]);
+    const clusterAdaptations = options.adaptationsOf?.(node.cluster) ?? [];
+    const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...clusterAdaptations]);
     let lastSerial = 0;
     const deliver = (content: ResponseContent): string => {
       const due = ownAdaptations().filter(({ type }) => type === content.type);
@@ -371,8 +368,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       counters.streams.open--;
       if (proxy === undefined || node === undefined) return;
       proxy.streams.delete(stream);
-      const ofNode = streamsOfNodes.get(node.id);
-      if (ofNode?.delete(stream) && ofNode.size === 0) streamsOfNodes.delete(node.id);
+      const nodeStreams = streamsOfNodes.get(node.id);
+      if (nodeStreams?.delete(stream) && nodeStreams.size === 0) streamsOfNodes.delete(node.id);
       if (stream.fallbackError !== undefined) notifyFallback(proxy.key);
       // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
       if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);

@@ -1,5 +1,6 @@
-// Envoy gets a route table and its virtual hosts one by one, and a compact host works only while the table has its lists
-// of filters. This file keeps that true for one client: docs/adr/0131-shared-filters-stand-once.md
+// Sends one Envoy its RDS and VHDS updates in a safe order. HTTP filter lists that many virtual hosts share are stored
+// once, in the route table. A compact host only refers to such a list, so it works only while Envoy's table has it:
+// docs/adr/0131-shared-filters-stand-once.md
 import type { Logger } from "../../core/lib/index.ts";
 import { uncertain } from "./client-version.ts";
 import type { XdsResource } from "./resource.ts";
@@ -19,10 +20,7 @@ type TableState = {
   refused?: string;
 };
 
-/**
- * The version of a compact form starts with the IDs of its lists, so that a reconnecting client reports which lists it
- * has.
- */
+/** A compact form's version starts with the IDs of its lists, so a reconnecting client reports which it has. */
 const separator = "~";
 
 /** All clients that get a form get the same object, so that their response is encoded once. */
@@ -41,9 +39,9 @@ function compactForm(resource: XdsResource, lists: ListIds): XdsResource {
   return form;
 }
 
-const within = (lists: ListIds, all: ListIds): boolean => lists.every((each) => all.includes(each));
+const isSubset = (lists: ListIds, all: ListIds): boolean => lists.every((each) => all.includes(each));
 
-const common = (lists: ListIds, others: ListIds): ListIds => lists.filter((each) => others.includes(each));
+const intersect = (lists: ListIds, others: ListIds): ListIds => lists.filter((each) => others.includes(each));
 
 /**
  * Gives one client the compact forms of route tables and hosts. A host is compact only if the client has accepted a
@@ -67,7 +65,7 @@ export class SharedLists {
     this.#logger = logger;
   }
 
-  /** Takes the versions that a client has when it connects, and returns those of the published resources. */
+  /** Takes a client's `initial_resource_versions`, and returns the versions of the published resources. */
   claimed(type: ResourceType, claims: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
     if (type !== "route" && type !== "virtualHost") return claims;
     const published = new Map(claims);
@@ -83,7 +81,7 @@ export class SharedLists {
     return published;
   }
 
-  /** Whether a table has to wait for its hosts. */
+  /** Whether a table's update must be delayed, because hosts still use a list that it drops. */
   holds(table: XdsResource): boolean {
     const { hosts, sessions } = this.#parts;
     const state = this.#tables.get(table.name);
@@ -91,8 +89,8 @@ export class SharedLists {
     const next = this.#listsOf(table);
     // After a reconnect, the client may ask for its tables before it says which hosts it has.
     const isUsed = sessions.virtualHost.asked
-      ? state.uses.values().some((lists) => !within(lists, next))
-      : !within(state.held, next);
+      ? state.uses.values().some((lists) => !isSubset(lists, next))
+      : !isSubset(state.held, next);
     if (isUsed) this.#unsettled.add(table.name);
     return isUsed;
   }
@@ -134,7 +132,7 @@ export class SharedLists {
     const table = routeTableOf(host.name);
     const uses = this.#tables.get(table)?.uses;
     if (uses === undefined) return host;
-    const lists = common(host.compact?.lists ?? [], this.#usable(table));
+    const lists = intersect(host.compact?.lists ?? [], this.#usable(table));
     this.#sentHosts.set(host.name, lists);
     if (lists.length === 0) return host;
     // Until the client accepts the host, it may have either version.
@@ -147,7 +145,7 @@ export class SharedLists {
     if (type === "route") {
       for (const [name, { lists }] of this.#sentTables) {
         const state = this.#stateOf(name);
-        if (!within(lists, state.held)) this.#unsettled.add(name);
+        if (!isSubset(lists, state.held)) this.#unsettled.add(name);
         state.held = lists;
       }
       this.#sentTables.clear();
@@ -155,7 +153,7 @@ export class SharedLists {
       for (const [name, lists] of this.#sentHosts) {
         const uses = this.#tables.get(routeTableOf(name))?.uses;
         // The table may keep a list after all, if its edit was undone.
-        if (!within(uses?.get(name) ?? [], lists)) this.#unsettled.add(routeTableOf(name));
+        if (!isSubset(uses?.get(name) ?? [], lists)) this.#unsettled.add(routeTableOf(name));
         if (lists.length > 0) uses?.set(name, lists);
         else uses?.delete(name);
       }
@@ -171,24 +169,24 @@ export class SharedLists {
   fallsBack(type: ResourceType, isTemporary: boolean): boolean {
     if (type === "virtualHost") this.#sentHosts.clear();
     if (type !== "route") return false;
-    const suspects: string[] = [];
+    const withNewLists: string[] = [];
     for (const [name, { table, lists }] of this.#sentTables) {
       const state = this.#stateOf(name);
       // A table with inline hosts does not report which lists it has.
-      if (!isTemporary && this.#isCompact(table) && (lists.length === 0 || !within(lists, state.held))) {
+      if (!isTemporary && this.#isCompact(table) && (lists.length === 0 || !isSubset(lists, state.held))) {
         state.refused = table.version;
-        suspects.push(name);
+        withNewLists.push(name);
       }
       // Envoy may apply some tables of a response that it rejects.
-      if (!this.#hasSentOneTable) state.held = common(state.held, lists);
+      if (!this.#hasSentOneTable) state.held = intersect(state.held, lists);
     }
     this.#sentTables.clear();
-    if (suspects.length > 0)
+    if (withNewLists.length > 0)
       this.#logger.warn(
-        { tables: suspects.slice(0, 5) },
+        { tables: withNewLists.slice(0, 5) },
         "Envoy rejects a table with shared filters; its hosts get copies",
       );
-    return suspects.length > 0;
+    return withNewLists.length > 0;
   }
 
   /**
@@ -214,8 +212,8 @@ export class SharedLists {
       for (const name of hosts.hasTable(table) ? snapshot.hostsOf(table) : []) {
         const host = view.shown("virtualHost", name);
         if (typeof host !== "object") continue;
-        const [wanted, used] = [common(host.compact?.lists ?? [], usable), uses.get(name) ?? []];
-        if (within(wanted, used) && within(used, wanted)) continue;
+        const [wanted, used] = [intersect(host.compact?.lists ?? [], usable), uses.get(name) ?? []];
+        if (isSubset(wanted, used) && isSubset(used, wanted)) continue;
         isSettled = false;
         if (session.wants(name) && !view.isHidden("virtualHost", name) && !session.lacks(host))
           session.know(name, uncertain);
@@ -228,8 +226,8 @@ export class SharedLists {
   #usable(name: string): ListIds {
     const { held } = this.#stateOf(name);
     const due = this.#parts.view.shown("route", name);
-    const kept = common(held, this.#sentTables.get(name)?.lists ?? held);
-    return typeof due === "object" ? common(kept, this.#listsOf(due)) : kept;
+    const kept = intersect(held, this.#sentTables.get(name)?.lists ?? held);
+    return typeof due === "object" ? intersect(kept, this.#listsOf(due)) : kept;
   }
 
   #isCompact({ name, version, compact }: XdsResource): boolean {

@@ -1,7 +1,7 @@
 import type { AppliedChange, ResourceChange, XdsResource } from "./resource.ts";
 import { perType, type ResourceType } from "./resource-types.ts";
 
-/** The published resources of one proxy, and which of them some client has accepted. */
+/** The published xDS resources of one proxy (Envoy configuration), and the last ACKed ("good") version of each. */
 export class Snapshot {
   readonly #current = perType(() => new Map<string, XdsResource>());
   /** Resources whose current version no client has accepted yet, with the version that was accepted last. */
@@ -88,10 +88,7 @@ export class Snapshot {
   }
 }
 
-/**
- * The route table of a virtual host. Envoy takes its name from the part of the host's resource name before the last
- * slash.
- */
+/** A virtual host's route table. Envoy takes its name from the host's resource name, up to the last slash. */
 export function routeTableOf(virtualHostName: string): string {
   return virtualHostName.slice(0, Math.max(0, virtualHostName.lastIndexOf("/")));
 }

@@ -6,7 +6,7 @@ import type { TypeSession } from "./type-session.ts";
 import type { ClientView } from "./view.ts";
 import type { Warming } from "./warming.ts";
 
-/** The parts of a stream's state that a client's requests can change. */
+/** The parts of an xDS stream's state that the requests of its Envoy can change. */
 export type StreamParts = {
   readonly snapshot: Snapshot;
   readonly view: ClientView;

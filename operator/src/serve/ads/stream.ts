@@ -1,3 +1,5 @@
+// The state machine of one Envoy's ADS stream: xDS requests, published changes and time go in, responses come out. A
+// change stays hidden from that Envoy until the rollout (its make-before-break sequence) reveals it.
 import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
 import { adapted } from "./adaptations.ts";
 import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
@@ -36,16 +38,17 @@ export type AdsStreamOptions = {
   readonly adaptations?: () => readonly Adaptation[];
   readonly ownSecrets?: OwnSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => StreamPolicy) | undefined;
-  /** The collections that the client can subscribe to, and a function that sends members. Without them, it gets no preferred listeners. */
+  /** The xdstp collections that the client can subscribe to. Without them, it gets no preferred listeners. */
   readonly collections?: CollectionOptions | undefined;
   /** Whether the client gets the compact forms of route tables and hosts. Default: false. */
   readonly getsCompactForms?: boolean | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (content: ResponseContent) => string;
   /**
-   * The client accepted a response. `news` are those of its resources that no client of the proxy had accepted before.
+   * The client accepted a response. `fresh` are those of its resources that no client of the proxy had accepted
+   * before.
    */
-  readonly onAccepted: (type: ResourceType, resources: readonly XdsResource[], news: readonly XdsResource[]) => void;
+  readonly onAccepted: (type: ResourceType, resources: readonly XdsResource[], fresh: readonly XdsResource[]) => void;
   /** The client rejected a response with these resources; which of them is bad may not be known yet. */
   readonly onNack: (type: ResourceType, message: string, resources: readonly XdsResource[]) => void;
   /** The client has connected with a route table that is not published. */
@@ -61,10 +64,6 @@ type XdsRequest = DeltaRequest | SotwRequest;
 /** Requests that a client may send before the first publication: far more than there are types. */
 const maxBacklog = 1000;
 
-/**
- * The stream of one client, as a state machine without a network: requests, publications and time go in, responses come
- * out.
- */
 export class AdsStream {
   readonly #options: AdsStreamOptions;
   readonly #parts: StreamParts;
@@ -175,10 +174,7 @@ export class AdsStream {
     });
   }
 
-  /**
-   * Whether resources of this type can be held back. A state-of-the-world response cannot leave a listener or cluster
-   * out.
-   */
+  /** Whether this type can be delayed. A state-of-the-world response cannot leave a listener or cluster out. */
   #canWait(type: ResourceType): boolean {
     return formOf(this.#options.protocol, type) !== "whole";
   }
@@ -218,12 +214,12 @@ export class AdsStream {
       this.#debug(type, "ignoring an answer to an earlier response");
       return "taken";
     }
-    const answers = session.awaited !== undefined && request.nonce === session.awaited;
-    if (first || !answers || request.error !== undefined) this.#expect(type);
-    if (answers) this.#handleAck(type, session, request.error);
+    const isReply = session.awaited !== undefined && request.nonce === session.awaited;
+    if (first || !isReply || request.error !== undefined) this.#expect(type);
+    if (isReply) this.#handleAck(type, session, request.error);
     if ("subscribe" in request) {
-      const held = subscribeDelta(this.#parts, type, first ? this.#claimed(type, request) : request, first);
-      if (held.length > 0) this.#accept(type, held);
+      const current = subscribeDelta(this.#parts, type, first ? this.#claimed(type, request) : request, first);
+      if (current.length > 0) this.#accept(type, current);
     } else {
       subscribeSotw(this.#parts, type, request, first);
     }
@@ -298,8 +294,7 @@ export class AdsStream {
   }
 
   /**
-   * Call it when the version that clients should have of a resource is about to change without a publication: because
-   * it was rejected, or is to be tried again. Then call `run`.
+   * Call it, and then `run`, when a resource was NACKed or is to be retried, which changes what clients should have.
    */
   reconsider(type: ResourceType, name: string): void {
     this.#catchUp();
@@ -309,7 +304,7 @@ export class AdsStream {
     sessions[type].touch(name, typeof shown === "string" ? undefined : shown);
   }
 
-  /** Sends those resources again whose variants differ between two lists of adaptations. The caller then calls `run`. */
+  /** Resends the resources whose variants differ between two lists of adaptations. The caller then calls `run`. */
   resendVariants(before: readonly Adaptation[], now: readonly Adaptation[]): void {
     this.#catchUp();
     const { snapshot, view, sessions } = this.#parts;
@@ -518,8 +513,8 @@ export class AdsStream {
 
   #accept(type: ResourceType, resources: readonly XdsResource[]): void {
     for (const resource of resources) this.#policy?.answered(type, resource, true);
-    const news = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
-    this.#options.onAccepted(type, resources, news);
+    const fresh = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
+    this.#options.onAccepted(type, resources, fresh);
   }
 
   #rejected(type: ResourceType, resource: XdsResource, message: string): void {

@@ -1,10 +1,11 @@
+// Applies the subscriptions in an Envoy's xDS request. Its claims are its `initial_resource_versions`.
 import { absent, awaiting } from "./client-version.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
 import { type ResourceType, typeTraits } from "./resource-types.ts";
 import type { XdsResource } from "./resource.ts";
 import type { StreamParts } from "./stream-parts.ts";
 
-const everything = "*";
+const wildcardName = "*";
 
 const noClaims: ReadonlyMap<string, string> = new Map();
 
@@ -22,19 +23,19 @@ export function subscribeDelta(
   const session = parts.sessions[type];
   const claims = first ? request.initialVersions : noClaims;
   for (const name of request.unsubscribe) {
-    if (name === everything) session.unsubscribeAll();
+    if (name === wildcardName) session.unsubscribeAll();
     else unsubscribeFromName(parts, type, name);
   }
   // For wildcard types, an empty first request subscribes to everything.
   const legacy = first && request.subscribe.length === 0 && typeTraits[type].wildcard;
-  if (legacy || request.subscribe.includes(everything)) subscribeAll(parts, type, claims);
+  if (legacy || request.subscribe.includes(wildcardName)) subscribeAll(parts, type, claims);
   // After a reconnect, Envoy subscribes to clusters first, unless some are still waiting for endpoints. In that case it
   // subscribes to endpoints first, and wrongly claims to have those that it waits for. So we ignore its claims then.
-  const needy = first && type === "endpoint" && !parts.sessions.cluster.asked;
+  const ignoresClaims = first && type === "endpoint" && !parts.sessions.cluster.asked;
   for (const name of request.subscribe)
-    if (name !== everything) subscribeToName(parts, type, name, needy ? undefined : claims.get(name));
+    if (name !== wildcardName) subscribeToName(parts, type, name, ignoresClaims ? undefined : claims.get(name));
   if (first && type === "route") parts.hosts.claimed([...claims.keys()].filter((name) => session.names.has(name)));
-  return held(parts, type, claims);
+  return currentClaims(parts, type, claims);
 }
 
 export function subscribeToName(parts: StreamParts, type: ResourceType, name: string, claim?: string): void {
@@ -74,7 +75,11 @@ function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMa
   }
 }
 
-function held(parts: StreamParts, type: ResourceType, claims: ReadonlyMap<string, string>): readonly XdsResource[] {
+function currentClaims(
+  parts: StreamParts,
+  type: ResourceType,
+  claims: ReadonlyMap<string, string>,
+): readonly XdsResource[] {
   const resources: XdsResource[] = [];
   for (const [name, version] of claims) {
     const resource = parts.snapshot.get(type, name);
@@ -93,7 +98,7 @@ export function subscribeSotw(parts: StreamParts, type: ResourceType, request: S
   const names = new Set(request.names);
   // An empty request subscribes to everything, unless the client has named resources before.
   const legacy = names.size === 0 && typeTraits[type].wildcard && (first || session.wildcard);
-  const all = names.delete(everything) || legacy;
+  const all = names.delete(wildcardName) || legacy;
   if (all && !session.wildcard) {
     session.subscribeAll(true);
     for (const name of parts.view.names(type)) session.know(name, absent);

@@ -1,3 +1,5 @@
+// Tracks one xDS resource type on one ADS stream: subscriptions, outdated resources, and the response in flight. After
+// a NACK of several resources, it bisects them (a search) to find the bad one.
 import { Bisection } from "./bisection.ts";
 import { absent, awaiting, type ClientVersion, inFlight, reportedAbsent, uncertain } from "./client-version.ts";
 import type { XdsResource } from "./resource.ts";
@@ -16,7 +18,6 @@ export function formOf(protocol: "delta" | "sotw", type: ResourceType): Response
   return typeTraits[type].wildcard ? "whole" : "partial";
 }
 
-/** A response before it is encoded. */
 export type ResponseContent = {
   readonly type: ResourceType;
   readonly form: ResponseForm;
@@ -44,15 +45,9 @@ type SentItem = { readonly name: string; readonly resource: XdsResource | undefi
 
 type ResponseInFlight = { readonly nonce: string; readonly items: ReadonlyMap<string, SentItem> };
 
-/** The content of a response that the client has accepted. */
 export type AcceptedContent = { readonly resources: readonly XdsResource[]; readonly removed: readonly string[] };
 
-/**
- * One resource type on one stream: the client's subscriptions, the resources that it may lack, and the response that it
- * has not acknowledged yet.
- *
- * What the client has is stored only for resources that may be out of date, so an idle stream needs little memory.
- */
+/** It stores the client's version only for resources that may be out of date, so an idle stream needs little memory. */
 export class TypeSession {
   readonly #options: TypeSessionOptions;
   readonly #names = new Set<string>();
@@ -127,10 +122,7 @@ export class TypeSession {
     this.#behind.set(name, have);
   }
 
-  /**
-   * Call it when the version that the client should have may have changed. `before` is the version that it should have
-   * had until now.
-   */
+  /** Call it when the version that the client should have may have changed. `before` is the previous one. */
   touch(name: string, before: XdsResource | undefined): void {
     if (!this.wants(name)) return;
     if (this.#flight?.items.has(name)) {
@@ -323,10 +315,7 @@ export class TypeSession {
     return this.#apart(this.#collect());
   }
 
-  /**
-   * Chooses the items of the next response. A resource that was rejected before, or that must be sent alone, goes last
-   * and in a response of its own.
-   */
+  /** Chooses the next response's items. One that was rejected before, or `isSentAlone`, goes last and by itself. */
   #apart(items: SentItem[]): SentItem[] {
     const { isRejected } = this.#options;
     const others = items.filter(
@@ -342,9 +331,9 @@ export class TypeSession {
       const desired = this.#options.desired(name, had);
       if (desired === "leave") continue;
       const resource = desired === "gone" ? undefined : desired;
-      const unsaid =
+      const needsNoRemoval =
         resource === undefined && (had === absent || had === reportedAbsent || this.#options.form === "partial");
-      if (unsaid || (resource !== undefined && resource.version === had)) this.#behind.delete(name);
+      if (needsNoRemoval || (resource !== undefined && resource.version === had)) this.#behind.delete(name);
       else items.push({ name, resource, had });
     }
     return items;
@@ -371,7 +360,7 @@ export class TypeSession {
     return all;
   }
 
-  /** For a `whole` response, which must repeat unchanged resources: the version of one that the client already has. */
+  /** The version that the client already has of an unchanged resource, which a `whole` response must repeat. */
   #present(name: string): XdsResource | undefined {
     const have = this.#behind.get(name);
     if (typeof have === "string") return this.#options.contentOf(name, have);

@@ -1,3 +1,5 @@
+// Decides which version of each xDS resource one Envoy (the client) should have now. A published change stays hidden
+// until its step of the make-before-break rollout, and a NACKed version gives way to the last ACKed one.
 import { absent, awaiting, type ClientVersion, reportedAbsent, uncertain } from "./client-version.ts";
 import type { RejectedResources } from "./rejections.ts";
 import type { XdsResource } from "./resource.ts";
@@ -13,10 +15,6 @@ export type ShownResource = XdsResource | "nothing" | "later" | "rejected";
 /** What to do about a resource: send this version, report it as `gone`, or `leave` the client what it has. */
 export type DesiredAction = XdsResource | "gone" | "leave";
 
-/**
- * The snapshot as one client should have it at the moment: changes stay hidden until their step of the rollout, and
- * rejected content is replaced by the version that was accepted last.
- */
 export class ClientView {
   readonly #snapshot: Snapshot;
   readonly #rejections: RejectedResources;
@@ -55,10 +53,7 @@ export class ClientView {
     this.#hidden[type].delete(name);
   }
 
-  /**
-   * Returns the resource, or its last accepted version if this one was rejected. Undefined if there is no usable
-   * version.
-   */
+  /** The resource, or its last ACKed version if this one was NACKed. Undefined if there is no usable version. */
   given(
     type: ResourceType,
     resource: XdsResource | undefined,

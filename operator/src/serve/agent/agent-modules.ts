@@ -1,3 +1,5 @@
+// Fetches Wasm and dynamic modules in the agent, the sidecar of an Envoy. An assignment is the operator's instruction
+// to keep one module ready. If its source fails, the agent downloads the operator's copy.
 import { existsSync } from "node:fs";
 import type { AgentAssignments } from "../delivery/index.ts";
 import {
@@ -15,9 +17,7 @@ import {
   resolveModule,
 } from "../relay/index.ts";
 
-/**
- * The modules that the operator has told this agent to fetch. They are kept when the connection to the operator ends.
- */
+/** The agent's modules. They are kept when the connection to the operator ends. */
 export type AgentModules = ModuleSupply & {
   readonly architecture: string;
   readonly assign: (assignments: AgentAssignments) => void;
@@ -37,15 +37,15 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
    */
   let unreachable = new Set<string>();
 
-  function want(): void {
+  function syncStore(): void {
     const wanted = new Map<string, WantedModule>();
     for (const [id, { request, policy, mirrored, isUnavailable }] of assignments) {
       if (id !== fetchingAssignmentOf(id)) continue;
       const state = store.state(id);
       if (state?.kind === "failed" && (state.reason === "FetchFailed" || isSignatureReason(state.reason)))
         unreachable.add(id);
-      const fits = mirrored !== undefined && (request.kind === "wasm" || mirrored.architecture === architecture);
-      const chosen = fits && unreachable.has(id) ? mirrored.request : request;
+      const canUseCopy = mirrored !== undefined && (request.kind === "wasm" || mirrored.architecture === architecture);
+      const chosen = canUseCopy && unreachable.has(id) ? mirrored.request : request;
       // The operator's copy needs no signature here: the operator has verified it, and names it by its hash.
       const signatures = chosen.url.startsWith(mirrorPrefix) ? undefined : policy.signatures;
       if (isUnavailable !== true) wanted.set(id, { request: chosen, policy: { ...policy, signatures } });
@@ -54,7 +54,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
   }
   // Registered before all other listeners, so that a failed assignment switches to the operator's copy before Envoy can
   // hear of the failure.
-  store.onChange(want);
+  store.onChange(syncStore);
 
   return {
     architecture,
@@ -64,7 +64,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       byId = new Map([...next].map(([id, wanted]) => [id, { ...wanted, id, wanted }]));
       for (const id of offered.keys()) if (!next.has(id)) offered.delete(id);
       unreachable = unreachable.intersection(next);
-      want();
+      syncStore();
     },
     orders: () => byId,
     resolve: (id) => {
@@ -75,8 +75,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       if (resolution.kind === "ready") offered.set(id, resolution);
       return resolution;
     },
-    // Envoy can still use a deleted file that it has loaded: the dynamic loader recognizes a loaded library by its
-    // path.
+    // Envoy can still use a deleted file that it has loaded: the dynamic loader knows a library by its path.
     lost: (id) => {
       const file = offered.get(id);
       return file && !existsSync(file.path) ? file : undefined;
@@ -88,7 +87,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
     hurry: (id) => {
       if (store.state(fetchingAssignmentOf(id))?.kind !== "pending") return;
       unreachable.add(fetchingAssignmentOf(id));
-      want();
+      syncStore();
     },
     onChange: store.onChange,
   };

@@ -11,13 +11,13 @@ const retryForMs = 60_000;
 const retryMs = 200;
 
 /**
- * Downloads a module from the operator for a trial. It retries for a minute, because the replica that responds may not
- * have the module yet.
+ * Downloads a Wasm or dynamic module from the operator, for the pod that test-loads it in Envoy (a trial). It retries
+ * for a minute, because the replica that responds may not have the module yet.
  */
 export async function fetchModule(options: FetchModuleOptions): Promise<void> {
   const { sha256, output } = options;
   const [access, signal] = [readAccess(options), AbortSignal.timeout(retryForMs)];
-  for (let last: unknown; ; await setTimeout(retryMs)) {
+  for (let lastError: unknown; ; await setTimeout(retryMs)) {
     try {
       const { status, body } = await getFromMirror(access, trialPath(sha256), signal);
       const bytes = await buffer(body);
@@ -25,8 +25,8 @@ export async function fetchModule(options: FetchModuleOptions): Promise<void> {
       if (hash("sha256", bytes) !== sha256) throw new Error("the operator has sent a different file than requested");
       return await writeFile(output, bytes);
     } catch (error) {
-      if (signal.aborted) throw last ?? error;
-      last = error;
+      if (signal.aborted) throw lastError ?? error;
+      lastError = error;
     }
   }
 }

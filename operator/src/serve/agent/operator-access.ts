@@ -1,3 +1,4 @@
+// Reads the address and the mTLS files with which a pod connects to the operator's xDS port.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { OperatorAccess } from "../delivery/index.ts";

@@ -1,3 +1,4 @@
+// The gRPC client with which the agent, an Envoy's sidecar, reaches the operator.
 import { Client, type ClientDuplexStream, credentials } from "@grpc/grpc-js";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
 import { keysMethod } from "../ads/index.ts";
@@ -10,7 +11,7 @@ export type OperatorClient = {
   readonly close: () => void;
 };
 
-const same = (bytes: Buffer): Buffer => bytes;
+const identity = (bytes: Buffer): Buffer => bytes;
 
 /**
  * Connects to the operator. There is one connection, so that all its streams reach the same replica. `onEnd` is called
@@ -36,7 +37,7 @@ export function connectToOperator(
   const streams: ByteStream[] = [];
   return {
     open: (method, onMessage) => {
-      const stream = client.makeBidiStreamRequest(method, same, same);
+      const stream = client.makeBidiStreamRequest(method, identity, identity);
       stream.on("data", onMessage);
       stream.on("error", (error) => onEnd(error.message));
       stream.on("end", () => onEnd("the operator closed the stream"));
@@ -53,9 +54,7 @@ export function connectToOperator(
 /** The timeout of a request to the operator, which is as long as Envoy waits for the response. */
 const timeoutMs = 4_000;
 
-/**
- * Forwards Envoy's request for an identity provider's keys to the operator. Undefined if the operator does not respond.
- */
+/** Forwards Envoy's request for an identity provider's JWKS to the operator. Undefined if it does not respond. */
 export async function askForKeys(access: () => OperatorAccess, id: string): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const giveUp = () => resolve(undefined);

@@ -1,3 +1,5 @@
+// The agent (Envoy's sidecar) proxies an xDS stream to the operator. A second stream brings assignments, the Wasm and
+// dynamic modules to fetch, and the relay rewrites responses to name their local files.
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   DeltaDiscoveryRequestSchema,
@@ -38,7 +40,7 @@ export type SessionOptions = {
   readonly onNode: (node: ClientNode) => void;
 };
 
-/** Passes one xDS stream between Envoy and the operator. When either side ends it, Envoy reconnects. */
+/** When either side ends the stream, Envoy reconnects. */
 export function openSession(
   call: GrpcCall,
   protocol: XdsProtocol,
@@ -58,7 +60,7 @@ export function openSession(
 
   /** A message that cannot be handled ends the stream, not the process. */
   const fail = (error: unknown) => call.end(grpcStatus.internal, messageOf(error));
-  const guarded =
+  const catching =
     <T>(handle: (message: T) => void) =>
     (message: T) => {
       try {
@@ -80,7 +82,7 @@ export function openSession(
     request.node.metadata = { ...request.node.metadata, architecture: modules.architecture };
     operator = connectToOperator(access(), reconnect);
     followAssignments(operator, request.node);
-    xds = operator.open(methodPaths[protocol], guarded(onResponse));
+    xds = operator.open(methodPaths[protocol], catching(onResponse));
     xds.once("metadata", () => logger.info({ protocol }, "connected Envoy to the operator"));
     xds.write(Buffer.from(toBinary(schema, request)));
   }
@@ -101,7 +103,7 @@ export function openSession(
       isFirst = false;
       relay.refresh();
     };
-    const stream = client.open(assignmentsMethod, guarded(onAssignments));
+    const stream = client.open(assignmentsMethod, catching(onAssignments));
     report = (failures) => void stream.write(encodeAgentReport({ ...identity, failures }));
     unsubscribe = modules.onChange(relay.refresh);
     relay.refresh();
@@ -111,13 +113,13 @@ export function openSession(
   const onResponse = (message: Buffer): void => dispatch(relay.pass(frameMessage(message)));
 
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
-    if (relayed instanceof Promise) return void relayed.then(guarded(dispatch), fail);
+    if (relayed instanceof Promise) return void relayed.then(catching(dispatch), fail);
     if (relayed.kind === "forward") send(relayed.framed);
     if (relayed.kind === "reject") xds?.write(relayed.request);
   }
 
   return {
-    onMessage: guarded((request) => {
+    onMessage: catching((request) => {
       relay.observe(request);
       if (xds === undefined) connect(request);
       else xds.write(request);

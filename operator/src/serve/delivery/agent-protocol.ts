@@ -1,4 +1,5 @@
-// Agent and operator exchange JSON on a gRPC stream of their own, so that no xDS resource contains credentials.
+// The operator sends an agent (Envoy's sidecar) its assignments, the modules to fetch, and the agent reports failures.
+// They exchange JSON on a gRPC stream of their own, so that no xDS resource contains credentials.
 import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } from "../../core/lib/index.ts";
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment, AssignmentFailure } from "../relay/index.ts";
@@ -8,7 +9,7 @@ import { readFailure } from "./trial-record.ts";
 // On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
 export const assignmentsMethod = "/gatewright.modules.v1.Modules/StreamOrders";
 
-/** The feature that an agent adds to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
+/** An agent adds this to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
 export const agentFeature = "dev.gatewright.agent";
 
 /** What an agent reports to the operator: when it connects, and again whenever its failures change. */

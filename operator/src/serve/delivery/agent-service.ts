@@ -1,3 +1,5 @@
+// The operator's gRPC service for agents, the sidecars that fetch Wasm and dynamic modules for their Envoys. An
+// assignment tells an agent to keep one module ready.
 import {
   type Authorization,
   type AuthorizeRequest,
@@ -99,7 +101,7 @@ function assignmentFor(
     sha256,
     builtForEnvoy: envoyVersion,
   };
-  // The agent must not fetch a build itself that is still on trial, or has failed its trial.
+  // The agent must not fetch a build that has yet to pass its trial (a test load in a separate Envoy).
   const isWithheld = (state.kind === "pending" && state.isOnTrial) || wanted.processors?.[architecture]?.failure;
   if (policy.delivery === "Agent" && !isWithheld && !/^file:/i.test(wanted.request.url))
     return { request: wanted.request, policy, ...(copy && { mirrored: { request: copy, architecture } }) };

@@ -1,3 +1,6 @@
+// Decides which Wasm and dynamic module files the Envoys of each configuration keep ready. An assignment is one
+// revision (file and settings) of a TrafficExtension's module, and a slot has all assignments of one extension. During
+// a canary rollout, only the `first` Envoys get the new revision, and the others are `held` on the old one.
 import type { Clock } from "../../core/lib/index.ts";
 import type {
   ModuleState,
@@ -26,16 +29,13 @@ import {
   assignmentsOf,
   distinctAssignments,
   fileId,
+  isOnCanaries,
   isSameKind,
-  isWaiting,
   settingsId,
-  signedAs,
+  withSignaturePolicy,
 } from "./slot.ts";
 
-/**
- * What the life cycle has decided. `revisions` are the last known good ones, and the first of them serves. If `first`
- * is set, only those Envoys get that revision so far.
- */
+/** The last known good `revisions`. The first of them serves, but only on the canaries `first` if that is set. */
 export type LastGoodRevisions = {
   readonly revisions: readonly WantedModule[];
   readonly first: readonly string[] | undefined;
@@ -70,7 +70,6 @@ const switchMs = 60_000;
  */
 const maxReplaced = { usual: 2, stuck: 8 };
 
-/** Turns what extensions want into one build for each platform that their Envoys report. */
 export class Assignments {
   readonly builds: ModuleBuilds;
   readonly #envoys: EnvoyReports;
@@ -163,14 +162,14 @@ export class Assignments {
       const { proxies = [], isCandidate, policy, request } = slot.current.wanted;
       for (const proxy of proxies)
         if (!this.#proxies.get(proxy)?.hasNative) this.#proxies.set(proxy, { hasNative: request.kind === "native" });
-      const isSwitching = slot.replaced.length > 0 && !isWaiting(slot) && this.#usable(slot.current, slot);
+      const isSwitching = slot.replaced.length > 0 && !isOnCanaries(slot) && this.#usable(slot.current, slot);
       if (isSwitching && !slot.cancelExpiry) this.#expire(slot);
       const serving = this.#leaving.has(slot) ? [] : [slot.current.id, this.#serving(slot)?.id];
       for (const assignment of isCandidate ? [] : assignmentsOf(slot)) {
         const held = this.#canHold(assignment, slot) ? assignment.held : undefined;
         const marked = {
           ...assignment,
-          wanted: signedAs(assignment.wanted, policy),
+          wanted: withSignaturePolicy(assignment.wanted, policy),
           isReplaced: !serving.includes(assignment.id),
           held,
           published: this.#usable(assignment, slot)?.sha256,
@@ -197,18 +196,15 @@ export class Assignments {
     return assignmentsOf(slot)
       .filter(({ id }) => id === fetchingAssignmentOf(id))
       .flatMap(({ id, wanted }) =>
-        slot.platforms.map((platform) => ({ id, platform, wanted: signedAs(wanted, current.policy) })),
+        slot.platforms.map((platform) => ({ id, platform, wanted: withSignaturePolicy(wanted, current.policy) })),
       );
   }
 
-  /**
-   * The assignment that serves: the latest one whose file is usable. A withdrawn assignment serves only until we know
-   * whether the current one can.
-   */
+  /** The latest assignment whose file is usable. A withdrawn one serves only while the current one is pending. */
   #serving(slot: AssignmentSlot): Assignment | undefined {
-    const isOpen = this.#isPending(slot.current, slot.platforms);
+    const isCurrentPending = this.#isPending(slot.current, slot.platforms);
     return assignmentsOf(slot).find(
-      (assignment) => (isOpen || !assignment.isWithdrawn) && this.#usable(assignment, slot),
+      (assignment) => (isCurrentPending || !assignment.isWithdrawn) && this.#usable(assignment, slot),
     );
   }
 
@@ -245,7 +241,7 @@ export class Assignments {
   records(): ReadonlyMap<string, ModuleRecord> {
     const records = new Map<string, ModuleRecord>();
     for (const slot of this.#slots.values())
-      for (const assignment of [slot.current, ...slot.replaced.slice(0, isWaiting(slot) ? 1 : 0)])
+      for (const assignment of [slot.current, ...slot.replaced.slice(0, isOnCanaries(slot) ? 1 : 0)])
         for (const [architecture, platforms] of Map.groupBy(slot.platforms, architectureOf)) {
           const module = this.#usable(assignment, { platforms });
           if (module === undefined || assignment.wanted.isCandidate) continue;
@@ -390,10 +386,11 @@ export class Assignments {
       [...Map.groupBy(this.#envoys.kinds(proxy), (kind) => platformOf(wanted, kind))].flatMap(([platform, kinds]) => {
         const build = this.builds.state(id, platform);
         if (build.kind === "pending" && build.previous === undefined) return [];
-        const ofAgent = this.#envoys
+        const agentReport = this.#envoys
           .all(proxy)
           .find((seen) => platformOf(wanted, seen) === platform && seen.failure?.order === id);
-        const failure = build.kind === "failed" ? { reason: build.reason, message: build.message } : ofAgent?.failure;
+        const failure =
+          build.kind === "failed" ? { reason: build.reason, message: build.message } : agentReport?.failure;
         const [architecture, envoyVersion = ""] = [architectureOf(platform), kinds[0]?.envoyVersion];
         const other = architecture !== classArchitectureOf(wanted) && { architecture };
         return { proxy, envoyVersion, ...other, ...(failure && { failure }) };

@@ -1,6 +1,6 @@
-// An assignment has one build for each platform: a version of Envoy on a CPU architecture (`processor` in stored
-// records). The store fetches and verifies each build separately. Envoys get a build only after a trial on its
-// architecture.
+// Tracks the builds of Wasm and dynamic modules. A wanted module (an assignment) has one build for each platform: an
+// Envoy version on a CPU architecture (`processor` in stored records). The store fetches and verifies each build.
+// Envoys get it only after a trial, a test load in a separate Envoy of that architecture.
 import { compareText } from "../../core/lib/index.ts";
 import {
   hostArchitecture,
@@ -21,10 +21,7 @@ export type ModuleRecord = Pick<ReadyModule, "sha256" | "acceptsRouteConfig" | "
 /** A verified file, and the CPU architecture that it is for. */
 export type BuildForArchitecture = { readonly architecture: string; readonly module: ReadyModule };
 
-/**
- * The class's CPU architecture. Envoys that do not report theirs get its build, and the shared resources name that
- * build.
- */
+/** The GatewayClass's CPU architecture. Shared resources name its build, as does an Envoy that reports none. */
 export const classArchitectureOf = ({ policy }: WantedModule): string => policy.architecture ?? hostArchitecture;
 
 export const architectureOf = (platform: EnvoyPlatform): string => platform.slice(platform.indexOf("/") + 1);
@@ -104,10 +101,7 @@ export class ModuleBuilds {
     return usableOf(state) && this.isUntried(id, platform) ? { kind: "pending", isOnTrial: true } : state;
   }
 
-  /**
-   * The file that an earlier operator has verified for this build. Undefined unless our own download is pending or has
-   * failed.
-   */
+  /** The file that an earlier operator has verified for this build, if our own download is pending or has failed. */
   recorded(id: string, platform: EnvoyPlatform): ModuleRecord | undefined {
     const [key, build] = [buildKey(id, platform), this.state(id, platform)];
     const wanted = this.#wanted.get(key);

@@ -1,3 +1,4 @@
+// Describes the input and the result of a trial: a test load of a Wasm or dynamic module in an Envoy without traffic.
 import { calloutsVariable, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import {
@@ -47,15 +48,12 @@ export function trialCandidateOf(wanted: WantedModule, build: ReadyModule, path:
   return { ...code, doNotClose: code.doNotClose || startsThreads, ...file };
 }
 
-/**
- * Turns the outcome of a trial into a verdict. A trial that could not run does not count as a failure, and blocks
- * nothing.
- */
+/** A trial that could not run does not count as a failure, and blocks nothing. */
 export const trialVerdictOf = (trial: ReturnType<TryModule>, { wanted }: TrialCandidate): Promise<TrialVerdict> =>
   trial.then(
     (failure) => {
       if (failure === undefined) return {};
-      return missedBackend(failure, wanted)
+      return failedForNoBackend(failure, wanted)
         ? { untried: "it needs a backend to start" }
         : { failure: redactModuleFailure(failure, wanted) };
     },
@@ -81,5 +79,5 @@ function triedPlugin(code: Omit<WasmCode, "file">, { request, callouts = [] }: W
 }
 
 /** Whether the plugin may have failed only because a trial has no backends. */
-const missedBackend = ({ message }: ModuleFailure, { callouts = [] }: WantedModule): boolean =>
+const failedForNoBackend = ({ message }: ModuleFailure, { callouts = [] }: WantedModule): boolean =>
   callouts.length > 0 && /restricted proxy-wasm capability: proxy_(http|grpc)_/.test(message);

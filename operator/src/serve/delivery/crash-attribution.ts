@@ -1,3 +1,4 @@
+// Decides whether an Envoy's crash is blamed on a new revision of a module, which is then withdrawn (rolled back).
 import { deepEqual } from "../../core/lib/index.ts";
 import { probationMs } from "./lifecycle.ts";
 import type { ServedRevision } from "./trial-record.ts";
@@ -27,16 +28,13 @@ export type Crash = {
 };
 
 /** A revision of a module that has reached Envoys, and so may have caused a crash. */
-type SuspectRevision = Pick<ServedRevision, "sinceMs" | "first"> & {
+type RecentRevision = Pick<ServedRevision, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
   /** The image and environment of the extension's class. */
   readonly runtime: EnvoyRuntime;
 };
 
-/**
- * For this long after a withdrawal, Envoys that have not heard of it yet can still crash because of the withdrawn
- * module.
- */
+/** For this long after a withdrawal, Envoys that have not heard of it can still crash in the withdrawn module. */
 const graceMs = 5_000;
 /**
  * How long Envoy's watchdog may take to end a hung Envoy. So a module that hangs can cause a crash this long after its
@@ -47,10 +45,7 @@ const hangMs = 35_000;
 type StreamPeriod = { readonly openedMs: number; closedMs: number };
 type EnvoyHistory = { streams: readonly StreamPeriod[]; crashesMs: readonly number[] };
 
-/**
- * Decides whether an Envoy's crash counts against a module. Not every crash does, because the owner of a Gateway
- * controls its pods, and must not be able to withdraw a guard from other Gateways.
- */
+/** Not every crash counts: a Gateway's owner controls its pods, and must not be able to roll back other Gateways. */
 export class CrashAttribution {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, EnvoyHistory>();
@@ -77,21 +72,20 @@ export class CrashAttribution {
   }
 
   /**
-   * Whether a crash counts against the suspect. Call it for every crash, since it also records them. For a pod, only
-   * the replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
+   * Whether a crash counts against `revision`. Call it for every crash, since it also records them. For a pod, only the
+   * replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
    */
-  countsAgainst({ proxy, atMs, pod }: Crash, suspect: SuspectRevision | undefined): boolean {
+  countsAgainst({ proxy, atMs, pod }: Crash, revision: RecentRevision | undefined): boolean {
     const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
     const explainedMs = Math.max(this.#startMs, withdrawnMs + graceMs);
     if (atMs <= explainedMs || pod === undefined) return atMs > explainedMs;
     const history = this.#historyOf(proxy, pod.envoy);
     const { streams, crashesMs } = history;
     history.crashesMs = [...new Set([...crashesMs, atMs])].slice(-32);
-    if (suspect === undefined) return false;
-    const { sinceMs, first = [], proxies, runtime } = suspect;
+    if (revision === undefined) return false;
+    const { sinceMs, first = [], proxies, runtime } = revision;
     const fromMs = Math.max(sinceMs, pod.startedMs);
-    // This Envoy may have hung in another module, which was withdrawn after the suspect arrived. Do not blame the
-    // suspect for that.
+    // This Envoy may have hung in another module, which was withdrawn after `revision` arrived.
     if (fromMs < withdrawnMs && atMs < explainedMs + hangMs) return false;
     if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;

@@ -1,3 +1,5 @@
+// Wires up the delivery of Wasm and dynamic modules to Envoys: their download, trials (test loads in a separate Envoy),
+// assignments (which Envoys get which file), and relays (which rewrite xDS responses for one Envoy).
 import type { AdsServerOptions, Relay, RelayClient } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { deepEqual, fieldsOf, systemClock, textOf } from "../../core/lib/index.ts";
@@ -36,7 +38,6 @@ export type DeliveryOptions = ModuleStoreOptions &
     readonly sharesDisk?: boolean;
   };
 
-/** Gets modules from their sources to Envoys. */
 export type Delivery = ModuleStore & {
   /** Options for the xDS server. */
   readonly serving: Required<Pick<AdsServerOptions, "findFile" | "methods" | "openRelay" | "openPolicy">>;

@@ -1,3 +1,4 @@
+// Tracks the versions and CPU architectures of connected Envoys, and the modules that they fail to get.
 import type { ClientNode } from "../ads/index.ts";
 import { type Clock, compareText } from "../../core/lib/index.ts";
 import { formatEnvoyVersion } from "../../modules/index.ts";
@@ -6,15 +7,12 @@ import type { AssignmentFailure } from "../relay/index.ts";
 /** What decides which build of a module an Envoy needs. `architecture` is absent if Envoy has not reported it. */
 export type EnvoyKind = { readonly envoyVersion: string; readonly architecture?: string };
 
-/**
- * A note that Envoys of this configuration and kind are connected. With `failure`, one of them or its agent cannot get
- * a module.
- */
+/** Envoys of this configuration and kind are connected. With `failure`, one of them cannot get a module. */
 export type EnvoyReport = EnvoyKind & { readonly proxy: string; readonly failure?: AssignmentFailure };
 
 /** Reads a CPU architecture that a client or a replica reports. Envoy is built for only two. */
-export const readArchitecture = (stated: unknown): Pick<EnvoyKind, "architecture"> =>
-  stated === "amd64" || stated === "arm64" ? { architecture: stated } : {};
+export const readArchitecture = (reported: unknown): Pick<EnvoyKind, "architecture"> =>
+  reported === "amd64" || reported === "arm64" ? { architecture: reported } : {};
 
 /**
  * The version that a client reports, as `major.minor`. A client that reports none counts as 0.0, which no native module
@@ -90,14 +88,11 @@ export class EnvoyReports {
     const all = this.all(proxy);
     const versions = [...new Set(all.map(({ envoyVersion }) => envoyVersion))].slice(0, maxVersions);
     return versions.toSorted(compareText).flatMap((envoyVersion) => {
-      const stated = all.flatMap((each) => (each.envoyVersion === envoyVersion ? [each.architecture ?? ""] : []));
-      return [...new Set(stated)].toSorted(compareText).map((each) => ({ envoyVersion, ...readArchitecture(each) }));
+      const reported = all.flatMap((each) => (each.envoyVersion === envoyVersion ? [each.architecture ?? ""] : []));
+      return [...new Set(reported)].toSorted(compareText).map((each) => ({ envoyVersion, ...readArchitecture(each) }));
     });
   }
 }
 
-/**
- * The maximum number of Envoy versions that we track for a configuration. Each can cost a download, and a client can
- * claim any version.
- */
+/** How many Envoy versions we track for a configuration. Each can cost a download, and a client can claim any. */
 const maxVersions = 8;

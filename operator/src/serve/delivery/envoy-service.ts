@@ -1,3 +1,5 @@
+// Opens the relay for one Envoy's xDS stream. It rewrites responses to name the builds of Wasm and dynamic modules for
+// that Envoy's version and CPU architecture, and records which of them the Envoy cannot get.
 import type { Relay, RelayClient } from "../ads/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import {
@@ -32,7 +34,6 @@ type EnvoyOptions = {
 
 const noAssignments: ReadonlyMap<string, Assignment> = new Map();
 
-/** Gives one Envoy the builds for its version and CPU architecture, and records what it cannot get. */
 export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: EnvoyOptions): Relay {
   const { proxy, node, protocol } = client;
   const { assignments, envoys, watchers } = parts;
@@ -43,14 +44,14 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
     envoyVersion: envoyVersionOf(node),
     ...readArchitecture(node.metadata?.["architecture"]),
   };
-  const canAsk = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
-  const question = canAsk ? new ArchitectureProbe(client.send, clock, begin) : undefined;
+  const canProbe = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
+  const archProbe = canProbe ? new ArchitectureProbe(client.send, clock, begin) : undefined;
   const hasNative = () => assignments.proxies.get(proxy)?.hasNative === true;
   const hadNative = hasNative();
-  const isUndecided = () => assignments.isUndecided(envoy, hadNative && question?.hasReconnected !== true);
+  const isUndecided = () => assignments.isUndecided(envoy, hadNative && archProbe?.hasReconnected !== true);
   const reports = envoys.open();
   let hasBegun = false;
-  let isEarly = false;
+  let awaitsCheck = false;
 
   function report(failures: readonly AssignmentFailure[]): void {
     if (hasBegun) reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]);
@@ -63,39 +64,39 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
     report([]);
     // A module may not be checked for this Envoy's platform yet. The fail strategy must then neither replace a module
     // that this Envoy runs, nor be what it starts with. So send nothing until the check.
-    isEarly ||= isUndecided();
+    awaitsCheck ||= isUndecided();
   }
 
   function refresh(): void {
-    if (hasNative()) question?.ask();
-    if (!isEarly) relay?.refresh();
+    if (hasNative()) archProbe?.ask();
+    if (!awaitsCheck) relay?.refresh();
     else if (!isUndecided()) client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
   }
 
   function pass(framed: Buffer): ReturnType<Relay["pass"]> {
-    if (isEarly) return { kind: "drop" };
+    if (awaitsCheck) return { kind: "drop" };
     const mayNameFiles = isUsed() || (databases !== undefined && mayHavePlaceholders(framed));
     return mayNameFiles && relay ? relay.pass(framed) : { kind: "forward", framed };
   }
 
   const supply = supplyFor(() => envoy, node.id, parts, downloadFolder);
   const relay = hasAgent ? undefined : openEnvoyRelay(client, { supply, databases, conversions, clock, report });
-  if (question && hadNative) question.ask();
+  if (archProbe && hadNative) archProbe.ask();
   else begin(undefined);
   relay?.start();
   watchers.add(refresh);
   return {
     observe: (request) => {
-      question?.observe(request);
+      archProbe?.observe(request);
       if (isUsed() || protocol === "sotw") relay?.observe(request);
     },
     pass: (framed) => {
-      if (hasNative()) question?.ask();
-      return question?.hold(framed)?.then(() => pass(framed)) ?? pass(framed);
+      if (hasNative()) archProbe?.ask();
+      return archProbe?.hold(framed)?.then(() => pass(framed)) ?? pass(framed);
     },
     close: () => {
       watchers.delete(refresh);
-      question?.close();
+      archProbe?.close();
       relay?.close();
       reports.close();
       options.onClose();
@@ -111,19 +112,19 @@ function supplyFor(
 ): ModuleSupply {
   const { builds } = assignments;
   let [all, view] = [noAssignments, noAssignments];
-  const own = () => {
+  const ownAssignments = () => {
     const now = assignments.byProxy.get(envoy().proxy) ?? noAssignments;
     if (now !== all) [all, view] = [now, assignmentsFor(now, nodeId)];
     return view;
   };
   return {
-    orders: own,
+    orders: ownAssignments,
     resolve: (id) => {
-      const { wanted } = own().get(id) ?? {};
+      const { wanted } = ownAssignments().get(id) ?? {};
       return resolveState(store, wanted && builds.state(id, platformOf(wanted, envoy())), wanted, downloadFolder);
     },
     lost: (id) => {
-      const { wanted } = own().get(id) ?? {};
+      const { wanted } = ownAssignments().get(id) ?? {};
       const platform = wanted && platformOf(wanted, envoy());
       const known = platform && (usableOf(builds.state(id, platform)) ?? builds.recorded(id, platform));
       return known && downloadFolder !== undefined ? readyFile(known, "", downloadFolder) : undefined;

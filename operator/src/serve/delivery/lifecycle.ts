@@ -1,5 +1,6 @@
-// The life cycle of one extension's code, as a pure function of state and event. Each revision is fetched, tried, run
-// on the first Envoys, and then either served by all or withdrawn. docs/adr/0086-one-life-cycle-of-modules.md
+// The rollout of a TrafficExtension's module, as a pure function of state and event. Each revision (file and settings)
+// is fetched, test-loaded in a separate Envoy (its trial), run on canaries (the first Envoys), and then served by all
+// or withdrawn (rolled back): docs/adr/0086-one-life-cycle-of-modules.md
 import {
   effectiveSettings,
   hasAllValues,
@@ -46,7 +47,7 @@ export type LifecycleEvent =
       /** The verdict for each CPU architecture whose build was tried. */
       readonly processors: TrialVerdicts;
     }
-  /** A serving revision has had its trial on another CPU architecture. A failure concerns only that architecture. */
+  /** A serving revision has had its trial on another CPU architecture. A failure concerns only that one. */
   | { readonly kind: "ported"; readonly revision: Revision; readonly processors: TrialVerdicts }
   /** The serving revision has had another trial, because the class has a new Envoy image or environment. */
   | { readonly kind: "retried"; readonly verdict: TrialVerdict }
@@ -77,8 +78,8 @@ export const revisionId = ({ url, sha256, pull, use, settings }: Revision): stri
 
 export function revisionOf({ request, settings = "{}" }: WantedModule): Revision {
   const { kind, url, sha256 = "", revision: pull, use, builtForEnvoy } = request;
-  const ofPlugin = kind === "wasm" && { kind, ...(pull !== undefined && { pull }) };
-  return { url, sha256, use, settings, ...(builtForEnvoy !== undefined && { builtForEnvoy }), ...ofPlugin };
+  const wasmFields = kind === "wasm" && { kind, ...(pull !== undefined && { pull }) };
+  return { url, sha256, use, settings, ...(builtForEnvoy !== undefined && { builtForEnvoy }), ...wasmFields };
 }
 
 /**
@@ -112,9 +113,7 @@ export function lastGoodOf(lifecycle: ModuleLifecycle): readonly WantedModule[] 
   }));
 }
 
-/**
- * The withdrawal of the wanted revision, if any. A withdrawal of earlier revisions does not count against a later edit.
- */
+/** The withdrawal of the wanted revision, if any. One of earlier revisions does not count against a later edit. */
 export const withdrawalOf = ({ wanted, withdrawal }: ModuleLifecycle): Withdrawal | undefined =>
   withdrawal?.revisions.includes(revisionId(revisionOf(wanted))) ? withdrawal : undefined;
 
@@ -135,7 +134,7 @@ export const endOfWait = ({ wanted, served: [latest] }: ModuleLifecycle): number
  * The revision to blame if this Envoy crashes at this time, if any. A wasm plugin is blamed only for a hang, since any
  * other failure ends only its own VM.
  */
-export function suspectOf(
+export function revisionToBlame(
   { served: [latest, earlier] }: ModuleLifecycle,
   envoy: string,
   atMs: number,
@@ -177,7 +176,7 @@ export function nextLifecycle(before: ModuleLifecycle, event: LifecycleEvent, no
       ),
   );
   const next = served.length === lifecycle.served.length ? lifecycle : { ...lifecycle, served };
-  return served[0]?.first === undefined || canWait(next) ? next : everywhere(next, nowMs);
+  return served[0]?.first === undefined || canWait(next) ? next : promoted(next, nowMs);
 }
 
 function apply(lifecycle: ModuleLifecycle, event: LifecycleEvent, nowMs: number): ModuleLifecycle {
@@ -220,7 +219,7 @@ function apply(lifecycle: ModuleLifecycle, event: LifecycleEvent, nowMs: number)
     case "moved":
       return latest?.first ? { ...lifecycle, served: [{ ...latest, first: event.first }, ...earlier] } : lifecycle;
     case "watched":
-      return nowMs >= endOfWait(lifecycle) ? everywhere(lifecycle, nowMs) : lifecycle;
+      return nowMs >= endOfWait(lifecycle) ? promoted(lifecycle, nowMs) : lifecycle;
     case "heard":
       return withReportedWithdrawal(lifecycle, event.withdrawal);
     default:
@@ -245,7 +244,7 @@ function edited(
     edit,
     withdrawal: edit === before.edit ? before.withdrawal : undefined,
   };
-  // A revision that only the first Envoys have run is not known to be good, so it is dropped when the next one comes.
+  // A revision that only canaries have run is not known to be good, so it is dropped when the next one comes.
   const served = lifecycle.served.filter((each) => each.first === undefined || isWanted(lifecycle, each));
   // The serving file may have moved to another URL, so update its revision from the wanted one.
   const next = {
@@ -305,7 +304,7 @@ function canWait({ wanted, served: [latest, earlier] }: ModuleLifecycle): boolea
   return earlier ? earlier.envoy === latest.envoy : wanted.isGuard !== true && wanted.request.failOpen === true;
 }
 
-function everywhere(lifecycle: ModuleLifecycle, nowMs: number): ModuleLifecycle {
+function promoted(lifecycle: ModuleLifecycle, nowMs: number): ModuleLifecycle {
   const [latest, ...earlier] = lifecycle.served;
   if (latest?.first === undefined) return lifecycle;
   const { first: _, ...rest } = latest;

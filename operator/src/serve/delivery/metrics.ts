@@ -1,3 +1,4 @@
+// The Prometheus metrics of Wasm and dynamic modules: their cache, their downloads, canaries and rollbacks.
 import type { RunningModuleStore } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import type { ConversionCounters } from "../relay/index.ts";
@@ -18,17 +19,19 @@ const counter = (
 
 const extensionOf = ({ wanted }: ModuleLifecycle): string => wanted.request.requester.replace(/^\w+ /, "");
 
-export const lifecycleMetrics = (lives: () => readonly ModuleLifecycle[]): readonly MetricDefinition[] => [
+export const lifecycleMetrics = (lifecycles: () => readonly ModuleLifecycle[]): readonly MetricDefinition[] => [
   {
     name: "gatewright_module_on_first_envoy",
     help: "1 for each extension whose new build or configuration runs on the first Envoys only.",
     kind: "gauge",
     labels: ["extension"],
     read: () =>
-      [...new Set(lives().flatMap((life) => (life.served[0]?.first ? [extensionOf(life)] : [])))].map((extension) => ({
-        labels: { extension },
-        value: 1,
-      })),
+      [...new Set(lifecycles().flatMap((life) => (life.served[0]?.first ? [extensionOf(life)] : [])))].map(
+        (extension) => ({
+          labels: { extension },
+          value: 1,
+        }),
+      ),
   },
   {
     name: "gatewright_module_withdrawn",
@@ -36,14 +39,14 @@ export const lifecycleMetrics = (lives: () => readonly ModuleLifecycle[]): reado
     kind: "gauge",
     labels: ["extension", "reason"],
     read: () =>
-      lives().flatMap((life) => {
+      lifecycles().flatMap((life) => {
         const { reason } = withdrawalOf(life) ?? {};
         return reason ? [{ labels: { extension: extensionOf(life), reason }, value: 1 }] : [];
       }),
   },
 ];
 
-/** The metrics of modules, which operator and agent share. */
+/** The metrics that the operator and the agent (Envoy's sidecar) share. */
 export const moduleMetrics = (
   { counters, hashesInUse }: RunningModuleStore,
   conversions: ConversionCounters,

@@ -1,3 +1,4 @@
+// Downloads files, such as modules, from the mirror: the operator's cache, served over HTTP/2 on its xDS port.
 import { connect } from "node:http2";
 import { PassThrough, pipeline } from "node:stream";
 import { messageOf, trustAnchorsOf } from "../../core/lib/index.ts";

@@ -1,3 +1,4 @@
+// The mirror serves the operator's cached Wasm and dynamic modules over HTTP. This file authorizes its requests.
 import type { GrpcPeer } from "../ads/index.ts";
 import { mirrorOrigin, parseReference, usableOf } from "../relay/index.ts";
 import type { DeliveryParts } from "./agent-service.ts";
@@ -5,9 +6,7 @@ import { type EnvoyPlatform, platformOf } from "./builds.ts";
 
 export const cachePath = (key: string, part: "record" | "file"): string => `/cache/${key}/${part}`;
 
-/**
- * The configuration key in the certificate of a trial's pod. It cannot be a Gateway's key, since those have a slash.
- */
+/** The configuration key in the certificate of a pod that test-loads modules. A Gateway's key has a slash. */
 export const trialConfiguration = "trial";
 export const trialPath = (sha256: string): string => `/trial/${sha256}`;
 

@@ -1,3 +1,5 @@
+// Delays and retries xDS resources on one stream, for TrafficExtensions with dynamic modules. A stage is the ECDS
+// resource with such extensions, and a guard is an extension that authenticates or refuses traffic.
 import { withoutBuildSuffix } from "../../core/ir/index.ts";
 import { awaitedFiles, backoffDelay, type ResourceType, type XdsResource } from "../../core/lib/index.ts";
 import { type PolicyStream, type StreamPolicy, substitutedSuffix } from "../ads/index.ts";
@@ -15,7 +17,7 @@ const delays = { firstMs: 50, maxMs: 5_000 };
 const maxRouteWaitMs = 3_000;
 
 /**
- * Orders the resources of one stream so that no request meets a module without its configuration, or the reverse:
+ * It orders them so that no request meets a module without its configuration, or the reverse:
  *
  * - A new build is sent after the routes that configure it. Those routes carry overrides for both the old and the new
  *   build.
@@ -116,8 +118,9 @@ export function createModuleOrder(stream: PolicyStream): StreamPolicy {
       if (type === "extension" && error !== "") for (const { name } of resources) errors.set(name, error);
       // Envoy 1.40 builds a changed listener with the last filters that it got, even if it rejected them. So a listener
       // that is rejected with a filter's error is not at fault, and is sent again later.
-      const isOfFilter = type === "listener" && errors.values().some((each) => error.includes(each));
-      if (!isOfFilter && awaitedFiles(error, type === "extension" || type === "listener").length === 0) return false;
+      const hasFilterError = type === "listener" && errors.values().some((each) => error.includes(each));
+      if (!hasFilterError && awaitedFiles(error, type === "extension" || type === "listener").length === 0)
+        return false;
       for (const resource of resources) retry(type, resource);
       return true;
     },

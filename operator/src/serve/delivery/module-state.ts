@@ -1,3 +1,5 @@
+// Derives the state of a TrafficExtension's module for translation and statuses: pending, ready or failed. A trial is a
+// test load in a separate Envoy, and an override is the configuration that one route gives the module.
 import type { ModuleState, ReadyModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
 import { isWantedServed, type ModuleLifecycle, needsRetrial, repeatId, retrialId, withdrawalOf } from "./lifecycle.ts";
@@ -28,58 +30,58 @@ export function configuredBuilds({ serving }: FileStates): readonly ReadyModule[
   return module ? [module, ...(module.replaced ?? [])].filter((build) => build.acceptsRouteConfig) : [];
 }
 
-/** What translation and the status learn of an extension. */
 export function moduleStateOf(
-  life: ModuleLifecycle,
+  lifecycle: ModuleLifecycle,
   files: FileStates,
   { awaits, ignoredCrash }: StatusNotes,
 ): ModuleState | undefined {
   const onTrial = { kind: "pending", isOnTrial: true, ...(awaits && { awaits }) } as const;
-  const state = isWantedServed(life)
-    ? servedState(life, files.serving, ignoredCrash)
-    : candidateState(life, files, onTrial);
+  const state = isWantedServed(lifecycle)
+    ? servedState(lifecycle, files.serving, ignoredCrash)
+    : candidateState(lifecycle, files, onTrial);
   if (state === undefined) return undefined;
-  const values = life.wanted.values && { values: life.wanted.values };
-  const withheld = withheldOverrides(life, configuredBuilds(files));
+  const values = lifecycle.wanted.values && { values: lifecycle.wanted.values };
+  const withheld = withheldOverrides(lifecycle, configuredBuilds(files));
   const previous = usableOf(state);
-  const isPorting = state.kind === "ready" && files.untried.length > 0;
-  if (previous === undefined || (withheld.length === 0 && !isPorting)) return values ? { ...state, ...values } : state;
-  const isJudged = !isPorting && withheld.every(({ failure }) => failure);
-  return isJudged ? { ...state, withheld, ...values } : { ...onTrial, previous, withheld, ...values };
+  const awaitsArchTrial = state.kind === "ready" && files.untried.length > 0;
+  if (previous === undefined || (withheld.length === 0 && !awaitsArchTrial))
+    return values ? { ...state, ...values } : state;
+  const hasAllVerdicts = !awaitsArchTrial && withheld.every(({ failure }) => failure);
+  return hasAllVerdicts ? { ...state, withheld, ...values } : { ...onTrial, previous, withheld, ...values };
 }
 
 function servedState(
-  life: ModuleLifecycle,
+  lifecycle: ModuleLifecycle,
   state: ModuleState | undefined,
   crash: StatusNotes["ignoredCrash"],
 ): ModuleState | undefined {
-  const [latest] = life.served;
+  const [latest] = lifecycle.served;
   if (state?.kind !== "ready" || latest === undefined) return state;
-  const { failure } = life.verdicts[retrialId(life)] ?? {};
+  const { failure } = lifecycle.verdicts[retrialId(lifecycle)] ?? {};
   if (failure) {
     const message = `Gateways do not get the new image or environment of the class, because it fails its trial there: ${failure.message}`;
     return { kind: "failed", reason: failure.reason, message, previous: state };
   }
-  const [ofOverride] = pairsOf(life, latest).flatMap(({ verdict }) => verdict?.untried ?? []);
-  const [ofProcessor] = Object.values(latest.processors ?? {}).flatMap((verdict) => verdict.untried ?? []);
-  const untried = latest.untried ?? ofProcessor ?? (ofOverride && `for an override, ${ofOverride}`);
+  const [overrideUntried] = pairsOf(lifecycle, latest).flatMap(({ verdict }) => verdict?.untried ?? []);
+  const [archUntried] = Object.values(latest.processors ?? {}).flatMap((verdict) => verdict.untried ?? []);
+  const untried = latest.untried ?? archUntried ?? (overrideUntried && `for an override, ${overrideUntried}`);
   return {
     ...state,
     ...(untried !== undefined && { untried }),
     ...(crash?.sinceMs === latest.sinceMs && { ignoredCrashAt: crash.proxy }),
-    ...(needsRetrial(life) && { isOnRetrial: true }),
-    ...(latest.first && { first: { envoys: latest.first, durationMs: life.wanted.firstEnvoyMs ?? 0 } }),
+    ...(needsRetrial(lifecycle) && { isOnRetrial: true }),
+    ...(latest.first && { first: { envoys: latest.first, durationMs: lifecycle.wanted.firstEnvoyMs ?? 0 } }),
   };
 }
 
 function candidateState(
-  life: ModuleLifecycle,
+  lifecycle: ModuleLifecycle,
   { serving, candidate = { kind: "pending" } }: FileStates,
   onTrial: ModuleState,
 ) {
   const module = usableOf(serving);
   const previous = module && { previous: module };
-  const failure = withdrawalOf(life) ?? life.verdicts[repeatId(life)]?.failure;
+  const failure = withdrawalOf(lifecycle) ?? lifecycle.verdicts[repeatId(lifecycle)]?.failure;
   if (failure) return { kind: "failed", reason: failure.reason, message: failure.message, ...previous } as const;
   if (candidate.kind === "ready") return { ...onTrial, ...previous };
   const { previous: _, ...own } = candidate;

@@ -1,5 +1,5 @@
-// Runs trials of overrides, the settings that single routes give a module. Each pair of an override and a build needs
-// its own verdict.
+// Test-loads (tries) overrides, the settings that single routes give a dynamic module, before serving Envoys get them.
+// Each pair of an override and a build of the module needs its own verdict.
 import { splitInHalves } from "../../core/lib/index.ts";
 import type { ReadyModule, RouteSettings, WantedModule, WithheldOverride } from "../../modules/index.ts";
 import { digestOfParts, type TrialVerdict } from "./trial-record.ts";

@@ -1,9 +1,10 @@
+// An assignment is a revision (file and settings) of a TrafficExtension's module that Envoys must keep ready.
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment } from "../relay/index.ts";
 import type { EnvoyPlatform } from "./builds.ts";
 import { digestOfParts } from "./trial-record.ts";
 
-/** The assignments of one extension. */
+/** The assignments of one extension: the current one, and earlier ones to fall back to. */
 export type AssignmentSlot = {
   current: Assignment;
   /**
@@ -22,10 +23,7 @@ export type AssignmentSlot = {
   platforms: readonly EnvoyPlatform[];
 };
 
-/**
- * All assignments of a slot: the current one, the last good revisions whose files Envoys may still have, and the
- * replaced ones.
- */
+/** All assignments of a slot: the current one, last good ones whose files Envoys may have, and replaced ones. */
 export function assignmentsOf({ current, lastGood, replaced }: AssignmentSlot): readonly Assignment[] {
   const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
   const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
@@ -36,7 +34,7 @@ export function assignmentsOf({ current, lastGood, replaced }: AssignmentSlot): 
   ]);
 }
 
-export const isWaiting = ({ current }: AssignmentSlot): boolean => (current.held?.first.length ?? 0) > 0;
+export const isOnCanaries = ({ current }: AssignmentSlot): boolean => (current.held?.first.length ?? 0) > 0;
 
 export const distinctAssignments = (assignments: readonly Assignment[]): readonly Assignment[] =>
   assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
@@ -45,7 +43,7 @@ export const isSameKind = ({ request: left }: WantedModule, { request: right }: 
   left.kind === right.kind && left.use === right.use;
 
 /** Gives an earlier build the current signature policy, which it must pass too. */
-export const signedAs = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
+export const withSignaturePolicy = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
   ...wanted,
   policy: { ...wanted.policy, signatures },
 });

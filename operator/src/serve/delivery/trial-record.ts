@@ -1,3 +1,5 @@
+// Defines and parses the stored rollout state of a module. A trial is a test load in an Envoy without traffic, and a
+// withdrawal is the rollback of a revision that has failed.
 import { hash } from "node:crypto";
 import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { failureReasons, type ModuleFailure } from "../../modules/index.ts";
@@ -23,7 +25,7 @@ export type Revision = {
 export type ServedRevision = Revision & {
   /** When the revision was given to Envoys, in milliseconds since 1970. */
   readonly sinceMs: number;
-  /** Set while only these Envoys have the revision. */
+  /** Set while only these Envoys, the canaries, have the revision. */
   readonly first?: readonly string[];
   /** When all other Envoys got the revision. */
   readonly everywhereMs?: number;
@@ -33,9 +35,7 @@ export type ServedRevision = Revision & {
   readonly file?: string;
   /** Why the revision serves without a trial. */
   readonly untried?: string;
-  /**
-   * The trials of a dynamic module's builds, by CPU architecture. Earlier releases tried only the class's architecture.
-   */
+  /** The trials of a dynamic module's builds, by CPU architecture. Earlier releases tried only the class's. */
   readonly processors?: Readonly<Record<string, TrialVerdict>>;
 };
 
@@ -53,7 +53,7 @@ export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
 /** How a trial has ended. Empty if it has passed. */
 export type TrialVerdict = { readonly failure?: ModuleFailure; readonly untried?: string };
 
-/** The state of trials for one extension and GatewayClass, as it is stored for other replicas and for a restart. */
+/** The state for one extension and GatewayClass, as it is stored for other replicas and for a restart. */
 export type TrialRecord = {
   /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;

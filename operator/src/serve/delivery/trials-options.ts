@@ -1,3 +1,4 @@
+// The options for trials, which test-load a new Wasm or dynamic module in a separate Envoy before it serves traffic.
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import type { TryModule } from "./candidate.ts";
 import type { EnvoyPod } from "./canaries.ts";

@@ -1,3 +1,5 @@
+// Rolls out new revisions of Wasm and dynamic modules. It runs trials (test loads in a separate Envoy), watches the
+// canaries (first Envoys), and withdraws a revision that fails or crashes. The leader decides; other replicas follow.
 import { compareText, sleep, systemClock } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, WantedModule } from "../../modules/index.ts";
 import { usableOf } from "../relay/index.ts";
@@ -17,7 +19,7 @@ import {
   retrialId,
   revisionId,
   revisionOf,
-  suspectOf,
+  revisionToBlame,
   withdrawalEvent,
   withdrawalOf,
 } from "./lifecycle.ts";
@@ -61,10 +63,7 @@ const repeatDelaysMs = [5_000, 20_000, 80_000, 320_000];
 const candidateKey = (key: string): string => `candidate ${key}`;
 const isTrying = ({ jobs }: TrialEntry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
 
-/**
- * Runs the life cycle of each module. It feeds what happens into the state machine as events, and turns the resulting
- * states into assignments and trials.
- */
+/** Feeds events into each module's state machine, and turns its states into jobs and the files that Envoys get. */
 export class Trials {
   readonly attribution: CrashAttribution;
   readonly #options: TrialsOptions;
@@ -143,10 +142,14 @@ export class Trials {
     const extension = wanted.request.requester;
     if (served[0]?.first && !before.served[0]?.first)
       logger.info({ extension, envoys: served[0].first }, "the module runs on one Envoy first");
-    const news = withdrawal === before.withdrawal ? undefined : withdrawal;
+    const newWithdrawal = withdrawal === before.withdrawal ? undefined : withdrawal;
     const isAbandoned = before.served[0]?.first && served.length < before.served.length;
-    if (isAbandoned || news?.reason.endsWith("InTraffic")) this.attribution.withdrawn(wanted.proxies ?? []);
-    if (news) logger.warn({ extension, reason: news.reason, problem: news.message }, "the module is withdrawn");
+    if (isAbandoned || newWithdrawal?.reason.endsWith("InTraffic")) this.attribution.withdrawn(wanted.proxies ?? []);
+    if (newWithdrawal)
+      logger.warn(
+        { extension, reason: newWithdrawal.reason, problem: newWithdrawal.message },
+        "the module is withdrawn",
+      );
   }
 
   #dispatch(entry: TrialEntry, event: LifecycleEvent): void {
@@ -209,13 +212,13 @@ export class Trials {
     const { signal } = controller;
     entry.jobs.set(id, controller);
     const dueMs = id.startsWith("watch") ? endOfWait(entry.life) : this.#nowMs();
-    const isLeaders = () =>
+    const waitsForLeader = () =>
       !this.#isLeader &&
       this.#nowMs() < dueMs + leaderTimeoutMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
     // The loop begins with an `await`, so that the job cannot call back into `sync`, which is still running.
     for (await Promise.resolve(); !signal.aborted; ) {
-      const next = await (isLeaders() ? this.#sleep(tickMs, signal) : events.next());
+      const next = await (waitsForLeader() ? this.#sleep(tickMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
       if (next) this.#dispatch(entry, next.value);
     }
@@ -237,8 +240,7 @@ export class Trials {
         due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal), signal));
     };
     const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
-    // A trial begins when the builds for all architectures have arrived, so that none of them serves unless all have
-    // passed.
+    // A trial begins when the builds for all architectures have arrived, so that none serves unless all pass.
     if (
       files.candidate?.kind === "ready" &&
       (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))
@@ -352,26 +354,26 @@ export class Trials {
     return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)), untried };
   }
 
-  /** Withdraws the revision that this Envoy got last, if that was a short while ago. A crash may be reported many times. */
+  /** Withdraws the revision that this Envoy got last, if that was recent. A crash may be reported many times. */
   crashed(crash: Crash): void {
     const { proxy, atMs, pod } = crash;
-    const [suspect] = [...this.#entries.values()]
+    const [blamed] = [...this.#entries.values()]
       .flatMap((entry) => {
         const { proxies = [] } = entry.life.wanted;
         const own = proxies.includes(proxy)
-          ? suspectOf(entry.life, pod?.envoy ?? "", atMs, crash.mayBeHang)
+          ? revisionToBlame(entry.life, pod?.envoy ?? "", atMs, crash.mayBeHang)
           : undefined;
         return own ? [{ ...own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
-    const counts = this.attribution.countsAgainst(crash, suspect);
-    if (suspect === undefined) return;
-    const { entry } = suspect;
-    const message = `an Envoy of ${proxy} ${suspect.kind === "wasm" ? "hung, and was ended" : "crashed"} ${Math.ceil((atMs - suspect.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
-    if (counts) return this.#dispatch(entry, withdrawalEvent(suspect, { reason: "CrashedInTraffic", message }));
-    const isChanged = pod !== undefined && pod.runtime === undefined && suspect.proxies.length > 1;
-    if (!isChanged || suspect.first || entry.ignoredCrash?.sinceMs === suspect.sinceMs) return;
-    entry.ignoredCrash = { proxy, sinceMs: suspect.sinceMs };
+    const counts = this.attribution.countsAgainst(crash, blamed);
+    if (blamed === undefined) return;
+    const { entry } = blamed;
+    const message = `an Envoy of ${proxy} ${blamed.kind === "wasm" ? "hung, and was ended" : "crashed"} ${Math.ceil((atMs - blamed.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
+    if (counts) return this.#dispatch(entry, withdrawalEvent(blamed, { reason: "CrashedInTraffic", message }));
+    const isChanged = pod !== undefined && pod.runtime === undefined && blamed.proxies.length > 1;
+    if (!isChanged || blamed.first || entry.ignoredCrash?.sinceMs === blamed.sinceMs) return;
+    entry.ignoredCrash = { proxy, sinceMs: blamed.sinceMs };
     this.#onChange();
   }
 
@@ -384,7 +386,7 @@ export class Trials {
     return entry ? moduleStateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
   }
 
-  /** Whether some module awaits the result of a trial. One that has timed out has a result, although it is repeated. */
+  /** Whether some module awaits the result of a trial. One that has timed out has a result, though it is repeated. */
   get isTrying(): boolean {
     return this.#entries.values().some((entry) => isTrying(entry) && !entry.life.verdicts[repeatId(entry.life)]);
   }

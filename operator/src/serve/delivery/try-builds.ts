@@ -1,4 +1,4 @@
-// A module has a build for each CPU architecture, and each build has its own trial on that architecture.
+// Runs a trial, a test load in a separate Envoy, for a module's build on each CPU architecture (`processors`).
 import type { Logger } from "../../core/lib/index.ts";
 import type { RouteSettings, WantedModule } from "../../modules/index.ts";
 import { type BuildForArchitecture, classArchitectureOf } from "./builds.ts";
@@ -54,7 +54,7 @@ export async function tryBuilds(
       : Promise.reject(new Error("its file is no longer in the cache"));
     const outcome = await trialVerdictOf(trial, candidate);
     onWait("");
-    const verdict = architecture === classArchitectureOf(wanted) ? outcome : naming(architecture, outcome);
+    const verdict = architecture === classArchitectureOf(wanted) ? outcome : withArchitecture(architecture, outcome);
     processors[architecture] = verdict;
     if (verdict.failure) return { verdict, processors };
     const fields = { extension: wanted.request.requester, problem: verdict.untried };
@@ -63,7 +63,7 @@ export async function tryBuilds(
   return { verdict: Object.values(processors).find(({ untried }) => untried !== undefined) ?? {}, processors };
 }
 
-const naming = (architecture: string, { failure, untried }: TrialVerdict): TrialVerdict => ({
+const withArchitecture = (architecture: string, { failure, untried }: TrialVerdict): TrialVerdict => ({
   ...(failure && { failure: { ...failure, message: `on ${architecture}, ${failure.message}` } }),
   ...(untried !== undefined && { untried: `on ${architecture}, ${untried}` }),
 });

@@ -1,3 +1,4 @@
+// Tells from the exit code and the log of an Envoy process whether it crashed, and why.
 import { constants } from "node:os";
 import { rejectionMessage } from "../../core/lib/index.ts";
 

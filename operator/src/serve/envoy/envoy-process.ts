@@ -1,3 +1,4 @@
+// Runs Envoy as a child process: starts it, restarts it with backoff whenever it exits, and drains it at the end.
 import { type ChildProcess, spawn, type StdioOptions } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
@@ -53,19 +54,18 @@ export type EnvoyProcess = {
 const readyPollMs = 40;
 const drainPollMs = 50;
 /** How long Envoy may take to exit after SIGTERM. */
-const leaveMs = 3_000;
+const exitTimeoutMs = 3_000;
 /** After running this long, the next exit counts as the first failure again. */
 const healthyMs = 30_000;
 
-/** Starts an Envoy and restarts it with increasing delays whenever it exits. */
 export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   const { binary, folder, logger, guard: watchdog, onState } = options;
   const delays = options.backoff ?? { firstMs: 200, maxMs: 10_000 };
   const adminPath = join(folder, "admin.sock");
-  let held: HeldSocket | undefined;
+  let socketHandle: HeldSocket | undefined;
   const admin: AdminAddress = {
     get socketPath() {
-      return held?.path ?? adminPath;
+      return socketHandle?.path ?? adminPath;
     },
   };
   const bootstrapPath = join(folder, "bootstrap.json");
@@ -129,8 +129,8 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
         ended.abort();
         child = undefined;
         isServing = false;
-        held?.release();
-        held = undefined;
+        socketHandle?.release();
+        socketHandle = undefined;
         if (running.pid !== undefined) watchdog.remove(running.pid);
         resolve(how);
       };
@@ -145,7 +145,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       if (await isEnvoyReady(admin)) {
         if (ended.aborted || stopping.signal.aborted) return;
         isServing = true;
-        held = holdSocket(adminPath);
+        socketHandle = holdSocket(adminPath);
         logger.info({ envoyPid: child?.pid, ms: Math.round(performance.now() - startedMs) }, "Envoy is ready");
         return onState({ kind: "ready" });
       }
@@ -159,7 +159,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     if (running !== undefined) {
       await drain(drainMs);
       running.kill("SIGTERM");
-      const force = setTimeout(() => running.kill("SIGKILL"), leaveMs);
+      const force = setTimeout(() => running.kill("SIGKILL"), exitTimeoutMs);
       await done.finally(() => clearTimeout(force));
     } else await done;
     await rm(folder, { recursive: true, force: true });

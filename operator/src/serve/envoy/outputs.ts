@@ -1,5 +1,6 @@
-// Envoy writes a log in pieces that end anywhere in a line, and without hot restart no lock keeps its processes apart
-// (`AccessLogFileImpl::doWrite`). So Envoys must not share a file: each gets its own pipes, and we pass on whole lines.
+// Reads the logs of an Envoy child process through named pipes. Envoy writes a log in pieces that end anywhere in a
+// line, and without hot restart no lock keeps its processes apart (`AccessLogFileImpl::doWrite`). So Envoys must not
+// share a file: each gets its own pipes, and we pass on whole lines.
 import { execFile, type StdioOptions } from "node:child_process";
 import { closeSync, constants, openSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -60,14 +61,14 @@ async function openPipe(path: string, onLines: OnLines): Promise<NamedPipe> {
   const fd = openSync(path, constants.O_RDWR);
   const reader = new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), writable: false });
   const closed = new Promise((resolve) => reader.once("close", resolve));
-  let begun: Buffer[] = [];
+  let partialLine: Buffer[] = [];
   reader.on("data", (piece: Buffer) => {
     const end = piece.lastIndexOf(newline) + 1;
     if (end > 0) {
-      onLines(Buffer.concat([...begun, piece.subarray(0, end)]));
-      begun = [];
+      onLines(Buffer.concat([...partialLine, piece.subarray(0, end)]));
+      partialLine = [];
     }
-    if (end < piece.length) begun.push(piece.subarray(end));
+    if (end < piece.length) partialLine.push(piece.subarray(end));
   });
   return {
     fd,
@@ -77,7 +78,7 @@ async function openPipe(path: string, onLines: OnLines): Promise<NamedPipe> {
       const timer = setTimeout(() => setImmediate(() => reader.destroy()), lingerMs);
       await closed;
       clearTimeout(timer);
-      if (begun.length > 0) onLines(Buffer.concat([...begun, newline]));
+      if (partialLine.length > 0) onLines(Buffer.concat([...partialLine, newline]));
     },
   };
 }

@@ -1,3 +1,4 @@
+// Runs a trial: it test-loads a Wasm plugin or a dynamic module with `envoy --mode validate`, and explains a failure.
 import { spawn } from "node:child_process";
 import { statSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -52,7 +53,7 @@ export function timeoutOf(module: TriedModule): number {
 
 const maxLogLength = 65_536;
 
-/** Loads a module in an Envoy that opens no port and then exits. Resolves with undefined if it loads. Rejects if Envoy cannot run. */
+/** Resolves with undefined if the module loads. Rejects if Envoy cannot run. */
 export async function tryModule(
   envoy: string,
   module: TriedModule,

@@ -1,6 +1,7 @@
-// The kernel cannot end the Envoys for us: `PR_SET_PDEATHSIG` exists only on Linux, Node cannot set it, and not every
-// Linux has `setpriv`. If the shell is killed together with Gatewright, the Envoys stay. Each Envoy has its own Unix
-// session, so that Ctrl-C reaches only Gatewright, which lets requests finish.
+// A shell process that ends our child Envoys if Gatewright is killed. The kernel cannot end the Envoys for us:
+// `PR_SET_PDEATHSIG` exists only on Linux, Node cannot set it, and not every Linux has `setpriv`. If the shell is
+// killed together with Gatewright, the Envoys stay. Each Envoy has its own Unix session, so that Ctrl-C reaches only
+// Gatewright, which lets requests finish.
 import { spawn } from "node:child_process";
 
 /** Ends our Envoys and removes our folder if this process dies without doing so, for example by SIGKILL. */
@@ -11,9 +12,7 @@ export type Watchdog = {
   readonly close: () => void;
 };
 
-// The watchdog's script. Node cannot request a signal when the parent dies (PR_SET_PDEATHSIG), and macOS does not have
-// it. So this shell reads from a pipe that ends when we die. It runs in a separate session, since Ctrl-C in the
-// terminal must not end it.
+// The shell reads from a pipe that ends when we die. Its own session keeps Ctrl-C from ending it.
 const script = `
 trap '' HUP INT TERM
 pids=

@@ -1,3 +1,5 @@
+// Traces Envoy's NACKs to the listeners, clusters and Kubernetes objects that caused them. Such an object goes into
+// quarantine: translation leaves it out until it changes. A round is one pass of the reconcile loop.
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, configurationTraits, useKey } from "../../core/ir/index.ts";
 import {
@@ -27,9 +29,9 @@ export type AckHandler = {
   readonly handle: (ack: XdsAck) => boolean;
   /** Call it after each publication. Returns whether another round is needed. */
   readonly published: () => boolean;
-  /** Gives these TrafficExtensions and all overrides another chance, because the builds of their modules have changed. */
+  /** Releases these TrafficExtensions and all overrides from quarantine, because their modules have changed. */
   readonly retryModules: (extensions: readonly string[]) => void;
-  /** Gives the objects that have changed another chance, and the HTTPFilters whose values may have. */
+  /** Releases the objects that have changed, and the HTTPFilters whose values may have. */
   readonly forget: (changes: readonly Change[]) => void;
   readonly refusals: () => readonly SharedRejection[];
   readonly close: () => void;
@@ -42,7 +44,6 @@ type AckHandlerOptions = {
   readonly logger: Logger;
 };
 
-/** Turns the ACKs and NACKs of Envoys into rejections of the listeners, clusters and objects that caused them. */
 export function createAckHandler(
   graph: Graph,
   { store, rejections, contentOfSuspect }: ReconcilerSources,
@@ -77,8 +78,8 @@ export function createAckHandler(
     translation,
     store,
     proxy,
-    accuse: (suspect) => quarantine.accuse(suspect, proxy),
-    isHeld: (suspect) => rejections.all.objects.get(suspect) !== undefined,
+    accuse: (object) => quarantine.accuse(object, proxy),
+    isHeld: (object) => rejections.all.objects.get(object) !== undefined,
   });
   const secretAcks = createSecretAckHandler({
     dryRuns,
@@ -116,22 +117,19 @@ export function createAckHandler(
     clock,
   });
 
-  /**
-   * Whether a suspect, an object that may have caused a rejection, overrides a module's configuration. Envoy may accept
-   * such an object with one build of the module, and reject it with another.
-   */
-  function isOverride(suspect: string): boolean {
-    const { kind, key } = parseQuarantineKey(suspect);
+  /** Whether an object overrides a module's configuration, which Envoy may accept with another build of the module. */
+  function isOverride(object: string): boolean {
+    const { kind, key } = parseQuarantineKey(object);
     if (kind !== "HTTPFilter") return kind === "EnvoyFilter";
     return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
   }
 
-  /** Whether a suspect is a listener. Its filter chain also has settings of its class, and extensions. */
-  const isListener = (suspect: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(suspect).kind);
+  /** Whether the key names a listener. Its filter chain also has settings of its class, and extensions. */
+  const isListener = (object: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(object).kind);
 
-  /** Whether a suspect is an HTTPFilter or a listener whose object has the name of this Secret or ConfigMap in some reference. */
-  function mayRead(suspect: string, source: string): boolean {
-    const { kind, key } = parseQuarantineKey(suspect);
+  /** Whether the key names an HTTPFilter or a listener whose spec has the name of this Secret or ConfigMap. */
+  function mayRead(object: string, source: string): boolean {
+    const { kind, key } = parseQuarantineKey(object);
     if (kind !== "HTTPFilter" && kind !== "Gateway" && kind !== "ListenerSet") return false;
     const text = JSON.stringify(store.objects[kind].get(key)?.spec ?? {});
     const name = source.split("/").at(-1);
@@ -139,7 +137,7 @@ export function createAckHandler(
     return text.includes(`"name":"${name}"`) || (kind !== "HTTPFilter" && text.includes(`/${name}`));
   }
 
-  const isOverLimit = (suspect: string) => isScriptOverLimit(rejected.objects.get(suspect)?.message ?? "");
+  const isOverLimit = (object: string) => isScriptOverLimit(rejected.objects.get(object)?.message ?? "");
 
   function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
     return xds[type].get(useKey(proxy, name))?.version;
@@ -199,7 +197,7 @@ export function createAckHandler(
       if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass")) quarantine.release(isOverLimit);
       if (changes.some(({ kind }) => kind === "MeshConfig")) quarantine.release(isListener);
       const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
-      if (values.length > 0) quarantine.release((suspect) => values.some(({ key }) => mayRead(suspect, key)));
+      if (values.length > 0) quarantine.release((object) => values.some(({ key }) => mayRead(object, key)));
     },
     close: () => {
       listenerAcks.close();

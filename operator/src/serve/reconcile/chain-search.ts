@@ -1,11 +1,14 @@
-import { chainSuspect, listenerSuspect } from "../../gatewayapi/index.ts";
+// Finds the Gateway listeners and TLSRoutes whose filter chains make Envoy NACK a listener, and quarantines them:
+// translation leaves them out until they change. Each `yield` sends Envoy a dry run, a test listener with some of the
+// chains, and returns Envoy's error, or undefined if they are valid.
+import { chainQuarantineKey, listenerQuarantineKey } from "../../gatewayapi/index.ts";
 import { type FilterChain, type Listener, useKey } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { dryRunsOfChains } from "../../xds/index.ts";
 import { type DryRunRequest, type DrySearch, findFailing } from "./dry-runs.ts";
 import type { SearchContext } from "./secret-search.ts";
 
-/** The object of a chain. For a TLSRoute, `within` names the chain of its listener. */
+/** The object of a chain. `suspect` is its quarantine key. For a TLSRoute, `within` names its listener's chain. */
 type ChainOwner = { readonly suspect: string; readonly namespace: string; readonly within?: string };
 
 type OwnedChain = ChainOwner & { readonly chain: FilterChain; readonly hold: (error: string) => void };
@@ -14,18 +17,16 @@ type OwnedChain = ChainOwner & { readonly chain: FilterChain; readonly hold: (er
 export type ChainsResult =
   { readonly kind: "passed" | "found" } | { readonly kind: "unexplained"; readonly error: string };
 
-/** How many filter chains are tried to find one that passes. */
-const maxWitnesses = 16;
+/** How many filter chains are tried to find a control that passes. */
+const maxControls = 16;
 
 /**
- * Finds the listeners and routes whose filter chains Envoy rejects, among `suspected`.
- *
- * The chains of a port share settings, such as logs and extensions. So a chain is a culprit only if a *witness*, another
- * chain like it, has passed.
+ * Bisects the `candidates`. The chains of a port share settings, such as logs and extensions, so a chain is at fault
+ * only if a control, another chain like it, has passed. `hold` then puts its object into quarantine.
  */
 export function* searchChains(
   listener: Listener,
-  suspected: readonly FilterChain[],
+  candidates: readonly FilterChain[],
   context: SearchContext,
 ): DrySearch<ChainsResult> {
   const { xds, proxy } = context;
@@ -33,7 +34,7 @@ export function* searchChains(
   const parts = ownedChainsOf(listener, context);
   if (encoded === undefined) return { kind: "passed" };
   const build = dryRunsOfChains(encoded, (name) => xds.secret.get(useKey(proxy, name)));
-  const runOf = (some: readonly OwnedChain[]): DryRunRequest => ({
+  const dryRunOf = (some: readonly OwnedChain[]): DryRunRequest => ({
     type: "listener",
     build: (mark) =>
       build(
@@ -41,17 +42,17 @@ export function* searchChains(
         mark,
       ),
   });
-  const names = new Set(suspected.map(({ name }) => name));
+  const names = new Set(candidates.map(({ name }) => name));
   const failed = new Map<string, { readonly part: OwnedChain; readonly error: string }>();
   let result: ChainsResult = { kind: "passed" };
-  for (const alike of Map.groupBy(parts, ({ chain }) => chain.http === undefined).values()) {
-    const suspects = alike.filter(({ chain }) => names.has(chain.name));
-    const ofAll = suspects.length === 0 ? undefined : yield runOf(suspects);
-    if (ofAll === undefined) continue;
-    result = { kind: "unexplained", error: ofAll };
-    for (const witness of witnessesAmong(alike.length > 1 ? alike : parts)) {
-      if ((yield runOf([witness])) !== undefined) continue;
-      yield* findFailing(suspects, runOf, (part, error) => failed.set(part.chain.name, { part, error }));
+  for (const sameKind of Map.groupBy(parts, ({ chain }) => chain.http === undefined).values()) {
+    const tested = sameKind.filter(({ chain }) => names.has(chain.name));
+    const groupError = tested.length === 0 ? undefined : yield dryRunOf(tested);
+    if (groupError === undefined) continue;
+    result = { kind: "unexplained", error: groupError };
+    for (const control of controlsAmong(sameKind.length > 1 ? sameKind : parts)) {
+      if ((yield dryRunOf([control])) !== undefined) continue;
+      yield* findFailing(tested, dryRunOf, (part, error) => failed.set(part.chain.name, { part, error }));
       break;
     }
   }
@@ -60,9 +61,9 @@ export function* searchChains(
 }
 
 /** One chain of each namespace comes first, so that one team's chains cannot use up the tries. */
-function witnessesAmong(parts: readonly OwnedChain[]): readonly OwnedChain[] {
+function controlsAmong(parts: readonly OwnedChain[]): readonly OwnedChain[] {
   const firsts = [...Map.groupBy(parts, ({ namespace }) => namespace).values()].flatMap((own) => own.slice(0, 1));
-  return [...new Set([...firsts, ...parts])].slice(0, maxWitnesses);
+  return [...new Set([...firsts, ...parts])].slice(0, maxControls);
 }
 
 /**
@@ -71,7 +72,7 @@ function witnessesAmong(parts: readonly OwnedChain[]): readonly OwnedChain[] {
  */
 function ownedChainsOf(
   { filterChains, port }: Listener,
-  { translation, proxy, accuse, isHeld }: SearchContext,
+  { translation, proxy, accuse: quarantinerOf, isHeld: isQuarantined }: SearchContext,
 ): readonly OwnedChain[] {
   const { listenerGroups, attachments, rules } = translation;
   const owners = new Map<string, ChainOwner>();
@@ -84,7 +85,7 @@ function ownedChainsOf(
       const chain = protocol === "TLS" ? `${id}/${hostname}` : id;
       // All listeners for plain HTTP share one chain.
       if (protocol !== "HTTP")
-        owners.set(chain, { suspect: listenerSuspect(parent, name), namespace: group.namespace });
+        owners.set(chain, { suspect: listenerQuarantineKey(parent, name), namespace: group.namespace });
       byTable.set(routeTable, { id, within: chain });
     }
   }
@@ -102,7 +103,9 @@ function ownedChainsOf(
   return filterChains.flatMap((chain) => {
     const owner = owners.get(chain.name);
     if (owner === undefined) return [];
-    const isHostsFault = owner.within !== undefined && isHeld(owner.suspect);
-    return [{ ...owner, chain, hold: accuse(isHostsFault ? chainSuspect(proxy, chain.name) : owner.suspect) }];
+    const isHostsFault = owner.within !== undefined && isQuarantined(owner.suspect);
+    return [
+      { ...owner, chain, hold: quarantinerOf(isHostsFault ? chainQuarantineKey(proxy, chain.name) : owner.suspect) },
+    ];
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the first of the suspects that makes Envoy reject a resource. Each attempt has the first few suspects and lacks
- * the others, so n suspects take about log₂(n) attempts. If two objects fail only together, the later one is found.
+ * A binary search for the first of the suspects (Kubernetes objects) that makes Envoy NACK a resource. Each attempt has
+ * the first few suspects and lacks the others, so n suspects take about log₂(n) attempts. If two objects fail only
+ * together, the later one is found.
  */
 export type CulpritSearch = {
   readonly suspects: readonly string[];

@@ -1,9 +1,10 @@
-// When a route table is removed or renamed, open connections keep their filter chain, and still use the table's old
-// name. This file builds what they get under that name.
+// Builds route tables for draining connections. When a route table is removed or renamed, open connections keep their
+// filter chain, and still use the table's old name. Under that name they get the routes of its successor, the current
+// table.
 //
 // A removed table stays current for as long as an Envoy subscribes to it. With its last content, open connections would
-// miss every guard that is added later. A replica that starts after the removal knows only the table's name, which
-// lacks the hostname, so it returns 421.
+// miss every guard (such as an authentication filter) that is added later. A replica that starts after the removal
+// knows only the table's name, which lacks the hostname, so it returns 421.
 //
 // A table also gets a new name when it switches between RDS and VHDS. If an update only added `vhds`, Envoy would empty
 // the table until the hosts arrive. For a new name, it keeps the old listener until it has them. That drains
@@ -61,10 +62,7 @@ const copyOf = (
   host,
 });
 
-/**
- * Builds current routes under the names of removed tables. If these tables kept their last content, they would lack new
- * guards, and name clusters that are gone.
- */
+/** If these tables kept their last content, they would lack new guards, and name clusters that are gone. */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: DrainingSources): DrainingTables {
   const successorOfPart = createPartSuccessors(graph, ir, removed);
   const successors = graph.map("successors of route tables", {

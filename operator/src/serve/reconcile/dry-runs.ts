@@ -1,10 +1,11 @@
+// Runs the searches for the cause of a NACK. A dry run is a test listener or cluster that ends in a deliberate error,
+// the mark. Envoy never serves it, and a NACK that names the mark shows that the rest is valid.
 import { randomBytes } from "node:crypto";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { errorOfListener, splitInHalves, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
 import { dryRunName } from "../../xds/index.ts";
 import type { Publisher } from "./publisher.ts";
 
-/** A listener or cluster that Envoy rejects with an error that has `mark`, if the rest of it is valid. */
 export type DryRunRequest = {
   readonly type: "listener" | "cluster";
   readonly build: (mark: string) => Omit<XdsResource, "name">;
@@ -14,7 +15,7 @@ export type DryRunRequest = {
 export type DrySearch<Result = void> = Generator<DryRunRequest, Result, string | undefined>;
 
 export type DryRuns = {
-  /** Starts a search when the earlier ones of its configuration have ended. It replaces a waiting one of the same name. */
+  /** Queues a search behind those of its configuration. It replaces a waiting one of the same name. */
   readonly add: (proxy: ConfigurationKey, name: string, search: DrySearch) => void;
   /** Continues a search with the NACK of its dry run. Returns false if the ACK or NACK is about something else. */
   readonly handle: (ack: XdsAck) => boolean;
@@ -85,17 +86,17 @@ function nextOf(queue: SearchQueue, error: string | undefined): DryRunRequest | 
 /** Halves `parts` until it has each one that fails on its own, and passes that to `found`. Returns whether any does. */
 export function* findFailing<Part>(
   parts: readonly Part[],
-  runOf: (parts: readonly Part[]) => DryRunRequest,
+  dryRunOf: (parts: readonly Part[]) => DryRunRequest,
   found: (part: Part, error: string) => void,
 ): DrySearch<boolean> {
   const [first, second] = parts;
-  const error = first === undefined ? undefined : yield runOf(parts);
+  const error = first === undefined ? undefined : yield dryRunOf(parts);
   if (first === undefined || error === undefined) return false;
   if (second === undefined) {
     found(first, error);
     return true;
   }
   let hasFound = false;
-  for (const half of splitInHalves(parts)) hasFound = (yield* findFailing(half, runOf, found)) || hasFound;
+  for (const half of splitInHalves(parts)) hasFound = (yield* findFailing(half, dryRunOf, found)) || hasFound;
   return hasFound;
 }

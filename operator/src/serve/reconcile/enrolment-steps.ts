@@ -1,5 +1,5 @@
-// Envoys and kernels apply an edit at different times. So a port switches to mTLS (enrols) and back (leaves) in steps,
-// and traffic works while some nodes are at one step and others at the next.
+// Switches a Service port of the mesh to mTLS (enrolment) and back (leaving) in steps. Envoys and kernels apply an edit
+// at different times, so the steps ensure that traffic works while some nodes are at one step and others at the next.
 //
 // One update of a caller's route both switches the cluster and drops the filters, so no request skips them or passes
 // them twice. A step lasts at least 4 s, for the Envoys of other replicas, and at most 90 s, so that a silent node
@@ -45,10 +45,7 @@ type StepWait = {
 const checkMs = 250;
 /** The least time that a step takes. It lets the Envoys of other replicas catch up, and running requests finish. */
 export const minStepMs = 4_000;
-/**
- * The longest time that a step waits for the nodes. It exceeds the minute that a node may need to end a busy
- * connection.
- */
+/** The longest wait for the nodes. It exceeds the minute that a node may need to end a busy connection. */
 export const maxStepMs = 90_000;
 
 const rankOf = (step: EnrolmentStep | undefined): number => (step === undefined ? -1 : enrolmentSteps.indexOf(step));

@@ -1,10 +1,7 @@
-// Shared code of the feeds that read Envoys' statistics.
+// Helps to poll Envoys' statistics for failures of users' Lua scripts and Wasm plugins, which statuses report.
 import type { Table } from "../../core/lib/index.ts";
 
-/**
- * Reads a path with statistics from each Envoy of a configuration, by its name. Undefined for one that does not
- * respond.
- */
+/** Reads a path with statistics from each Envoy of a configuration, by its name. Undefined if it is silent. */
 export type ReadStatistics = (proxy: string, path: string) => ReadonlyMap<string, Promise<string | undefined>>;
 
 export const pollIntervalMs = 5_000;

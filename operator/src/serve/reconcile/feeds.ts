@@ -1,4 +1,5 @@
-// Connects the stores, which fetch outside of the loop, with translation: core/lib/fetch-store.ts
+// A feed tells a store what to download (modules, GeoIP databases, or the JWKS of identity providers), and copies the
+// results into an input table of translation. Stores fetch outside of the reconcile loop: core/lib/fetch-store.ts
 import { type ProviderState, providerStateKey } from "../../core/ir/index.ts";
 import type { SourceTable, Table } from "../../core/lib/index.ts";
 import type { ExtensionPlans, Translation } from "../../gatewayapi/index.ts";
@@ -37,20 +38,20 @@ export function createFeed<State>(
 ): Feed {
   const edits = supply.inputs.map((table) => table.watch());
   const changedStates = states.watch();
-  let hasNews = false;
+  let hasStoreChanged = false;
   let readStates = (): ReadonlyMap<string, State> => new Map();
   return {
     sync: () => {
       const isEdited = edits.filter((changes) => changes.take().size > 0).length > 0;
       if (isEdited) readStates = supply.want();
-      if (isEdited || hasNews) {
-        hasNews = false;
+      if (isEdited || hasStoreChanged) {
+        hasStoreChanged = false;
         const now = readStates();
         for (const key of new Set([...states.keys(), ...now.keys()])) states.set(key, now.get(key));
       }
       return changedStates.take();
     },
-    close: supply.onChange(() => enqueue(() => void (hasNews = true))),
+    close: supply.onChange(() => enqueue(() => void (hasStoreChanged = true))),
   };
 }
 

@@ -2,7 +2,7 @@ import { type EndpointSlice, LabelServiceName } from "@gatewright/crd-types/disc
 import { type Change, objectKey, type Store } from "../../core/store/index.ts";
 import type { Lane } from "./loop.ts";
 
-/** Actions that wait for the next round. */
+/** The work queue of the reconcile loop: actions that wait for its next pass (round). */
 export type Inbox = {
   readonly add: (action: () => void) => void;
   /** Adds an action for changed objects, and returns its lane. */

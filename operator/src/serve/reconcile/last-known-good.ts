@@ -1,4 +1,5 @@
-// docs/adr/0116-a-class-keeps-its-settings.md
+// Remembers the last valid settings of GatewayClasses, XMeshes and Gateways, certificates, and access-control objects
+// (guards), for when the cluster loses or breaks them: docs/adr/0116-a-class-keeps-its-settings.md
 import {
   keptConfig,
   lastKnownGood,
@@ -22,12 +23,11 @@ import {
   type Store,
 } from "../../core/store/index.ts";
 
-/** The table of last known good inputs. */
 export type LastKnownGoodStore = {
   readonly table: Table<LastKnownGood>;
-  /** Takes an entry that another replica has saved, unless this replica has seen the same version or a later one. */
+  /** Takes an entry that another replica has saved, unless this one has seen the same version or a later one. */
   readonly restore: (kept: LastKnownGood) => void;
-  /** Returns a function that takes the names of the entries that have changed or were restored since its last call. */
+  /** Returns a function that takes the names of the entries that changed or were restored since its last call. */
   readonly watch: () => () => readonly LastKnownGoodName[];
   /**
    * Returns a function that brings the entries up to date, and says whether the graph must settle again. Call that when

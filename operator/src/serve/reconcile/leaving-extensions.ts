@@ -1,9 +1,10 @@
+// Decides which old TrafficExtensions keep running beside the new ones while Envoys apply an edit, so that no request
+// misses a guard (an extension that authenticates or refuses). A stage is one ECDS resource with extensions.
 import { extensionName, httpStages, isGuardExtension, type TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 
 type ExtensionList = readonly TrafficExtension[];
 
-/** An edit of one listener's extensions. */
 export type ExtensionEdit = {
   /** What was published last. */
   readonly before: ExtensionList;
@@ -49,9 +50,9 @@ export function withLeavingExtensions(edit: ExtensionEdit): ExtensionList {
     if (overridden(old) === "throughout") return isGuardExtension(old) && changesHosts && changesDefault(old, edited);
     return overridden(old) !== "never" || isGuardExtension(old);
   });
-  const coming = withoutExtensions(next, before);
+  const added = withoutExtensions(next, before);
   // Envoy applies all changes of one stage at once, so an edit within one stage needs no overlap.
-  const isAtomic = coming.every(({ stage }) => stage !== "network" && leaving.every((old) => old.stage === stage));
+  const isAtomic = added.every(({ stage }) => stage !== "network" && leaving.every((old) => old.stage === stage));
   if (leaving.length === 0 || (isAlone && isAtomic)) return next;
 
   const isReplacedByTable = (old: TrafficExtension) =>

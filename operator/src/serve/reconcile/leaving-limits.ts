@@ -1,6 +1,7 @@
-// Envoy gets the limit of a filter chain before the hosts of the same edit. If that limit moves into the hosts, or to
-// their rules, nothing would count requests in between. So the chain keeps it until the Envoys have the hosts, which
-// meanwhile carry all their limits themselves: docs/adr/0019-limits-stand-in-the-route-table.md
+// Keeps a removed local rate limit in force during an edit. Envoy gets the limit of a filter chain before the hosts of
+// the same edit. If that limit moves into the hosts, or to their rules, nothing would count requests in between. So the
+// chain keeps it until the Envoys have the hosts, which meanwhile carry all their limits themselves:
+// docs/adr/0019-limits-stand-in-the-route-table.md
 import { type ChainLimit, type ConfigurationKey, type Ir, parseRouteTableKey } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, type Graph, type SourceTable } from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";

@@ -1,3 +1,5 @@
+// Handles Envoy's NACKs of listeners: reports them in the status, disables an access log that cannot be opened, retries
+// when a port is in use, and otherwise searches for the object to quarantine (leave out until it changes).
 import { ownerQuarantineKey, quarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
 import {
@@ -23,16 +25,13 @@ export type ListenerAckOptions = {
   /** The `metadata.generation` of an object, or undefined if it was deleted. By `quarantineKey`. */
   readonly contentOf: (object: string) => string | undefined;
   readonly retry: Publisher["retry"];
-  /** Searches for the objects that make Envoy reject a listener, and calls `onNone` if there are none. Default: no search. */
+  /** Searches for the objects that make Envoy reject a listener, and calls `onNone` if there are none. */
   readonly search?: (listener: Listener, onNone: () => void) => void;
   readonly clock: Clock;
 };
 
 export type ListenerAckHandler = {
-  /**
-   * Processes Envoy's ACK or NACK for listeners. Returns true if something has changed, so that the loop must run
-   * again.
-   */
+  /** Processes an ACK or NACK. Returns true if something has changed, so that the loop must run again. */
   readonly handle: (ack: XdsAck) => boolean;
   /**
    * Sends the rejected listeners of a configuration again. Call it when Envoy accepts a filter (ECDS) or a secret: it
@@ -46,10 +45,6 @@ export type ListenerAckHandler = {
 
 const retryDelays = { firstMs: 1_000, maxMs: 30_000 };
 
-/**
- * Reacts to rejected listeners: reports them in the status, disables an access log that cannot be opened, retries when
- * a port is in use, and otherwise searches for the cause.
- */
 export function createListenerAckHandler(options: ListenerAckOptions): ListenerAckHandler {
   const { rejected, quarantine, find, contentOf, retry, search, clock } = options;
   /** Listeners that wait for their port, by `proxy name`. */
@@ -63,10 +58,10 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
     rejected.set(key, { message, content: contentOf(ownerQuarantineKey(proxy)) ?? "" });
 
   function accept(proxy: ConfigurationKey, name: string): boolean {
-    const at = `${proxy} ${name}`;
-    waiting.get(at)?.cancel();
-    waiting.delete(at);
-    unexplained.delete(at);
+    const id = `${proxy} ${name}`;
+    waiting.get(id)?.cancel();
+    waiting.delete(id);
+    unexplained.delete(id);
     const key = find(proxy, name)?.key;
     if (key === undefined || rejected.get(key) === undefined) return false;
     rejected.set(key, undefined);
@@ -80,7 +75,7 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
     namesByProxy.set(proxy, (namesByProxy.get(proxy) ?? new Set<string>()).add(name));
     const isUnexplained = unexplained.get(`${proxy} ${name}`) === version;
     report(proxy, found.key, isUnexplained ? withoutCulprit(error) : error);
-    if (holdLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
+    if (quarantineLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
     search?.(found.listener, () => {
       // The cause may have passed. If not, Envoy's next NACK brings the result of the search into the status.
       unexplained.set(`${proxy} ${name}`, version);
@@ -93,7 +88,7 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
    * Quarantines the MeshConfig whose log file cannot be opened, until it changes. That file would otherwise block all
    * listeners of the class. Returns whether that file is the cause.
    */
-  function holdLog({ accessLog }: Listener, message: string): boolean {
+  function quarantineLog({ accessLog }: Listener, message: string): boolean {
     if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return false;
     const { kind, namespace, name } = accessLog.origin;
     const mesh = quarantineKey(kind, namespace, name);
@@ -103,11 +98,11 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
   }
 
   function tryLater(proxy: ConfigurationKey, name: string): void {
-    const at = `${proxy} ${name}`;
-    const before = waiting.get(at);
+    const id = `${proxy} ${name}`;
+    const before = waiting.get(id);
     before?.cancel();
     const tries = before === undefined ? 0 : before.tries + 1;
-    waiting.set(at, {
+    waiting.set(id, {
       tries,
       cancel: clock.after(backoffDelay(tries, retryDelays), () => retry(proxy, "listener", name)),
     });

@@ -1,9 +1,8 @@
+// Schedules the passes (rounds) of the reconcile loop, one at a time, and batches the changes of a burst.
 import type { Logger } from "../../core/lib/index.ts";
 import { createPace } from "./pace.ts";
 
-/**
- * A round of the `fast` lane applies only changes of endpoints and pods; one of the `whole` lane applies all changes.
- */
+/** A round of the `fast` lane applies only changes of endpoints and pods; a `whole` one applies all changes. */
 export type Lane = "fast" | "whole";
 
 export type Loop = {

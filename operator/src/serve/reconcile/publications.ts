@@ -1,3 +1,4 @@
+// Hands the xDS resources that a pass of the reconcile loop has changed to the xDS server, by Envoy configuration.
 import {
   type ConfigurationKey,
   configurationOf,
@@ -37,7 +38,6 @@ type ChangePublisherOptions = {
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
 };
 
-/** Follows the xDS tables, and hands their changes to the publisher by configuration. */
 export function createChangePublisher(
   graph: Graph,
   { store, placements }: ReconcilerSources,

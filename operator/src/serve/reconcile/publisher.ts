@@ -8,7 +8,7 @@ import type {
   XdsAck,
 } from "../../core/lib/index.ts";
 
-/** The interface to the xDS server. `ads` implements it without depending on this folder. */
+/** What the reconcile loop needs of the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {
   /** Publishes changes of a configuration. The publisher decides when to send them. */
   readonly publish: (proxy: ConfigurationKey, changes: readonly ResourceChange[]) => void;
@@ -26,8 +26,8 @@ export type Publisher = {
    */
   readonly barrier?: (proxy: ConfigurationKey) => () => boolean;
   /**
-   * Replaces the adaptations that `owner` has set for the Envoy with this node ID. If a publisher lacks this method,
-   * topology hints have no effect, and mTLS reaches no pod.
+   * Replaces the adaptations (changes of resources for one Envoy) that `owner` has set for the Envoy with this node ID.
+   * If a publisher lacks this method, topology hints have no effect, and mTLS reaches no pod.
    */
   readonly adapt?: (nodeId: string, owner: "location" | "receiver", adaptations: readonly Adaptation[]) => void;
   /**

@@ -1,3 +1,6 @@
+// The quarantine has the Kubernetes objects that make Envoy NACK a route table, a virtual host or an ECDS resource.
+// Translation leaves them out, so that everything else is served. A suspect is the key of an object that may be the
+// cause, and a dry run is a test copy of the resource without some suspects, which Envoy checks but never serves.
 import { parseQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import type { Logger, ResourceChange, SourceTable, XdsAck } from "../../core/lib/index.ts";
 import { afterAttempt, createCulpritSearch, type CulpritSearch, nextStep } from "./culprit-search.ts";
@@ -20,16 +23,13 @@ export type QuarantineView = {
 };
 
 export type Quarantine = {
-  /** Processes Envoy's ACK or NACK. Returns true if the quarantine has changed, so that the loop must run again. */
+  /** Processes an ACK or NACK. Returns true if the quarantine has changed, so that the loop must run again. */
   readonly handle: (ack: XdsAck) => boolean;
-  /** Call it after each publication. It ends the searches in resources that have changed. Returns true as `handle` does. */
+  /** Call it after each publication, to end the searches in changed resources. Returns true as `handle` does. */
   readonly published: () => boolean;
   /** Call it when objects have changed: they get another chance. Returns true if one of them was in quarantine. */
   readonly forget: (changed: Iterable<string>) => boolean;
-  /**
-   * For a search outside the quarantine. Returns a function that leaves the suspect out, unless its object has changed
-   * since this call.
-   */
+  /** Returns a function that quarantines an object, unless it has changed since this call. For outside searches. */
   readonly accuse: (suspect: string, proxy: string) => (error: string) => void;
   /** Gives objects another chance although they have not changed. */
   readonly release: (isSelected: (suspect: string) => boolean) => void;
@@ -46,37 +46,35 @@ type QuarantineSearch = {
 };
 
 /**
- * Leaves out the objects that make Envoy reject a route table, a virtual host or extensions, so that everything else is
- * served. Translation leaves out all objects in `table`.
- *
- * An object gets there at once if Envoy's error names it, or if it is the only new one in the resource. Otherwise a
- * search finds it with dry runs, which change neither what Envoy serves nor any status.
+ * An object gets into `table` at once if Envoy's error names it, or if it is the only new one in the resource.
+ * Otherwise a binary search with dry runs finds it.
  */
 export function createQuarantine(table: SourceTable<RejectedConfig>, view: QuarantineView, logger: Logger): Quarantine {
   /** The last version of each object that some Envoy has found valid. */
-  const proven = new Map<string, string>();
+  const acceptedVersions = new Map<string, string>();
   /** One search at a time runs in each configuration, since one bad object is often in many resources. */
   const searches = new Map<string, QuarantineSearch>();
   /** The rejected resources that have not been examined yet, by proxy, type and name. */
   const waiting = new Map<string, RejectedVersion>();
   /** The objects that have been left out since the last publication. Resources with them are about to be replaced. */
-  const leaving = new Set<string>();
+  const justLeftOut = new Set<string>();
 
-  const isHeld = (suspect: string) => table.get(suspect) !== undefined || view.isRejectedElsewhere?.(suspect) === true;
-  const isNew = (suspect: string) => proven.get(objectOf(suspect)) !== view.contentOf(suspect);
+  const isQuarantined = (suspect: string) =>
+    table.get(suspect) !== undefined || view.isRejectedElsewhere?.(suspect) === true;
+  const isNew = (suspect: string) => acceptedVersions.get(objectOf(suspect)) !== view.contentOf(suspect);
 
-  function prove(suspects: readonly string[]): void {
+  function markAccepted(suspects: readonly string[]): void {
     for (const suspect of suspects) {
       const content = view.contentOf(suspect);
-      if (content !== undefined && !isHeld(suspect)) proven.set(objectOf(suspect), content);
+      if (content !== undefined && !isQuarantined(suspect)) acceptedVersions.set(objectOf(suspect), content);
     }
   }
 
-  function hold(culprit: string, proxy: string, message: string): void {
+  function quarantine(culprit: string, proxy: string, message: string): void {
     const content = view.contentOf(culprit);
     if (content === undefined) return;
     table.set(culprit, { message, content });
-    leaving.add(culprit);
+    justLeftOut.add(culprit);
     logger.warn(
       { proxy, object: culprit, envoy: message },
       "Envoy rejects the configuration of this object; it is left out until it changes",
@@ -87,23 +85,24 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
     const { proxy, error } = rejected;
     const found = view.suspectsOf(rejected);
     if (found === undefined) return view.onUnexplained?.(rejected, error);
-    if ([...found.filters, ...found.routes].some((each) => leaving.has(each))) return;
-    const filters = found.filters.filter((each) => !isHeld(each));
-    const news = [...found.routes.filter((each) => !isHeld(each)), ...filters].filter(isNew);
+    if ([...found.filters, ...found.routes].some((each) => justLeftOut.has(each))) return;
+    const filters = found.filters.filter((each) => !isQuarantined(each));
+    const newObjects = [...found.routes.filter((each) => !isQuarantined(each)), ...filters].filter(isNew);
     // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
     // value from a Secret can change. Routes are ordered before the new filters, which cannot be tried without them.
-    const suspects = [...filters.filter((each) => !isNew(each)), ...news];
-    const [only] = news.length === 1 ? news : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
+    const suspects = [...filters.filter((each) => !isNew(each)), ...newObjects];
+    const [only] =
+      newObjects.length === 1 ? newObjects : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
     const culprit = found.namedIn(error) ?? only;
     if (culprit === undefined) proceed(rejected, createCulpritSearch(suspects, error), found.dryRun);
-    else hold(culprit, proxy, error);
+    else quarantine(culprit, proxy, error);
   }
 
   function proceed(rejected: RejectedVersion, search: CulpritSearch, dryRun: Suspects["dryRun"]): void {
     const { proxy, type, name } = rejected;
     const step = nextStep(search);
     searches.delete(proxy);
-    if (step.kind === "found") return hold(step.culprit, proxy, step.error);
+    if (step.kind === "found") return quarantine(step.culprit, proxy, step.error);
     const resource = step.kind === "attempt" ? dryRun(new Set(step.leftOut), markOf(rejected, step.kept)) : undefined;
     if (step.kind === "none" || resource === undefined) {
       view.onUnexplained?.(rejected, search.error);
@@ -121,19 +120,19 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
       waiting.delete(key);
       begin(rejected);
     }
-    return leaving.size > 0;
+    return justLeftOut.size > 0;
   }
 
-  function answered(sent: SentResource, error: string | undefined): void {
+  function onAckOrNack(sent: SentResource, error: string | undefined): void {
     const running = searches.get(sent.proxy);
     if (running?.attempt.version === sent.version) {
       const { rejected, search, dryRun, attempt } = running;
       const hasPassed = error === undefined || error.includes(markOf(rejected, attempt.kept));
-      if (hasPassed) prove(attempt.kept);
+      if (hasPassed) markAccepted(attempt.kept);
       proceed(rejected, afterAttempt(search, hasPassed ? undefined : error), dryRun);
     } else if (error === undefined) {
       const found = view.suspectsOf(sent);
-      if (found !== undefined) prove([...found.filters, ...found.routes]);
+      if (found !== undefined) markAccepted([...found.filters, ...found.routes]);
     } else if (view.isCurrent(sent)) {
       // The rejected version has been published again, and has replaced the dry run.
       if (running !== undefined && resourceKey(running.rejected) === resourceKey(sent)) searches.delete(sent.proxy);
@@ -145,17 +144,17 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
     handle: ({ kind, proxy, type, resources, message }) => {
       if (type !== "route" && type !== "virtualHost" && type !== "extension") return false;
       for (const resource of resources)
-        answered({ proxy, type, ...resource }, kind === "refused" ? message : undefined);
+        onAckOrNack({ proxy, type, ...resource }, kind === "refused" ? message : undefined);
       return advance();
     },
     published: () => {
-      leaving.clear();
+      justLeftOut.clear();
       for (const [proxy, { rejected }] of searches) if (!view.isCurrent(rejected)) searches.delete(proxy);
       return advance();
     },
     forget: (changed) => {
       const objects = new Set(changed);
-      for (const object of objects) proven.delete(object);
+      for (const object of objects) acceptedVersions.delete(object);
       const outdated = [...table.keys()].filter(
         (suspect) => objects.has(objectOf(suspect)) && table.get(suspect)?.content !== view.contentOf(suspect),
       );
@@ -165,7 +164,7 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
     accuse: (suspect, proxy) => {
       const content = view.contentOf(suspect);
       return (error) => {
-        if (view.contentOf(suspect) === content) hold(suspect, proxy, error);
+        if (view.contentOf(suspect) === content) quarantine(suspect, proxy, error);
       };
     },
     release: (isSelected) => {

@@ -1,3 +1,5 @@
+// The interface of the reconciler, the loop that turns Kubernetes objects into xDS resources and statuses. A round is
+// one pass of that loop, and a table is its cache of one step's results, by key.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type {
   DesiredStatus,
@@ -44,10 +46,7 @@ export type ReconcilerOptions = {
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */
   readonly startsFast?: boolean;
-  /**
-   * Set if, as in a cluster, a class that is in use survives its deletion, and any class survives the loss of its
-   * `parametersRef`.
-   */
+  /** Set if, as in a cluster, a class in use survives its deletion, and any class the loss of its `parametersRef`. */
   readonly keepsClasses?: boolean;
   /** The clock for retries. */
   readonly clock?: Clock;
@@ -97,19 +96,13 @@ export type Reconciler = {
   readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
   /** Sets which kinds and optional fields cannot be read from the cluster, and why. Default: none. */
   readonly serve: (unavailable: ReadonlyMap<StoredKind | OptionalField, Unavailability>) => void;
-  /**
-   * What this replica's Envoys reject, to be shared with other replicas. Excludes objects that are only suspects in a
-   * running search.
-   */
+  /** What this replica's Envoys NACK, for other replicas. Excludes objects that a search is still examining. */
   readonly refusals: () => readonly SharedRejection[];
   /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
-  /**
-   * The last known good inputs. It is optional because programs written for earlier releases build a reconciler without
-   * it.
-   */
+  /** The last known good inputs. Optional, since programs for earlier releases build a reconciler without it. */
   readonly memory?: Pick<LastKnownGoodStore, "restore" | "watch"> & Pick<LastKnownGoodStore["table"], "get">;
   /** This method and the next are the released forms of `memory.restore`. */
   readonly recall: (

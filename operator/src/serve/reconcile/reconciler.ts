@@ -25,7 +25,10 @@ import { followUnservedRules } from "./unserved-rules.ts";
 /** How long a round may block the event loop before streams and watches get a turn. */
 const sliceMs = 8;
 
-/** The central loop: collects changes, translates them, builds xDS resources, and publishes those that have changed. */
+/**
+ * The reconcile loop. Each pass (round) applies changed Kubernetes objects, recomputes the graph of cached tables until
+ * it has settled, and publishes the xDS resources that have changed.
+ */
 export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { logger, publisher, clock = systemClock } = options;
   const graph = createGraph({
@@ -40,7 +43,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const tables = createTables(graph, sources, time.table, options);
   const { store, rejections } = sources;
   const { translation, ir, xds } = tables;
-  const remember = sources.memory.follow(store, translation);
+  const syncLastKnownGood = sources.memory.follow(store, translation);
   const noteRunning = followRunningExtensions(ir.listeners, sources.runningExtensions);
   const moveTime = time.follow(translation.deadlines);
   const noteUnserved = followUnservedRules(graph, xds.problems, sources.unservedRules);
@@ -114,7 +117,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
 
   /** Updates the sources that follow from results of translation. */
   async function feedBack(): Promise<void> {
-    while (remember()) await settle();
+    while (syncLastKnownGood()) await settle();
     if (enrolmentSteps.sync()) await settle();
     for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];

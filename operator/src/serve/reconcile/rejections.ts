@@ -1,11 +1,10 @@
+// Merges what the Envoys of this operator replica have NACKed with the reports of other replicas. Translation reads the
+// result, and leaves the rejected objects out (their quarantine).
 import { ownerQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, parseListenerKey, preferredListenersKey } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type SourceTable, type Table } from "../../core/lib/index.ts";
 
-/**
- * What Envoys reject: listeners (by `listenerKey`), objects (by `quarantineKey`) and clusters (by name; `content` is
- * their version).
- */
+/** A NACKed listener (by `listenerKey`), object (by `quarantineKey`) or cluster (by name; `content` is its version). */
 export type SharedRejection = RejectedConfig & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
 
 /** A cluster that an Envoy with this configuration rejected, or only its endpoints. */
@@ -35,7 +34,7 @@ export type RejectionTables = {
    * Sets whether an Envoy with this configuration is connected here. Rejections of listeners and clusters end when the
    * Envoy disconnects: its successor may connect to another replica and accept them. Default: true.
    */
-  readonly attend: (proxy: ConfigurationKey, isHere: boolean) => void;
+  readonly attend: (proxy: ConfigurationKey, isConnected: boolean) => void;
   /** Sets everything that the Envoys of another replica reject; undefined if the replica has ended. */
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended, as if Envoys of this one had rejected them. */
@@ -52,17 +51,17 @@ export function createRejectionTables(
     objects: graph.source<RejectedConfig>("quarantine", deepEqual),
     clusters: graph.source<ClusterRejection>("rejectedClusters", deepEqual),
   };
-  const adopted = {
+  const fromReplicas = {
     listener: graph.source<readonly RejectedConfig[]>("listeners rejected elsewhere", deepEqual),
     object: graph.source<readonly RejectedConfig[]>("objects rejected elsewhere", deepEqual),
     cluster: graph.source<readonly RejectedConfig[]>("clusters rejected elsewhere", deepEqual),
   };
   /** Configurations without a connected Envoy here. */
-  const away = graph.source<true>("proxies without Envoys");
+  const disconnected = graph.source<true>("proxies without Envoys");
   const byReplica = new Map<string, readonly SharedRejection[]>();
 
-  const isPresent = (object: string, { content }: RejectedConfig) => content === contentOf(object);
-  const isHere = (proxy: ConfigurationKey) => away.get(proxy) === undefined;
+  const isForCurrentVersion = (object: string, { content }: RejectedConfig) => content === contentOf(object);
+  const isConnected = (proxy: ConfigurationKey) => disconnected.get(proxy) === undefined;
 
   function adopt(replica: string, rejections: readonly SharedRejection[] | undefined): void {
     const before = byReplica.get(replica) ?? [];
@@ -73,13 +72,17 @@ export function createRejectionTables(
         .flat()
         .filter((rejection) => rejection.of === of && rejection.key === key);
       const errors = current.map(({ message, content }) => ({ message, content }));
-      adopted[of].set(key, errors.length === 0 ? undefined : errors);
+      fromReplicas[of].set(key, errors.length === 0 ? undefined : errors);
     }
   }
 
   function inherit(replica: string): void {
     for (const { of, key, message, content } of byReplica.get(replica) ?? [])
-      if (of === "object" && isPresent(key, { message, content }) && own.objects.get(key)?.content !== content)
+      if (
+        of === "object" &&
+        isForCurrentVersion(key, { message, content }) &&
+        own.objects.get(key)?.content !== content
+      )
         own.objects.set(key, { message, content });
     adopt(replica, undefined);
   }
@@ -90,43 +93,47 @@ export function createRejectionTables(
    */
   function holdsForListener(key: string, rejection: RejectedConfig): boolean {
     const { proxy } = parseListenerKey(key);
-    return key === preferredListenersKey(proxy) || isPresent(ownerQuarantineKey(proxy), rejection);
+    return key === preferredListenersKey(proxy) || isForCurrentVersion(ownerQuarantineKey(proxy), rejection);
   }
 
-  const ownListener = (key: string) => (isHere(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
+  const ownListener = (key: string) => (isConnected(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
   const ownCluster = (name: string) => {
     const rejection = own.clusters.get(name);
-    return rejection && isHere(rejection.proxy) ? rejection : undefined;
+    return rejection && isConnected(rejection.proxy) ? rejection : undefined;
   };
 
   /**
    * The first of these rejections that is for the object's current version. Another replica may still report one for an
    * older version.
    */
-  const present = (object: string, mine: RejectedConfig | undefined, others: readonly RejectedConfig[] | undefined) =>
-    [mine ?? [], others ?? []].flat().find((rejection) => isPresent(object, rejection));
+  const firstCurrent = (
+    object: string,
+    mine: RejectedConfig | undefined,
+    others: readonly RejectedConfig[] | undefined,
+  ) => [mine ?? [], others ?? []].flat().find((rejection) => isForCurrentVersion(object, rejection));
 
   return {
     own,
     all: {
       listeners: graph.join<RejectedConfig>("rejected listeners of all", {
-        keysOf: [own.listeners, adopted.listener],
+        keysOf: [own.listeners, fromReplicas.listener],
         compute: (key) =>
-          [ownListener(key) ?? [], adopted.listener.get(key) ?? []].flat().find((each) => holdsForListener(key, each)),
+          [ownListener(key) ?? [], fromReplicas.listener.get(key) ?? []]
+            .flat()
+            .find((each) => holdsForListener(key, each)),
       }),
       objects: graph.join<RejectedConfig>("rejected objects of all", {
-        keysOf: [own.objects, adopted.object],
-        compute: (key) => present(key, own.objects.get(key), adopted.object.get(key)),
+        keysOf: [own.objects, fromReplicas.object],
+        compute: (key) => firstCurrent(key, own.objects.get(key), fromReplicas.object.get(key)),
       }),
-      // The version is not checked here: the replica that reported a cluster's rejection retracts it when the cluster
-      // changes.
+      // The version is not checked here: the replica that reported the rejection retracts it when the cluster changes.
       clusters: graph.join<string>("rejected clusters of all", {
-        keysOf: [own.clusters, adopted.cluster],
-        compute: (name) => (ownCluster(name) ?? adopted.cluster.get(name)?.[0])?.message,
+        keysOf: [own.clusters, fromReplicas.cluster],
+        compute: (name) => (ownCluster(name) ?? fromReplicas.cluster.get(name)?.[0])?.message,
       }),
     },
     isRejectedElsewhere: (object) =>
-      adopted.object.get(object)?.some((rejection) => isPresent(object, rejection)) === true,
+      fromReplicas.object.get(object)?.some((rejection) => isForCurrentVersion(object, rejection)) === true,
     ofOwn: (isCurrent) => [
       ...entriesOf("listener", own.listeners.keys(), (key) => {
         const rejection = ownListener(key);
@@ -134,14 +141,14 @@ export function createRejectionTables(
       }),
       ...entriesOf("object", own.objects.keys(), (key) => {
         const rejection = own.objects.get(key);
-        return rejection && isPresent(key, rejection) ? rejection : undefined;
+        return rejection && isForCurrentVersion(key, rejection) ? rejection : undefined;
       }),
       ...entriesOf("cluster", own.clusters.keys(), (name) => {
         const rejection = ownCluster(name);
         return rejection && isCurrent(name, rejection) ? rejection : undefined;
       }),
     ],
-    attend: (proxy, isNowHere) => away.set(proxy, isNowHere ? undefined : true),
+    attend: (proxy, isNowHere) => disconnected.set(proxy, isNowHere ? undefined : true),
     adopt,
     inherit,
   };

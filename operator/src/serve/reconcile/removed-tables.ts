@@ -1,3 +1,4 @@
+// Remembers each removed route table while an Envoy still subscribes to it (RDS), as it does for draining connections.
 import {
   type ConfigurationKey,
   type FilterChain,
@@ -29,10 +30,9 @@ type RemovedTableOptions = {
   readonly enqueue: (action: () => void) => void;
 };
 
-/** How often we check whether a removed table still has subscribers. The interval leaves an Envoy time to reconnect. */
+/** How often we check whether a removed table still has subscribers. This leaves an Envoy time to reconnect. */
 const checkMs = 60_000;
 
-/** Remembers each removed route table for as long as an Envoy subscribes to it. */
 export function createRemovedTables(
   graph: Graph,
   ir: Ir,

@@ -1,6 +1,6 @@
 import type { ConfigurationKey, GatewayKey } from "../../core/ir/index.ts";
 
-/** What one turn of the loop has changed. */
+/** What one pass of the reconcile loop has changed. */
 export type Round = {
   /** Increases by one with each round. */
   readonly sequence: number;

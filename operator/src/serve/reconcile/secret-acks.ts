@@ -1,3 +1,5 @@
+// Traces Envoy's NACKs of SDS secrets to Kubernetes objects, and quarantines those (leaves them out until they change).
+// It searches with dry runs, test resources that Envoy checks but never serves.
 import { quarantineKey } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, filtersOfHost, type Ir, type Listener } from "../../core/ir/index.ts";
 import { backoffDelay, type Clock, type Table, type XdsAck } from "../../core/lib/index.ts";
@@ -26,8 +28,8 @@ export type SecretAckHandler = {
 const retryDelays = { firstMs: 10, maxMs: 30_000 };
 
 /**
- * Traces rejected secrets to their objects. A NACK only says where to look: Envoy also rejects a valid secret whose TLS
- * context has a bad one. So each is sent again after the search, unless it has been replaced by then.
+ * A NACK only says where to look: Envoy also rejects a valid secret whose TLS context has a bad one. So each is sent
+ * again after the search, unless it has been replaced by then.
  */
 export function createSecretAckHandler({
   dryRuns,
@@ -37,23 +39,23 @@ export function createSecretAckHandler({
   clock,
 }: SecretAckOptions): SecretAckHandler {
   /** The secrets of rejected responses that no search has taken yet. */
-  const suspected = new Map<ConfigurationKey, Set<string>>();
+  const nackedNames = new Map<ConfigurationKey, Set<string>>();
   /** The number of searches since a secret was last accepted. */
   const tries = new Map<ConfigurationKey, number>();
   const timers = new Set<() => void>();
 
   function* search(proxy: ConfigurationKey): DrySearch {
-    const names = suspected.get(proxy) ?? new Set<string>();
-    suspected.delete(proxy);
+    const names = nackedNames.get(proxy) ?? new Set<string>();
+    nackedNames.delete(proxy);
     const context = contextOf(proxy);
     const contexts = contextsWith(context.ir, proxy, names);
     if (!(yield* searchSecrets(contexts, context))) {
       // Each secret is valid, but not with the other settings of its chain.
       const chains = contexts.flatMap((each) => ("listener" in each && !each.listener.quic ? [each] : []));
-      for (const [listener, own] of Map.groupBy(chains, (each) => each.listener)) {
+      for (const [listener, inProxy] of Map.groupBy(chains, (each) => each.listener)) {
         const result = yield* searchChains(
           listener,
-          own.map(({ chain }) => chain),
+          inProxy.map(({ chain }) => chain),
           context,
         );
         if (result.kind === "unexplained") onUnexplained(listener, result.error);
@@ -70,13 +72,13 @@ export function createSecretAckHandler({
 
   function reject({ proxy, resources, message }: XdsAck): void {
     const [only, other] = resources;
-    const { ir, accuse } = contextOf(proxy);
+    const { ir, accuse: quarantinerOf } = contextOf(proxy);
     // A filter's password shares no context with other secrets, so it is the cause if it was rejected on its own.
     const filter = only && !other && !ir.secrets.get(only.name) ? filterWith(ir, proxy, only.name) : undefined;
-    if (filter !== undefined) return accuse(filter)(message);
-    const names = suspected.get(proxy) ?? new Set<string>();
+    if (filter !== undefined) return quarantinerOf(filter)(message);
+    const names = nackedNames.get(proxy) ?? new Set<string>();
     for (const { name } of resources) names.add(name);
-    suspected.set(proxy, names);
+    nackedNames.set(proxy, names);
     dryRuns.add(proxy, "secrets", search(proxy));
   }
 
@@ -94,9 +96,12 @@ export function createSecretAckHandler({
 
 /** The `quarantineKey` of the HTTPFilter that has this secret, for a route or for a collector of telemetry. */
 function filterWith({ virtualHosts, listeners }: Ir, proxy: ConfigurationKey, secret: string): string | undefined {
-  const own = <User extends Pick<Listener, "proxy">>(users: Table<User>): readonly User[] =>
+  const inProxy = <User extends Pick<Listener, "proxy">>(users: Table<User>): readonly User[] =>
     [...users.keys()].flatMap((key) => users.get(key) ?? []).filter((user) => user.proxy === proxy);
-  const filters = [...own(virtualHosts).flatMap(filtersOfHost), ...own(listeners).flatMap(credentialsOfCollectors)];
+  const filters = [
+    ...inProxy(virtualHosts).flatMap(filtersOfHost),
+    ...inProxy(listeners).flatMap(credentialsOfCollectors),
+  ];
   const { origin } = filters.find((filter) => filterSecretsOf(filter).some(({ name }) => name === secret)) ?? {};
   return origin && quarantineKey(origin.kind, origin.namespace, origin.name);
 }

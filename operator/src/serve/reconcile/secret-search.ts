@@ -1,4 +1,6 @@
-import { authoritySuspect, certificateSuspect, tlsTextOf } from "../../gatewayapi/index.ts";
+// Finds the certificates and CA bundles that Envoy NACKs, and quarantines their objects (leaves them out until they
+// change). Each `yield` sends Envoy a dry run, a test resource, and returns its error, or undefined if it is valid.
+import { caQuarantineKey, certQuarantineKey, tlsTextOf } from "../../gatewayapi/index.ts";
 import {
   type ConfigurationKey,
   type FilterChain,
@@ -13,14 +15,14 @@ import { buildDryCluster, buildDryListener, type SecretMaterial, trustBundleName
 import { type DryRunRequest, type DrySearch, findFailing } from "./dry-runs.ts";
 import type { ReconcilerTables } from "./tables.ts";
 
-/** Returns a function that puts a suspect into quarantine, unless its object has changed since this call. */
-export type Accuse = (suspect: string) => (error: string) => void;
+/** Returns a function that quarantines the object with this key, unless it has changed since this call. */
+export type QuarantinerOf = (suspect: string) => (error: string) => void;
 
 export type SearchContext = Pick<ReconcilerTables, "ir" | "xds" | "translation"> & {
   readonly store: Store;
   readonly proxy: ConfigurationKey;
-  readonly accuse: Accuse;
-  /** Whether the tables lack this suspect already. */
+  readonly accuse: QuarantinerOf;
+  /** Whether the object is in quarantine already. */
   readonly isHeld: (suspect: string) => boolean;
 };
 
@@ -42,24 +44,24 @@ export const contextsOfListener = (listener: Listener): readonly TlsContext[] =>
  * whichever came last.
  */
 export function contextsWith(ir: Ir, proxy: ConfigurationKey, secrets: ReadonlySet<string>): readonly TlsContext[] {
-  const ofListeners = [...ir.listeners.keys()].flatMap((key) => {
+  const listenerTls = [...ir.listeners.keys()].flatMap((key) => {
     const listener = ir.listeners.get(key);
     return listener?.proxy === proxy ? contextsOfListener(listener) : [];
   });
-  const ofBackends = [...ir.clusterUses.keys()].map(parseUseKey).flatMap((use): TlsContext[] => {
+  const backendTls = [...ir.clusterUses.keys()].map(parseUseKey).flatMap((use): TlsContext[] => {
     const cluster = use.proxy === proxy ? ir.clusters.get(use.name) : undefined;
     if (cluster?.tls === undefined) return [];
     const { clientCertificate = [], authorities } = cluster.tls;
     const bundle = authorities.kind === "bundle" ? authorities.pem : undefined;
     return [{ namespace: cluster.origin.namespace, certificates: [clientCertificate].flat(), bundle }];
   });
-  return [...ofListeners, ...ofBackends].filter(
+  return [...listenerTls, ...backendTls].filter(
     ({ certificates, bundle }) =>
       certificates.some((name) => secrets.has(name)) || (bundle !== undefined && secrets.has(trustBundleName(bundle))),
   );
 }
 
-const inCluster = (parts: readonly { readonly material: SecretMaterial }[]): DryRunRequest => ({
+const clusterDryRun = (parts: readonly { readonly material: SecretMaterial }[]): DryRunRequest => ({
   type: "cluster",
   build: (mark) =>
     buildDryCluster(
@@ -70,36 +72,42 @@ const inCluster = (parts: readonly { readonly material: SecretMaterial }[]): Dry
 
 /** Tries each certificate, and each object with CAs, on its own. Returns whether Envoy rejects any. */
 export function* searchSecrets(contexts: readonly TlsContext[], context: SearchContext): DrySearch<boolean> {
-  const { ir, accuse } = context;
+  const { ir, accuse: quarantinerOf } = context;
   const certificatesOf = (some: readonly TlsContext[]): ReadonlySet<TlsCertificate> =>
     new Set(some.flatMap(({ certificates }) => certificates.flatMap((name) => ir.secrets.get(name) ?? [])));
-  const asAny = (material: TlsCertificate) => ({ material, hold: accuse(certificateSuspect(material, "any")) });
-  const ofBackends = [...certificatesOf(contexts.filter((each) => "namespace" in each))].map(asAny);
-  const ofQuic = certificatesOf(contexts.filter((each) => "listener" in each && each.listener.quic));
-  const ofListeners = [...certificatesOf(contexts.filter((each) => "listener" in each))].map((certificate) => ({
+  const forAnyUse = (material: TlsCertificate) => ({
+    material,
+    hold: quarantinerOf(certQuarantineKey(material, "any")),
+  });
+  const backendTls = [...certificatesOf(contexts.filter((each) => "namespace" in each))].map(forAnyUse);
+  const quicCertificates = certificatesOf(contexts.filter((each) => "listener" in each && each.listener.quic));
+  const listenerTls = [...certificatesOf(contexts.filter((each) => "listener" in each))].map((certificate) => ({
     certificate,
-    isForQuic: ofQuic.has(certificate),
+    isForQuic: quicCertificates.has(certificate),
   }));
-  const others = [...ofBackends, ...authoritiesOf(contexts, context)];
+  const others = [...backendTls, ...caCandidatesOf(contexts, context)];
 
   const failed: { readonly certificate: TlsCertificate; readonly error: string }[] = [];
   yield* findFailing(
-    ofListeners,
+    listenerTls,
     (parts) => ({ type: "listener", build: (mark) => buildDryListener(parts, mark) }),
     ({ certificate }, error) => failed.push({ certificate, error }),
   );
   for (const { certificate, error } of failed) {
-    const use = (yield inCluster([{ material: certificate }])) === undefined ? "listener" : "any";
-    accuse(certificateSuspect(certificate, use))(error);
+    const use = (yield clusterDryRun([{ material: certificate }])) === undefined ? "listener" : "any";
+    quarantinerOf(certQuarantineKey(certificate, use))(error);
   }
-  return (yield* findFailing(others, inCluster, ({ hold }, error) => hold(error))) || failed.length > 0;
+  return (yield* findFailing(others, clusterDryRun, ({ hold }, error) => hold(error))) || failed.length > 0;
 }
 
 /** The base64 of a PEM block, however its lines are broken. */
 const payloadOf = (block: string) => block.replaceAll(/-----[A-Z\d ]+-----|\s|\\[rn]/g, "");
 
-/** For each object with CAs and each of its users among the contexts, what the user's bundles have of the object. */
-function authoritiesOf(contexts: readonly TlsContext[], { translation, store, proxy, accuse }: SearchContext) {
+/** The CA certificates that the contexts' bundles have from each object, with `hold`, which quarantines it. */
+function caCandidatesOf(
+  contexts: readonly TlsContext[],
+  { translation, store, proxy, accuse: quarantinerOf }: SearchContext,
+) {
   const byNamespace = Map.groupBy(
     contexts.filter(({ bundle }) => bundle !== undefined),
     (each) => ("namespace" in each ? each.namespace : undefined),
@@ -117,8 +125,8 @@ function authoritiesOf(contexts: readonly TlsContext[], { translation, store, pr
       const isReachable = namespace === undefined || !key.includes("/") || key.startsWith(`${namespace}/`);
       const material = isReachable ? payloads.flatMap((each) => byPayload.get(each) ?? []).join("\n") : "";
       if (material === "") return [];
-      const suspect = authoritySuspect(`${kind} ${key}`, namespace === undefined ? { proxy } : { namespace });
-      return [{ material, hold: accuse(suspect) }];
+      const suspect = caQuarantineKey(`${kind} ${key}`, namespace === undefined ? { proxy } : { namespace });
+      return [{ material, hold: quarantinerOf(suspect) }];
     });
   });
 }

@@ -22,7 +22,10 @@ type Setters = Pick<
   | "recallCertificate"
 >;
 
-/** The methods of a reconciler that write a source. Each write waits for the next round, so that a round sees one state. */
+/**
+ * The reconciler's methods that set an input of translation, such as a Gateway's addresses (`place`). Each write waits
+ * for the next pass of the loop, so that a pass sees one state.
+ */
 export function createSetters(
   {
     memory,

@@ -1,3 +1,4 @@
+// Limits how long a TrafficExtension's pending Wasm or dynamic module delays other xDS updates.
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
 import { type Clock, namespaceOf, type SourceTable } from "../../core/lib/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
@@ -5,7 +6,7 @@ import { createFeed, type Feed, moduleFeedSource } from "./feeds.ts";
 
 /** How long a module's download may hold back a new listener, and the other changes of its configuration. */
 const downloadWaitMs = 2_000;
-/** How long a module's trial may hold them back. That is longer, since the trial's pod has to start. */
+/** The same for its trial, a test load in a separate Envoy. That is longer, since the trial's pod has to start. */
 const trialWaitMs = 14_000;
 /**
  * How long the modules of one namespace may hold back other changes in total, however many extensions it creates

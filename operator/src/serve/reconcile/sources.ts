@@ -1,4 +1,5 @@
 import {
+  contentVersionOf,
   type EnrolledPort,
   extensionContent,
   type MeshNodes,
@@ -7,7 +8,6 @@ import {
   type ProxyState,
   type Unavailability,
   type UnservedRule,
-  versionOfSuspect,
 } from "../../gatewayapi/index.ts";
 import type { NodeReport, ProviderState, ScriptStop, TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
@@ -18,17 +18,17 @@ import { createRejectionTables } from "./rejections.ts";
 
 export type ReconcilerSources = ReturnType<typeof createSources>;
 
-/** The tables that the reconciler writes. Translation derives all other tables from them. */
+/** The input tables of translation, which the reconciler writes. All other tables are derived from them. */
 export function createSources(graph: Graph) {
   const store = createStore(graph);
   const modules = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
 
-  /** The version of an object to which a rejection applies, by `quarantineKey`. Undefined if the object does not exist. */
+  /** The version of an object to which a NACK applies, by `quarantineKey`. Undefined if it does not exist. */
   function contentOfSuspect(suspect: string): string | undefined {
     const { kind, key } = parseQuarantineKey(suspect);
     const object = isStoredKind(kind) ? store.objects[kind].get(key) : undefined;
     if (object?.kind === "TrafficExtension") return extensionContent(object, modules, store);
-    return object && versionOfSuspect(object);
+    return object && contentVersionOf(object);
   }
 
   return {

@@ -1,4 +1,4 @@
-// Asks the Envoys that run users' scripts which of them they have stopped at a limit. Only statuses read the result.
+// Polls Envoys' statistics for users' Lua scripts that they have stopped at a limit. Only statuses read the result.
 import type { Ir, ScriptStop } from "../../core/ir/index.ts";
 import { type Clock, compareText, deepEqual, sleep, type SourceTable } from "../../core/lib/index.ts";
 import { type RunningScript, scriptsOfHost, scriptsOfListener, stopsFilter, stopsIn } from "../../filters/index.ts";

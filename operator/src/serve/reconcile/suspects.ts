@@ -1,3 +1,5 @@
+// Lists the Kubernetes objects that may have caused a NACK of routes or of an ECDS resource (a stage), and builds dry
+// runs to bisect them: test copies of the resource that end in a deliberate error, the mark.
 import { quarantineKey, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import {
   type Ir,

@@ -1,3 +1,4 @@
+// Chooses the current route table (the successor) whose hosts serve the draining connections of a removed one.
 import { anyHost, coversHostname, widerHostnames } from "../../gatewayapi/index.ts";
 import {
   type FilterChain,
@@ -14,7 +15,6 @@ import {
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
 
-/** What a removed route table of a Gateway serves now. */
 export type Successor = {
   /** The key of the table that new connections get instead. */
   readonly table: string | undefined;
@@ -25,33 +25,33 @@ export type Successor = {
   readonly hosts: ReadonlyMap<string, string | undefined>;
 };
 
-const closed: Successor = { table: undefined, hosts: new Map([[anyHost, undefined]]) };
+const misdirectsAll: Successor = { table: undefined, hosts: new Map([[anyHost, undefined]]) };
 
 export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Successor {
   const key = routeTableKeyOf(name);
   if (ir.routeTables.get(key) !== undefined) return { table: key, hosts: new Map(hostsOf(key, ir)) };
   const listener = ir.listeners.get(listenerKeyOfTable(name));
-  if (chain?.tls === undefined || listener === undefined) return closed;
+  if (chain?.tls === undefined || listener === undefined) return misdirectsAll;
   const serverName = serverNameOf(chain);
   const candidates = [serverName, ...widerHostnames(serverName)];
   const [next] = candidates.flatMap((each) => chainsByName(listener).get(each) ?? []);
-  if (next?.http === undefined || next.tls === undefined) return closed;
+  if (next?.http === undefined || next.tls === undefined) return misdirectsAll;
   // Open connections have passed only the old listener's check of client certificates, so a listener with a different
   // check cannot serve them.
-  if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return closed;
+  if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return misdirectsAll;
   const table = next.http.routeTable;
   if (serverNameOf(next) === serverName) return { table, hosts: new Map(hostsOf(table, ir)) };
   // The connections' listener is gone, and one with a wider hostname serves them now. Copy only the hosts that their
   // server name covers, since one wildcard may replace thousands of listeners.
   const all = ir.virtualHostsOf.get(table);
   const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
-  const within = serverName.startsWith("*")
+  const coveredHosts = serverName.startsWith("*")
     ? hostsOf(table, ir).filter(([host]) => coversHostname(serverName, host))
     : [];
-  return { table, hosts: new Map([...closed.hosts, [serverName, closest], ...within]) };
+  return { table, hosts: new Map([...misdirectsAll.hosts, [serverName, closest], ...coveredHosts]) };
 }
 
-/** Returns the successor of a removed part, by its name. All parts of a table share one search for their successor. */
+/** The successor of a removed part of a split table, by its name. All parts of a table share one search. */
 export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<RemovedTable>) {
   const partsOf = graph.index("removed parts", removed, (_, name) =>
     parsePartName(name) ? [routeTableKeyOf(name)] : [],

@@ -1,5 +1,6 @@
-// Envoy gets the stages, routes and listeners of an edit one by one. In between, a request could miss both the old guard and the new one.
-// docs/adr/0020-extensions-run-in-fixed-stages.md#edits
+// Keeps old TrafficExtensions running until the Envoys have ACKed all of an edit (a transition). Envoy gets ECDS
+// resources (stages), routes and listeners one by one, so a request could otherwise miss both the old and the new
+// authentication or other guard: docs/adr/0020-extensions-run-in-fixed-stages.md#edits
 import {
   type ConfigurationKey,
   extensionName,
@@ -60,10 +61,7 @@ type TransitionOptions = {
   readonly enqueue: (action: () => void) => void;
 };
 
-/**
- * How often we check whether all Envoys have applied an edit. We must poll, because the xDS server reports only the
- * first Envoy's ACK.
- */
+/** How often we check whether all Envoys have applied an edit. The xDS server reports only the first ACK. */
 const checkMs = 100;
 /**
  * How often a transition is checked before it ends anyway, so that an Envoy that does not acknowledge it holds up the
@@ -93,7 +91,6 @@ export function createServedListeners(graph: Graph, listeners: Table<Listener>) 
   return { served, overlapping };
 }
 
-/** Keeps the extensions that leave a listener running until its Envoys have applied the rest of the edit. */
 export function createTransitions(
   graph: Graph,
   { ir, xds, overlapping }: { readonly ir: Ir; readonly xds: XdsTables; readonly overlapping: SourceTable<Extensions> },
@@ -109,10 +106,10 @@ export function createTransitions(
   const overridden = graph.join("overridden extensions", { keysOf: [overriding], compute: () => true });
   const changedOverridden = overridden.watch();
   /** The listeners as of the last round. This map and the next two are keyed by listener key. */
-  const known = new Map<string, Listener>();
+  const lastListeners = new Map<string, Listener>();
   const running = new Map<string, Transition>();
   const finished = new Map<string, Transition>();
-  let held = new Set<ConfigurationKey>();
+  let pausedProxies = new Set<ConfigurationKey>();
   /**
    * `RouteChanges.overridden` of earlier rounds that Envoys have not received, because their configuration is held
    * back.
@@ -128,7 +125,8 @@ export function createTransitions(
     const extensions = withLeavingExtensions({
       before,
       next,
-      isAlone: !changes.concern(proxy) && awaits === undefined && !held.has(proxy) && barrier?.(proxy)() === true,
+      isAlone:
+        !changes.concern(proxy) && awaits === undefined && !pausedProxies.has(proxy) && barrier?.(proxy)() === true,
       changesHosts: changes.ofHosts().has(proxy),
       overridden: ({ origin }) => {
         const use = useKey(proxy, extensionName(origin));
@@ -146,7 +144,7 @@ export function createTransitions(
   }
 
   function finish(key: string, transition: Transition, changes: RouteChanges): void {
-    const listener = known.get(key);
+    const listener = lastListeners.get(key);
     const { extensions: next = [], awaits } = listener ?? {};
     if (listener && withoutExtensions(next, overlapping.get(key) ?? next).length > 0)
       begin(key, next, listener, changes);
@@ -159,9 +157,9 @@ export function createTransitions(
       let proxies: ReadonlySet<ConfigurationKey> | undefined;
       return () => (proxies ??= new Set([...earlier, ...[...keys].map((key) => parseUseKey(key).proxy)]));
     };
-    const [ofTables, ofHosts] = [proxiesOf(changedTables.take()), proxiesOf(changedHosts.take(), heldHosts)];
+    const [tableProxies, ofHosts] = [proxiesOf(changedTables.take()), proxiesOf(changedHosts.take(), heldHosts)];
     return {
-      concern: (proxy) => ofTables().has(proxy) || ofHosts().has(proxy),
+      concern: (proxy) => tableProxies().has(proxy) || ofHosts().has(proxy),
       ofHosts,
       overridden: heldOverridden.symmetricDifference(changedOverridden.take()),
     };
@@ -176,13 +174,13 @@ export function createTransitions(
     const wasRunning = running.size > 0;
     const changes = takeRouteChanges();
     for (const key of changedListeners.take()) {
-      const [last, listener] = [known.get(key), ir.listeners.get(key)];
+      const [last, listener] = [lastListeners.get(key), ir.listeners.get(key)];
       if (listener === undefined) {
-        known.delete(key);
+        lastListeners.delete(key);
         end(key);
         continue;
       }
-      known.set(key, listener);
+      lastListeners.set(key, listener);
       // A new listener that waits for a module counts as an edit too: if it was removed shortly before, Envoy would
       // open it with its old stages. The exception is a configuration's first publication, which must be complete.
       const isEdit = last
@@ -193,9 +191,11 @@ export function createTransitions(
     for (const [key, transition] of finished) if (running.get(key) === transition) finish(key, transition, changes);
     finished.clear();
     if (!wasRunning && running.size === 0) return false;
-    held = new Set([...running].flatMap(([key, { proxy }]) => (known.get(key)?.awaits === "briefly" ? [proxy] : [])));
-    heldOverridden = new Set(changes.overridden.values().filter((use) => held.has(parseUseKey(use).proxy)));
-    heldHosts = new Set(held.values().filter((proxy) => changes.ofHosts().has(proxy)));
+    pausedProxies = new Set(
+      [...running].flatMap(([key, { proxy }]) => (lastListeners.get(key)?.awaits === "briefly" ? [proxy] : [])),
+    );
+    heldOverridden = new Set(changes.overridden.values().filter((use) => pausedProxies.has(parseUseKey(use).proxy)));
+    heldHosts = new Set(pausedProxies.values().filter((proxy) => changes.ofHosts().has(proxy)));
     const coming = new Set(running.values().flatMap((transition) => transition.coming));
     for (const key of coming.union(new Set(unapplied.keys()))) unapplied.set(key, coming.has(key) || undefined);
     return true;
@@ -208,7 +208,7 @@ export function createTransitions(
   function check(): void {
     for (const [key, transition] of running) {
       const { isApplied, checks, coming } = transition;
-      if (coming.size === 0 && known.get(key)?.awaits !== undefined) continue;
+      if (coming.size === 0 && lastListeners.get(key)?.awaits !== undefined) continue;
       if (isApplied?.() === true || checks > maxChecks) enqueue(() => finished.set(key, transition));
     }
   }
@@ -225,10 +225,10 @@ export function createTransitions(
 
   return {
     sync,
-    isHeld: (proxy) => held.has(proxy),
+    isHeld: (proxy) => pausedProxies.has(proxy),
     published: () => {
       for (const transition of running.values())
-        if (!held.has(transition.proxy)) transition.isApplied ??= barrier(transition.proxy);
+        if (!pausedProxies.has(transition.proxy)) transition.isApplied ??= barrier(transition.proxy);
       check();
       poll();
     },

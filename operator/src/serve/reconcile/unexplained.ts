@@ -1,3 +1,4 @@
+// Reports a NACK of routes or ECDS resources in the status of their listeners, if no single object is its cause.
 import { ownerQuarantineKey, type RejectedConfig, routesKeyOf } from "../../gatewayapi/index.ts";
 import { type Ir, routeTableKeyOf, virtualHostKeyOf } from "../../core/ir/index.ts";
 import { deepEqual, type SourceTable } from "../../core/lib/index.ts";
@@ -20,10 +21,6 @@ type UnexplainedOptions = {
   readonly contentOf: (object: string) => string | undefined;
 };
 
-/**
- * Reports the rejected route tables, hosts and extensions that have no culprit at the listeners that use them, until
- * they change.
- */
 export function createUnexplainedRejections(
   ir: Ir,
   { rejected, isCurrent, contentOf }: UnexplainedOptions,

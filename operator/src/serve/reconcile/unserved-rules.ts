@@ -4,8 +4,9 @@ import { routeKey, type UnservedRule } from "../../gatewayapi/index.ts";
 import type { XdsProblem } from "../../xds/index.ts";
 
 /**
- * Statuses are computed before Envoy's resources are built, so they learn from a source table which rules cannot be
- * built. The returned function updates that table, and tells whether the graph must settle again.
+ * Tells route statuses which rules Envoy would reject. Statuses are computed before Envoy's resources are built, so
+ * they read that from an input table. The returned function updates that table, and tells whether the graph must settle
+ * again.
  */
 export function followUnservedRules(
   graph: Graph,

@@ -1,7 +1,7 @@
-// Envoy does not report its CPU architecture, and a pod cannot read the labels of its node. So a probe asks Envoy to
-// load the dynamic linker of arm64 as a module. On arm64 that file is already loaded, and merely lacks a module's
-// functions. On x86-64 it cannot be opened, even if it exists. No code runs in either case, and the API server is not
-// needed.
+// Detects an Envoy's CPU architecture over delta xDS. Envoy does not report it, and a pod cannot read the labels of its
+// node. So a probe, a listener that Envoy always NACKs, asks Envoy to load the dynamic linker of arm64 as a module. On
+// arm64 that file is already loaded, and merely lacks a module's functions. On x86-64 it cannot be opened, even if it
+// exists. No code runs in either case, and the API server is not needed.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { anyPack } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
@@ -16,7 +16,6 @@ const armLinker = "/lib/ld-linux-aarch64.so.1";
 const timeoutMs = 10_000;
 const dependentTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
 
-/** Finds out the CPU architecture of the Envoy on one delta stream. */
 export class ArchitectureProbe {
   readonly #probes: Probes;
   readonly #clock: Clock;

@@ -1,6 +1,9 @@
 import type { ModuleFailure, WantedModule } from "../../modules/index.ts";
 
-/** The code that one extension asks for. Its id is the same in all replicas, and reveals no credentials. */
+/**
+ * A Wasm or dynamic module that a TrafficExtension asks for, and that Envoys must keep ready. Its id is the same in all
+ * replicas, and reveals no credentials.
+ */
 export type Assignment = {
   readonly id: string;
   readonly wanted: WantedModule;
@@ -11,9 +14,9 @@ export type Assignment = {
   /** Set if this is not one of the last good revisions, so that it must not stand in for another. */
   readonly isWithdrawn?: boolean;
   /**
-   * Set while only the Envoys `first` run this assignment. The others run the assignment `instead`, or no module if
-   * that is "".
-   * In the assignments for a single Envoy, it is set only if that Envoy must wait, and `first` is empty.
+   * Set during a canary rollout, while only the Envoys `first` run this assignment. The others run the assignment
+   * `instead`, or no module if that is "". In the assignments for a single Envoy, it is set only if that Envoy must
+   * wait, and `first` is empty.
    */
   readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
 };

@@ -5,7 +5,7 @@ import { buildNativeFilter } from "../../xds/native/index.ts";
 import type { Assignment } from "./assignment.ts";
 import { formatReference, mirrorCluster, type ModuleReference } from "./reference.ts";
 
-/** A dynamic module with the settings of its assignment. */
+/** One file of an Envoy dynamic module (native code), with the settings that its TrafficExtension gives it. */
 export type NativeBuild = ModuleReference &
   Pick<Assignment, "published"> &
   Pick<ReadyModule, "startsThreads"> & { readonly use: "http" | "network"; readonly settings: string };
@@ -16,7 +16,7 @@ export const nativeBuildOf = (reference: ModuleReference, wanted: WantedModule):
   settings: filledSettings(wanted),
 });
 
-/** The filter that loads a build: for a probe, or to run in place of a later build. */
+/** The Envoy filter that loads a build: to test that it loads, or to run in place of a later build. */
 export function filterOfBuild(build: NativeBuild): Any {
   const settings: Omit<NativeCode, "file"> = JSON.parse(build.settings);
   const file = { url: formatReference(build), cluster: mirrorCluster, sha256: build.sha256 };

@@ -1,3 +1,5 @@
+// Rewrites an encoded xDS response so that it names only the modules and GeoIP databases that one Envoy can load. This
+// file also builds the NACK that we send for that Envoy while a module is missing.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
@@ -44,10 +46,10 @@ export type Conversion = {
 );
 
 /** Whether Envoy gets something other than the file that the resource names. */
-export const deviates = ({ reference, resolution }: ModuleLookup): boolean =>
+export const isSubstituted = ({ reference, resolution }: ModuleLookup): boolean =>
   resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
 
-/** Resolves the modules and databases of a response. Throws if the bytes are not a response. */
+/** Throws if the bytes are not a response. */
 export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve, pathOf }: EnvoyFiles): Conversion {
   const lookups: ModuleLookup[] = [];
   const databases: DatabaseLookup[] = [];
@@ -66,7 +68,7 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
   try {
     for (const entry of resources) {
       if (entry.resource === undefined) continue;
-      // Only routes have placeholders. A filter that comes by itself may have the code of users.
+      // Only routes have GeoIP placeholders. An ECDS filter may have the code of users.
       const hasPlaceholders =
         pathOf !== undefined && typeUrl !== typeUrls.extension && mayHavePlaceholders(entry.resource.value);
       if (!hasPlaceholders && !mayHaveModules(entry.resource)) continue;
@@ -78,7 +80,7 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
       const lacksDatabase = databases.slice(databasesBefore).some(({ path }) => path === undefined);
       // Mark the version of a resource with a substitute. When Envoy reconnects and states that version, the server
       // sends the resource again.
-      if (lacksDatabase || lookups.slice(modulesBefore).some(deviates)) entry.version += substitutedSuffix;
+      if (lacksDatabase || lookups.slice(modulesBefore).some(isSubstituted)) entry.version += substitutedSuffix;
     }
   } catch (error) {
     return {

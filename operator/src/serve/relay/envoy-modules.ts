@@ -1,3 +1,6 @@
+// Decides which Wasm and dynamic modules one Envoy gets. An assignment is a module revision that it must keep ready,
+// and a stage is an ECDS resource with extensions.
+//
 // Envoy rejects a whole route table or stage because of one module that it lacks or cannot load, and does not say which
 // part is bad. So each Envoy first gets a probe: a listener with the module, followed by a deliberate mistake. Envoy's
 // error then tells whether the file is missing, broken or good. A probe initializes the module one extra time, works
@@ -59,15 +62,15 @@ type ModuleWait = { state: "holding" | "late" | "overdue"; readonly hold: Promis
 const lateMs = 2_000;
 const overdueMs = 10_000;
 
-const stuck: ModuleFailure = {
+const downloadFailure: ModuleFailure = {
   reason: "FetchFailed",
   message: "Envoy is still waiting for the module's file; check the log of its pod, and the free space in /tmp",
 };
 
 /**
- * Decides which modules one Envoy gets. It gets a dynamic module only after a probe has loaded it, which also starts
- * its download. If a module is late or fails, Envoy gets the last good revision that it can load, or else a filter that
- * allows or denies everything, as the extension's fail strategy says. docs/adr/0086-one-life-cycle-of-modules.md
+ * Envoy gets a dynamic module only after a probe has loaded it, which also starts its download. If a module is late or
+ * fails, Envoy gets the last good revision that it can load, or else a filter that allows or denies everything, as the
+ * extension's fail strategy says. docs/adr/0086-one-life-cycle-of-modules.md
  */
 export class EnvoyModules {
   readonly #supply: ModuleSupply;
@@ -82,7 +85,7 @@ export class EnvoyModules {
   #atStart: ReadonlyMap<string, Assignment> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
   readonly #expected = new Set<string>();
-  /** The assignments for which this Envoy has got an earlier revision, because it is not one of the first Envoys. */
+  /** The assignments for which this Envoy has got an earlier revision, because it is not a canary. */
   readonly #held = new Set<string>();
   #variant = 0;
   #isStarting = true;
@@ -165,7 +168,8 @@ export class EnvoyModules {
   failures(): readonly AssignmentFailure[] {
     return [...this.#supply.orders().values()].flatMap(({ id, isReplaced, held }): readonly AssignmentFailure[] => {
       const isStuck = (this.#waits.get(id)?.state ?? "holding") !== "holding" && this.#own(id).kind === "pending";
-      const failure = this.#probeOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? stuck : undefined);
+      const failure =
+        this.#probeOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? downloadFailure : undefined);
       if (failure === undefined || isReplaced || held) return [];
       const instead = this.#resolve(id);
       const isLeftOut = instead.kind === "failed" && instead.failOpen;

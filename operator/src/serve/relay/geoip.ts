@@ -1,5 +1,5 @@
-// The published routes have a placeholder for each GeoIP lookup: a Lua script that fails closed. The relay replaces it
-// with Envoy's GeoIP filter if the Envoy has the database.
+// Inserts Envoy's GeoIP filter into xDS responses. The published routes have a placeholder for each GeoIP lookup: a Lua
+// script that fails closed. It is replaced for each Envoy that has the MaxMind database.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { type Any, anyPack } from "@bufbuild/protobuf/wkt";
 import { GeoipSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/geoip/v3/geoip_pb";

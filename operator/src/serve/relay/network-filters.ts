@@ -1,3 +1,5 @@
+// Intercepts the LDS and ECDS responses for one Envoy. A probe is a test listener that shows whether a filter loads. A
+// guard is a filter that refuses traffic, and a substitute runs in place of a module that this Envoy lacks.
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";

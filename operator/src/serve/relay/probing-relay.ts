@@ -1,3 +1,5 @@
+// Assembles the relay, which rewrites xDS responses so that they name only the modules that one Envoy can load. On
+// delta streams it first tests each dynamic module with a probe, a listener that Envoy always NACKs.
 import { randomInt } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
@@ -24,7 +26,7 @@ type EnvoyRelayOptions = {
   readonly report: (failures: readonly AssignmentFailure[]) => void;
 };
 
-/** The relay between the xDS server and one Envoy, in the operator or in an agent. */
+/** The relay runs in the operator, or in the agent (Envoy's sidecar). */
 export function openEnvoyRelay(
   client: Pick<RelayClient, "protocol" | "send" | "reconnect">,
   { supply, databases, conversions, clock, report }: EnvoyRelayOptions,
@@ -34,11 +36,11 @@ export function openEnvoyRelay(
   // Probes need the delta protocol: a state-of-the-world response with only the probe would remove all other listeners.
   // Without probes, Envoy simply rejects a filter until it has downloaded the file.
   const canProbe = client.protocol === "delta";
-  const untried: ResolveModule = ({ order: id }) => {
+  const resolveUnprobed: ResolveModule = ({ order: id }) => {
     const resolution = supply.resolve(id);
     return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
   };
-  const relay = createModuleRelay(client, canProbe ? modules.resolve : untried, conversions, databases);
+  const relay = createModuleRelay(client, canProbe ? modules.resolve : resolveUnprobed, conversions, databases);
   const inner = canProbe ? withProbes(relay, probes, modules) : relay;
   const unsubscribe = databases?.onArrival(relay.refresh);
   let isClosed = false;

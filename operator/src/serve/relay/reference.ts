@@ -1,7 +1,6 @@
-/**
- * How xDS resources name a module: by the id of its assignment (`order`), and by the hash of the file that the operator
- * has verified.
- */
+// Formats and parses the URLs at which Envoy downloads Wasm and dynamic modules from the operator (the mirror).
+
+/** `order` is the id of an assignment, a module revision to keep ready. `sha256` is that of the verified file. */
 export type ModuleReference = { readonly order: string; readonly sha256: string };
 
 /** The cluster of Envoy's bootstrap that leads to the operator. */

@@ -1,10 +1,12 @@
+// The relay sits between the xDS server and one Envoy. It rewrites (converts) responses to name the modules and GeoIP
+// databases that this Envoy has. For a missing module it NACKs for a while, and then sends a substitute.
 import type { RelayClient, Relayed } from "../ads/index.ts";
 import { type DatabaseKind, deepEqual } from "../../core/lib/index.ts";
 import {
   type Conversion,
   convertResponse,
-  deviates,
   encodeNack,
+  isSubstituted,
   type ModuleLookup,
   type RelayRejection,
   type SotwSubscription,
@@ -27,7 +29,7 @@ export type ModuleRelay = {
   /** Resolves when the databases that a response needs have arrived or are late. Undefined if there is nothing to wait for. */
   readonly arrival: (framed: Buffer) => Promise<unknown> | undefined;
   readonly observe: (request: Buffer) => void;
-  /** Call it when modules or databases have changed: Envoy reconnects if it runs a substitute that no longer applies. */
+  /** Call it when modules or databases have changed: Envoy reconnects if it runs an outdated substitute. */
   readonly refresh: () => void;
 };
 
@@ -40,7 +42,6 @@ const conversions = new WeakMap<Buffer, readonly Conversion[]>();
  */
 const maxPostponements = 6;
 
-/** Gives one Envoy the modules that it can load, and the fail strategy in place of the others; and the databases that it has. */
 export function createModuleRelay(
   { protocol, reconnect }: Pick<RelayClient, "protocol" | "reconnect">,
   resolve: ResolveModule,
@@ -48,7 +49,7 @@ export function createModuleRelay(
   databases?: EnvoyDatabases,
 ): ModuleRelay {
   const substitutes = new Map<string, ModuleLookup>();
-  const lacking = new Set<DatabaseKind>();
+  const missingDatabases = new Set<DatabaseKind>();
   /** How often in a row the responses of each type have been postponed. */
   const postponements = new Map<string, number>();
   let subscription: SotwSubscription | undefined;
@@ -90,8 +91,8 @@ export function createModuleRelay(
       if (pending !== undefined) postponements.set(typeUrl, count + 1);
       else if (lookups.length > 0 || typeUrl === typeUrls.extension) postponements.delete(typeUrl);
       if (pending !== undefined && count < maxPostponements) return reject(pending);
-      for (const lookup of lookups.filter(deviates)) substitutes.set(lookup.reference.order, lookup);
-      for (const kind of missingIn(conversion)) lacking.add(kind);
+      for (const lookup of lookups.filter(isSubstituted)) substitutes.set(lookup.reference.order, lookup);
+      for (const kind of missingIn(conversion)) missingDatabases.add(kind);
       if (lookups.length > 0)
         counters[lookups.some(({ resolution }) => resolution.kind === "failed") ? "fallback" : "success"]++;
       return { kind: "forward", framed: conversion.framed };
@@ -105,7 +106,8 @@ export function createModuleRelay(
         return closes || (isFinal && !isCurrent(lookup));
       };
       if (substitutes.values().some(isOutdated)) reconnect("a module has become available, or overdue");
-      else if (lacking.values().some((kind) => databases?.pathOf(kind))) reconnect("a database has become available");
+      else if (missingDatabases.values().some((kind) => databases?.pathOf(kind)))
+        reconnect("a database has become available");
     },
   };
 }

@@ -1,7 +1,7 @@
+// Decides what one Envoy gets for a Wasm or dynamic module: its file, an earlier revision, or nothing yet.
 import type { ModuleState, ReadyModule, RunningModuleStore, WantedModule } from "../../modules/index.ts";
 import type { NativeBuild } from "./build.ts";
 
-/** What one Envoy gets for a module. */
 export type ModuleResolution =
   | { readonly kind: "pending" }
   /** The module is no longer wanted. Routes lose their configuration for it; a filter waits for its next version. */
@@ -11,7 +11,7 @@ export type ModuleResolution =
    * earlier revision may be used instead.
    */
   | { readonly kind: "failed"; readonly failOpen: boolean; readonly isPassing?: true }
-  /** Envoy runs an earlier revision, because it cannot get or load this one, or is not one of the first Envoys. */
+  /** Envoy runs an earlier revision, because it cannot get or load this one, or is not a canary. */
   | { readonly kind: "previous"; readonly build: NativeBuild; readonly file?: ReadyFile }
   | ReadyFile;
 
@@ -46,10 +46,7 @@ export const readyFile = (
 export const usableOf = (state: ModuleState | undefined): ReadyModule | undefined =>
   state?.kind === "ready" ? state : state?.previous;
 
-/**
- * What an Envoy gets for an assignment. An unknown assignment counts as pending, since a newer resource or a newer list
- * of assignments is on its way.
- */
+/** An unknown `key` counts as pending, since a newer resource or a newer list of modules is on its way. */
 export const resolveModule = (
   store: RunningModuleStore,
   key: string,

@@ -1,4 +1,4 @@
-// Relays get encoded responses. These functions read single fields of them, which is much cheaper than decoding.
+// Reads single fields of encoded xDS responses, which is much cheaper than decoding them.
 import { RouteSchema, VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { DeltaDiscoveryResponseSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";

@@ -1,3 +1,5 @@
+// Rewrites the Wasm and dynamic module filters in an xDS resource for one Envoy. A module's URL becomes that Envoy's
+// file, an earlier revision, or an RBAC filter that fails open or closed. GeoIP placeholders become GeoIP filters.
 import { readFileSync } from "node:fs";
 import { create, createRegistry, fromBinary, isMessage, type Message, toBinary } from "@bufbuild/protobuf";
 import { type Any, anyPack, AnySchema } from "@bufbuild/protobuf/wkt";
@@ -80,7 +82,7 @@ type RewriteOutcome = "same" | "changed" | "unusable";
 export function rewriteResource(any: Any, files: EnvoyFiles, isInRoutes = false): RewriteOutcome {
   const schema = registry.getMessage(any.typeUrl.slice(any.typeUrl.lastIndexOf("/") + 1));
   if (schema === undefined) return "same";
-  // There are many slots, and they hold no modules.
+  // There are many of these composite filters (slots), and they hold no modules.
   if (schema === CompositePerRouteSchema && !mayHavePlaceholders(any.value)) return "same";
   const message = fromBinary(schema, any.value);
   if (isMessage(message, TypedExtensionConfigSchema) && message.typedConfig === undefined)
@@ -187,10 +189,7 @@ function rewriteUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcome | An
   return "changed";
 }
 
-/**
- * Rewrites a use of a module for the earlier revision that Envoy runs instead. If only the settings differ, the
- * overrides of routes still fit.
- */
+/** Rewrites a use for the earlier revision that Envoy runs. If only settings differ, routes' overrides still fit. */
 function rewritePrevious(
   use: ModuleUse,
   reference: ModuleReference,
@@ -248,9 +247,7 @@ function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConf
   return restrictCalls(bytes, clusters, Object.keys(capabilityRestrictionConfig?.allowedCapabilities ?? {}));
 }
 
-/**
- * The filter that applies a fail strategy. RBAC without rules allows everything; with empty rules it denies everything.
- */
+/** The filter for a fail strategy. RBAC without rules allows everything; with empty rules it denies everything. */
 function buildFallback(usage: ModuleUse["usage"], failOpen: boolean): Any {
   const rules = failOpen ? {} : { rules: {} };
   const prefix = failOpen ? "module-default-allow" : "module-default-deny";

@@ -1,3 +1,4 @@
+// Validates the raw Envoy filter configuration (`typedConfig`) that a user has written in an HTTPFilter.
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { reflect } from "@bufbuild/protobuf/reflect";
 import type { ExtensionProblem, ExtensionSpec, ExtensionResult } from "../../core/ir/index.ts";
@@ -17,9 +18,9 @@ import { unavailableFilters } from "./unavailable-filters.ts";
 import { visitMessages } from "./visit.ts";
 
 /**
- * Validates an HTTPFilter's Envoy configuration, as far as possible without Envoy, and encodes it for routes. The bytes
- * do not depend on the order of keys. Reports all problems of the first stage that fails: parsing, field rules, or the
- * checks in Envoy's code.
+ * Checks as much as possible without Envoy, and encodes the configuration for routes. The bytes do not depend on the
+ * order of keys. Reports all problems of the first stage that fails: parsing, field rules, or the checks in Envoy's
+ * code.
  *
  * @param allowed the filters that the MeshConfig allows. Default: those that are safe everywhere.
  */
@@ -34,8 +35,8 @@ export function checkExtension(
   const result = readConfig(known, typedConfig);
   if (result.kind === "message") {
     const whole = known.server?.withStandIn(encode(known.perRoute, result.message)) ?? result.message;
-    const { findings: ofCode, regexProgramSize: stated } = codeFindings(known, result.message);
-    const findings = [...ruleFindings(known.perRoute, whole), ...ofCode];
+    const { findings: codeProblems, regexProgramSize: stated } = codeFindings(known, result.message);
+    const findings = [...ruleFindings(known.perRoute, whole), ...codeProblems];
     const located = findings.map((each) => ({ ...each, location: each.location.slice(result.isHeld ? 1 : 0) }));
     if (located.length > 0) return refuse(located, typedConfig);
     const value = encode(known.perRoute, result.message);
@@ -52,9 +53,7 @@ export function checkExtension(
 const negligibleProgramSize = 200;
 const negligibleBytes = 512;
 
-/**
- * `isHeld` is set if the author wrote the filter's chain-level message, which we have wrapped in its per-route message.
- */
+/** `isHeld` is set if the author wrote the filter's chain-level message, which we wrap in its per-route message. */
 function readConfig(known: KnownFilter, typedConfig: unknown): ParsedConfig & { readonly isHeld?: true } {
   const { perRoute } = known;
   const invalid = (finding: ConfigFinding) => ({ kind: "invalid", findings: [finding] }) as const;

@@ -1,5 +1,5 @@
-// Istio accepts durations such as `250ms` and `1m`, which proto-JSON does not. So the configurations that people paste
-// contain them.
+// Converts durations such as `250ms` and `1m` to proto-JSON's seconds. People paste them from Istio, which accepts
+// them.
 import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { AnySchema, DurationSchema } from "@bufbuild/protobuf/wkt";
 import { parseDurationMs, textOf } from "../../core/lib/index.ts";

@@ -1,3 +1,4 @@
+// Checks scalars, enums and well-known types in a user's proto-JSON, and words the error for an invalid value.
 import { type DescField, type DescMessage, fromJson, type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc } from "@bufbuild/protobuf/wkt";
 import { inSeconds } from "./durations.ts";
@@ -39,21 +40,20 @@ export const hasOwnForm = (message: DescMessage): boolean => ownForm.has(message
  */
 export function leafProblem(field: DescField, value: JsonValue): string | undefined {
   if (typeof value === "string" && !value.isWellFormed()) return "must be valid Unicode";
-  return reads(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) })
+  return canParse(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) })
     ? undefined
     : `must be ${formOf(field)}`;
 }
 
-/** Says what is wrong with the key of a map. */
 export function keyProblem(field: DescField & { fieldKind: "map" }, key: string): string | undefined {
   // This name is special in JavaScript.
   if (key === "__proto__") return "is not allowed as a key";
-  return field.mapKey === ScalarType.STRING || reads(field.parent, { [field.jsonName]: { [key]: sample(field) } })
+  return field.mapKey === ScalarType.STRING || canParse(field.parent, { [field.jsonName]: { [key]: sample(field) } })
     ? undefined
     : `must have keys that are ${scalarForms[field.mapKey]}`;
 }
 
-function reads(desc: DescMessage | undefined, json: JsonValue): boolean {
+function canParse(desc: DescMessage | undefined, json: JsonValue): boolean {
   if (desc === undefined) return false;
   try {
     fromJson(desc, json);

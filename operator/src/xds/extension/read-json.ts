@@ -1,3 +1,4 @@
+// Parses the Envoy configuration that a user has written as proto-JSON, and reports all problems with their paths.
 import { type DescField, type DescMessage, fromJson, type JsonValue, type Message } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
@@ -20,7 +21,7 @@ export type ParsedConfig =
   | { readonly kind: "message"; readonly message: Message }
   | { readonly kind: "invalid"; readonly findings: readonly ConfigFinding[] };
 
-/** Parses proto-JSON strictly and reports all problems, not only the first. The caller must check the size first. */
+/** The caller must check the size first. */
 export function readProtoJson(desc: DescMessage, json: unknown): ParsedConfig {
   const findings: ConfigFinding[] = [];
   readMessage(desc, unwrapped(json), [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));

@@ -1,3 +1,4 @@
+// Validates the RE2 regexes in the Envoy configuration of an HTTPFilter, and limits their total size.
 import { isMessage } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import {

@@ -1,3 +1,4 @@
+// Rejects a user's header mutation whose `remove_on_match` would remove a pseudo-header or a framing header.
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { MutationsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
@@ -6,8 +7,8 @@ import { checkEach, type MessageCheck } from "../../filters/index.ts";
 import type { ReadRegex } from "./regex-check.ts";
 
 /** Headers that no filter may remove. They are few, so a pattern is simply tested against each. */
-const ofRequests = [":authority", ":method", ":path", ":protocol", ":scheme", "host", ...framingHeaders];
-const ofResponses = [":status", ...framingHeaders];
+const requestHeaders = [":authority", ":method", ":path", ":protocol", ":scheme", "host", ...framingHeaders];
+const responseHeaders = [":status", ...framingHeaders];
 
 /**
  * Checks patterns of headers to remove. Envoy applies them to the request's `:authority` and `:path` too, without which
@@ -25,8 +26,8 @@ export const removedHeadersCheck = (read: ReadRegex): MessageCheck =>
         report(steps, `takes ${taken.join(", ")}, which must not be removed`, "NotSupported");
       }
     }
-    check("request_mutations", requestMutations, ofRequests);
-    check("response_mutations", responseMutations, ofResponses);
+    check("request_mutations", requestMutations, requestHeaders);
+    check("response_mutations", responseMutations, responseHeaders);
   });
 
 /** Matches as Envoy does. `text` is in lower case. */

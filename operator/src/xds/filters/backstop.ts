@@ -1,6 +1,6 @@
-// A backstop is a second rate limiter behind the local limits of routes. Envoy rebuilds a route table with each change
-// of a route, which refills the buckets of its limits. The backstop is in the filter chain, which stays. It counts the
-// same requests again, and catches those that only a refill has let through.
+// A backstop is a second `local_ratelimit` filter behind the local rate limits of routes. Envoy rebuilds a route table
+// with each change of a route, which refills the buckets of its limits. The backstop is in the filter chain, which
+// stays. It counts the same requests again, and catches those that only a refill has let through.
 // docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
@@ -141,17 +141,19 @@ export function splitAtBackstops(section: string, steps: readonly FilterStep[], 
   const login = steps.findIndex(({ authenticates }) => authenticates);
   const sideAt = (index: number): BackstopSide => (login === -1 || index < login ? "anonymous" : "authenticated");
   const [parts, used]: [FilterStep[][], string[]] = [[], []];
-  let [start, answers, fits] = [0, [] as FilterStep[], true];
+  let [start, responders, fits] = [0, [] as FilterStep[], true];
   for (const side of sides) {
-    const ofSide = counted.map((limit, index) => (sideAt(index) === side ? limit : undefined));
-    const afterLimits = ofSide.findLastIndex((limit) => limit !== undefined) + 1;
+    const sideLimits = counted.map((limit, index) => (sideAt(index) === side ? limit : undefined));
+    const afterLimits = sideLimits.findLastIndex((limit) => limit !== undefined) + 1;
     if (afterLimits === 0) continue;
     const end = endsLast && side === "authenticated" ? steps.length : afterLimits;
-    const part = [...answers, ...own.slice(start, end)];
-    [start, answers] = [end, []];
+    const part = [...responders, ...own.slice(start, end)];
+    [start, responders] = [end, []];
     for (const mode of modes) {
       // Removes duplicates, since a listener can have the same limit twice.
-      const limits = [...new Map(ofSide.flatMap((each) => (each?.mode === mode ? [[each.id, each]] : []))).values()];
+      const limits = [
+        ...new Map(sideLimits.flatMap((each) => (each?.mode === mode ? [[each.id, each]] : []))).values(),
+      ];
       const last = limits.at(-1);
       if (last === undefined) continue;
       const [name, charges] = [backstopName(side, mode), limits.flatMap(chargesOf)];
@@ -160,18 +162,16 @@ export function splitAtBackstops(section: string, steps: readonly FilterStep[], 
         const { exception } = charge.limit;
         part.push({ filters: chargeFilters(chargeKey(section, name, index), charge), ...(exception && { exception }) });
       }
-      answers.unshift({ filters: respondToMarked(last) });
+      responders.unshift({ filters: respondToMarked(last) });
       used.push(name);
       fits &&= mode === "audit" || charges.length <= maxCharges.enforce;
     }
     parts.push(part);
   }
-  return { parts: [...parts, [...answers, ...own.slice(start)]], used, fits };
+  return { parts: [...parts, [...responders, ...own.slice(start)]], used, fits };
 }
 
-/**
- * Makes a limit in mode `AUDIT` only mark requests, as its backstop does, so that `respondToMarked` counts each once.
- */
+/** Makes a limit in mode `AUDIT` only mark requests, like its backstop, so `respondToMarked` counts each once. */
 const onlyMarking = (step: FilterStep, limit: CountedLimit | undefined): FilterStep =>
   limit?.mode === "audit"
     ? {
@@ -239,17 +239,17 @@ function respondToMarked({ config, mode, perSecond, spansParts, hasUsualTable }:
   const retryAfter = { header: { key: "retry-after", value: String(Math.ceil(1 / perSecond - 1e-6)) } };
   const mark = markOf(mode);
   const value = { headerName: mark.key, descriptorKey: mark.key };
-  const ofMarked = {
+  const forMarked = {
     rateLimits: [{ actions: [{ actionSpecifier: { case: "requestHeaders", value } } as const] }],
     descriptors: [{ entries: [mark], tokenBucket: bucketOf(0, 1) }],
   };
   if (mode === "audit")
-    return [limiter({ ...ofMarked, statPrefix }), mutatingRequest([removeHeader(mark.key)], backstopFilter)];
+    return [limiter({ ...forMarked, statPrefix }), mutatingRequest([removeHeader(mark.key)], backstopFilter)];
   const responseHeadersToAdd = [
     ...config.responseHeadersToAdd,
     ...(enableRetryAfterHeader && (status?.code ?? 429) === 429 ? [retryAfter] : []),
   ];
   const response = { ...(status && { status }), responseHeadersToAdd, rateLimitedAsResourceExhausted };
   const metrics = (spansParts || hasUsualTable) && { statPrefix };
-  return [limiter({ ...ofMarked, ...(filterEnforced && { filterEnforced }), ...metrics, ...response })];
+  return [limiter({ ...forMarked, ...(filterEnforced && { filterEnforced }), ...metrics, ...response })];
 }

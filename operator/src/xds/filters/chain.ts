@@ -1,3 +1,4 @@
+// Types and helpers for the entries of Envoy's `http_filters`, and for their `typed_per_filter_config`.
 import type { DescMessage } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -14,7 +15,7 @@ export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
 export type ChainSettings = HttpConnectionManager & {
   readonly hasExactName?: boolean;
-  /** Whether the chain serves a fast route table. */
+  /** Whether the chain has the entries of `clients.fastPath`, which save CPU. */
   readonly isFast?: boolean;
   readonly accessLog?: AccessLog | undefined;
 };

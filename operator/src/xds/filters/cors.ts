@@ -10,7 +10,8 @@ const typedConfig = packAny(CorsSchema, {});
 export const corsEntry: ChainBuilder = () => [disabledEntry(corsFilter, typedConfig)];
 
 /**
- * The CORS filter as a step of a list. It finds the policy that is configured under its name. The second filter removes
- * `Access-Control-Allow-Credentials` from responses, so that only that policy can allow credentials.
+ * The CORS filter, for use inside a list of HTTP filters. It finds the policy that is configured under its name. The
+ * second filter removes `Access-Control-Allow-Credentials` from responses, so that only that policy can allow
+ * credentials.
  */
 export const corsStep = (name: string) => ({ filters: [{ name, typedConfig }, removeCredentialsHeader] });

@@ -1,6 +1,6 @@
-// Envoy's `ratelimit` skips requests whose route has no backend, and on a listener the route is not final yet. A limit
-// before authentication must count every failed attempt, so while the limit runs, the request has a temporary route
-// to the rate limit service.
+// Lets a listener's global rate limit count every request. Envoy's `ratelimit` skips requests whose route has no
+// backend, and on a listener the route is not final yet. A limit before authentication must count every failed attempt,
+// so while the limit runs, the request has a temporary route to the rate limit service.
 //
 // All requests get that route, and not only those without a rule, since redirects, invalid rules and rerouted requests
 // have no backend either. As a result, logs cannot name the rule of a refused request. Also, Envoy reads a list of

@@ -1,3 +1,6 @@
+// Places the HTTP filters of a virtual host and its routes in `typed_per_filter_config`. A step (a group of filters)
+// goes into a list, which a `filter_chain` filter runs, or into a slot, a composite filter that follows reroutes. A
+// share is a weighted backend, and an exception lets some requests skip a filter.
 import {
   type BackendFilters,
   type FilterPath,
@@ -32,22 +35,19 @@ import { alwaysFit, inLists, inSlots, whyTooMany } from "./sections.ts";
 import type { FilterStep } from "./step.ts";
 import { backendFiltersOf, hasOwnEntry, stepsOf } from "./steps.ts";
 
-/**
- * Puts the filters of routes into lists. It uses slots instead if a request may
- * change its route, or if some requests skip a filter. `hasBackstops` says whether the entry for listeners has any.
- */
+/** Uses slots if a request may change its route or skip a filter. `hasBackstops`: see `backstop.ts`. */
 export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: FastPath): FilterLayout {
   // A request also changes its route when it leaves the temporary one that gives a listener's filter its buffer.
   const reroutes = mayReroute(host) || (host.filters ?? []).some(needsBuffer);
   const needsSlots = (steps: readonly FilterStep[]) =>
     reroutes || steps.some(({ forUpgrades, exception }) => forUpgrades ?? exception);
   const layOut = (steps: readonly FilterStep[]) => (needsSlots(steps) ? inSlots(steps) : inLists(steps));
-  const { filters: ofHost = [] } = host;
+  const { filters: hostFilters = [] } = host;
   const stepsOfShare = sharesOf(host, reroutes);
   const layoutOf = (filters: readonly RequestFilter[]) => listenerLayout({ filters, reroutes, hasBackstops, fast });
-  const { placed, excess: hostExcess, ...temporaryRoutes } = layoutOf(ofHost);
+  const { placed, excess: hostExcess, ...temporaryRoutes } = layoutOf(hostFilters);
   return {
-    listener: (filters) => (filters === ofHost ? placed : layoutOf(filters).placed),
+    listener: (filters) => (filters === hostFilters ? placed : layoutOf(filters).placed),
     ...temporaryRoutes,
     route: (route, first) =>
       mergePlaced(ownNameConfigs(filtersOfRule(route)), layOut(isByShare(route) ? [] : stepsOfShare(route, first))),
@@ -62,7 +62,7 @@ export function currentLayout(host: VirtualHost, hasBackstops = true, fast?: Fas
       // Translation has turned these exceptions into copies of the route, unless there were too many.
       if (filters.some((filter) => filter.except && hasOwnEntry(filter)))
         return `the rule and its backends have more than ${maxExceptedSettings} CORS filters with exceptions`;
-      if (filters.length <= alwaysFit && ![...ofHost, ...filters].some(({ except }) => except)) return undefined;
+      if (filters.length <= alwaysFit && ![...hostFilters, ...filters].some(({ except }) => except)) return undefined;
       const shares = [undefined, ...backendFiltersOf(route)].map((backend) => stepsOfShare(route, first, backend));
       const [excess] = shares.flatMap((steps) => whyTooMany(steps, needsSlots(steps)) ?? []);
       return excess && `the rule, a backendRef and its Service together have ${excess}`;
@@ -103,11 +103,11 @@ function sharesOf(host: VirtualHost, reroutes: boolean) {
   };
 }
 
-/** An exception's gate is listed among the filters of the host, but applies to only some of its routes. */
+/** A gate, which marks the requests of an exception, is among the host's filters, but concerns only some routes. */
 const concerns = ({ skips = [] }: Route, filter: RequestFilter): boolean =>
   filter.filter !== gateName || skips.some((gate) => skipMarkOfFilter(gate) === skipMarkOfFilter(filter));
 
-/** Checks the exceptions of guards again, where a later filter or an extension may have changed the path, the method or the route. */
+/** Checks the exceptions of auth filters again, where a later filter may have changed the path, method or route. */
 function rechecksOf(
   { rerouting }: VirtualHost,
   filters: readonly RequestFilter[],

@@ -1,3 +1,4 @@
+// The HTTP filter that refuses path traversal such as `/a/..;x/b`, which could bypass the auth filters of `/b`.
 import type { ChainBuilder } from "./chain.ts";
 import { buildRespond } from "../../filters/index.ts";
 

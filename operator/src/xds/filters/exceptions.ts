@@ -1,5 +1,6 @@
-// Lets requests skip the steps of a filter. Envoy's matchers decide once, at the filter's first step, and leave a mark
-// that its other steps follow: docs/adr/0120-exceptions.md
+// Implements `except` of HTTPFilters, which lets matching requests skip a filter. Envoy's matchers decide once, at the
+// filter's first step, and leave a mark in filter state. A request that has skipped a guard (an auth filter) is refused
+// if it is later rewritten; `locks` are the parts that must stay: docs/adr/0120-exceptions.md
 import { exceptionHeaderTests } from "../../access/index.ts";
 import {
   type ExceptionBypass,
@@ -48,7 +49,6 @@ import type { FilterStep } from "./step.ts";
 /** The filter that sets a mark. It has the mark's name, by which `explain` finds the HTTPFilter. */
 export const markFilter = (mark: string): NamedFilter => ({ ...storeFilterState(mark, "true"), name: mark });
 
-/** The steps of a filter, as its exceptions need them. */
 export function withExceptions(filter: RequestFilter, steps: readonly FilterStep[]): readonly FilterStep[] {
   if (filter.except === undefined) return steps;
   const [mark, instead] = [skipMarkOfFilter(filter), whenSkipped(filter)];
@@ -78,9 +78,9 @@ const isIdle = (steps: readonly FilterStep[]): boolean => steps.every(({ filters
  */
 export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   const entries = exceptionsToCheck(guard);
-  const mayBeLeft =
+  const mayStopApplying =
     entries && (guard.exceptOnHost ?? entries.find((entry) => locks.some(({ dependsOn }) => dependsOn(entry))));
-  if (!mayBeLeft) return [];
+  if (!mayStopApplying) return [];
   const predicate = allPredicates([
     stateIsTrue(skipMarkOfFilter(guard)),
     ...(guard.except ? [notPredicate(matchesExceptions(guard))] : []),
@@ -89,14 +89,11 @@ export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
   return [{ filters: [doNothing()], exception: { mark: `${skipMarkOfFilter(guard)}/left`, predicate, instead } }];
 }
 
-/**
- * The exceptions of a guard, or of a gate other than that of CORS. Undefined for other filters, and if all requests skip
- * the filter.
- */
+/** The exceptions of a guard, or of a gate other than that of CORS. Undefined if all requests skip the filter. */
 function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] | undefined {
   const { except = [] } = filter;
-  const isClosing = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config !== "cors");
-  return isClosing && except.every((entry) => Object.keys(entry).length > 0) ? except : undefined;
+  const restrictsAccess = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config !== "cors");
+  return restrictsAccess && except.every((entry) => Object.keys(entry).length > 0) ? except : undefined;
 }
 
 /** The name of the filters that check what extensions have changed, and the start of the names of their marks. */
@@ -175,17 +172,17 @@ export function matchesExceptions(filter: RequestFilter): Predicate {
 function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
   const { hostnames, methods, path, clients, routes, isByRoute, detours = [] } = entry;
   const unless = isByRoute ? undefined : entry.unless;
-  const { ofMethod, ofPath } = exceptionHeaderTests(entry, filter);
+  const { ofMethod: byMethod, ofPath: byPath } = exceptionHeaderTests(entry, filter);
   return allPredicates([
     ...(isByRoute
       ? [routes ? stateIsTrue(exceptionFlagOf(entry)) : notPredicate(stateIsTrue(exceptionFlagOf(entry)))]
       : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
-    ...ofMethod.tests.map(passes),
+    ...byMethod.tests.map(passes),
     ...(hostnames ? [anyPredicate(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
-    ...ofPath.tests.map(passes),
+    ...byPath.tests.map(passes),
     ...(unless ?? []).map((rule) => notPredicate(pathIs(pathInAnyCase(rule.path)))),
     ...detours.map((each) => notPredicate(takesBypass(each, isByRoute))),
   ]);
@@ -225,8 +222,11 @@ function whenSkipped(filter: RequestFilter): readonly NamedFilter[] {
   const entries = traitsOf(filter).isGuard ? (filter.except ?? []) : [];
   const headers = [...identityHeadersOf(filter), ...(entries.some(({ path }) => path) ? overridingHeaders.path : [])];
   // The exception has already checked the usual spellings of these headers.
-  const judged = entries.some(({ methods }) => methods) ? overridingHeaders.method : [];
-  const removals = [...headers.map(removeSpellings), ...judged.flatMap((name) => removeOtherSpellings(name, [name]))];
+  const methodHeaders = entries.some(({ methods }) => methods) ? overridingHeaders.method : [];
+  const removals = [
+    ...headers.map(removeSpellings),
+    ...methodHeaders.flatMap((name) => removeOtherSpellings(name, [name])),
+  ];
   const prefix = cookiePrefixOf(filter);
   return [
     ...(removals.length > 0 ? [mutatingRequest(removals)] : []),

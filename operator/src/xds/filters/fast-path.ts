@@ -1,8 +1,10 @@
-// The chain of a fast route table has disabled entries that run the first filters of a listener at less cost than a list
-// can. A host switches an entry on, and leaves the filter out of its list, so both change at the same moment.
+// `clients.fastPath` saves CPU: the HTTP filter chain has disabled entries that run the first filters of a listener at
+// less cost than a list can. A host switches an entry on, and leaves the filter out of its list, so both change at the
+// same moment.
 //
-// - The limit outlives route tables, and so needs no backstop: docs/adr/0019-limits-stand-in-the-route-table.md
-// - A script runs only for the requests that it would change. That takes a matcher, which Envoy rejects in a list.
+// - A local rate limit there outlives route tables, and so keeps its counts:
+//   docs/adr/0019-limits-stand-in-the-route-table.md
+// - A Lua script runs only for the requests that it would change. That takes a matcher, which Envoy rejects in a list.
 import {
   CompositeSchema,
   ExecuteFilterActionSchema,
@@ -50,7 +52,7 @@ type LazyScript = {
   readonly headers: readonly string[];
 };
 
-function ofScheme(scheme: string): readonly LazyScript[] {
+function schemeScripts(scheme: string): readonly LazyScript[] {
   const header = "authorization";
   const startsWith = (text: string) => headerHas(header, "prefix", `${scheme} ${text}`);
   const isNeeded = anyPredicate([notPredicate(startsWith("")), startsWith(" "), startsWith("\t")]);
@@ -58,7 +60,7 @@ function ofScheme(scheme: string): readonly LazyScript[] {
   return normalizeSchemes([{ header, scheme }]).map((script) => ({ entry, script, isNeeded, headers: [header] }));
 }
 
-function ofEtags(): LazyScript {
+function etagScript(): LazyScript {
   const isMarked = ["if-none-match", "if-match", "if"].map((header) => headerHas(header, "contains", "-gwz"));
   return {
     entry: "gatewright.etags/marked",
@@ -70,7 +72,7 @@ function ofEtags(): LazyScript {
 
 /** Built at their first use, since that reads files. */
 let scripts: readonly LazyScript[] | undefined;
-const lazyScripts = () => (scripts ??= [...ofScheme("Basic"), ...ofScheme("Bearer"), ofEtags()]);
+const lazyScripts = () => (scripts ??= [...schemeScripts("Basic"), ...schemeScripts("Bearer"), etagScript()]);
 
 function entryOf({ entry, script, isNeeded }: LazyScript) {
   const run = matcherAction("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
@@ -86,7 +88,7 @@ export const fastEntries: ChainBuilder = ({ isFast, routeTable }) =>
     : [];
 
 /** Whether the filter is known to do the same if the script runs before it. */
-function ignores(filter: RequestFilter, { headers }: LazyScript): boolean {
+function commutesWith(filter: RequestFilter, { headers }: LazyScript): boolean {
   const [traits, use] = [traitsOf(filter), headerUseOf(filter)];
   const checksLocally = traits.authenticates && (traits.isInstant || traits.provides === "claims");
   if (use === undefined || !(traits.keepsHeaders || checksLocally)) return false;
@@ -99,7 +101,7 @@ function ownerOf(lazy: LazyScript, filters: readonly RequestFilter[]): RequestFi
     const built = buildFilter(filter);
     if (built.filters.some((each) => deepEqual(each, lazy.script)))
       return (filter.except ?? built.before) ? undefined : filter;
-    if (!ignores(filter, lazy)) return undefined;
+    if (!commutesWith(filter, lazy)) return undefined;
   }
   return undefined;
 }

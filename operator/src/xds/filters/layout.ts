@@ -1,3 +1,4 @@
+// The interface that turns the HTTP filters of a virtual host and its routes into `typed_per_filter_config`.
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import {
@@ -14,7 +15,6 @@ import type { LimitInstance } from "./limits.ts";
 import { corsFilter, skippableCors } from "./names.ts";
 import { backendFiltersOf, hasOwnEntry, skippableCorsOf } from "./steps.ts";
 
-/** How the routes of one virtual host carry their filters. */
 export type FilterLayout = {
   /** Places the filters of the listener, in the virtual host. */
   readonly listener: (filters: readonly RequestFilter[]) => PlacedFilters;
@@ -41,10 +41,7 @@ export const hasLimits = (host: VirtualHost): boolean => filtersOfHost(host).som
 
 export const isLimit = (filter: RequestFilter): boolean => filter.counter !== undefined;
 
-/**
- * The limits that a virtual host selects, which its route table must have. The argument `first` is left empty, since it
- * does not affect where limits are placed.
- */
+/** The local rate limits that a host uses, whose instances its route table must have. `first` does not affect them. */
 export const limitsOf = ({ filters = [], routes }: VirtualHost, layout: FilterLayout): readonly LimitInstance[] =>
   [
     layout.listener(filters),

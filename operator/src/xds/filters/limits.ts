@@ -1,5 +1,6 @@
-// Envoy keeps a token bucket in each instance of a filter, and a rule becomes many routes. So a limit has one instance, in the route
-// table, and routes select it by name: docs/adr/0019-limits-stand-in-the-route-table.md.
+// Places local rate limits. Envoy keeps a token bucket in each instance of a filter, and a rule becomes many routes. So
+// a limit has one instance, in the route table, and routes select it by name:
+// docs/adr/0019-limits-stand-in-the-route-table.md.
 import { type Any, anyUnpack } from "@bufbuild/protobuf/wkt";
 import {
   CompositePerRouteSchema,
@@ -13,9 +14,8 @@ import { packAny } from "../../core/proto/index.ts";
 import { backstopBuckets } from "../../filters/index.ts";
 import { byValue, matcherAction } from "./predicates.ts";
 
-/** One instance of a limit. */
 export type LimitInstance = {
-  /** Where the limit runs: the name of its slot, or its `nameInList`. */
+  /** Where the limit runs: the name of its slot (a composite filter), or its `nameInList`. */
   readonly place: string;
   readonly counter: string;
   /** What runs the limit: in a slot an `ExecuteFilterAction`, and in a list the filter's configuration. */

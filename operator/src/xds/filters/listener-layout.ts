@@ -1,4 +1,5 @@
-// Places the filters of a listener. Thousands of hosts can have the same ones, so they share one result.
+// Turns the HTTP filters of a Gateway listener into a virtual host's `typed_per_filter_config`. A step is a group of
+// filters, and a gate marks the requests that skip a filter. Thousands of hosts can share one cached result.
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { deepEqual, memoize } from "../../core/lib/index.ts";
@@ -27,7 +28,7 @@ type ListenerLayout = Pick<FilterLayout, "forUpgrades" | "countingCluster"> & {
   readonly excess: string | undefined;
 };
 
-/** The latest results, by an HTTPFilter's origin. Hosts differ if exceptions name them, or if their rules need gates. */
+/** The latest results, by an HTTPFilter's origin. Hosts differ if exceptions name them, or their rules need gates. */
 const resultsOf = memoize(
   (_origin: object): { readonly input: ListenerLayoutInput; readonly layout: ListenerLayout }[] => [],
 );

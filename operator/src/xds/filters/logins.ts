@@ -1,4 +1,4 @@
-// Keeps the authentication filters of one host from interfering with each other's requests.
+// Keeps the authentication filters of one host from interfering: none runs twice, and OIDC cookies do not leak.
 import { filtersOfRoute, type RequestFilter, type VirtualHost } from "../../core/ir/index.ts";
 import { cookiePrefixOf, isLoginServer, type NamedFilter, removeCookies, traitsOf } from "../../filters/index.ts";
 

@@ -1,3 +1,4 @@
+// Defines the order of Envoy's `http_filters`. A stage runs TrafficExtensions, and a guard is an auth filter.
 import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
 import { packAny } from "../../core/proto/index.ts";
 import { buildAttemptLogs } from "../access-log.ts";
@@ -20,7 +21,7 @@ const routerEntry: ChainBuilder = ({ countsOnlyErrors, accessLog }) => {
   return [typedFilter(routerFilter, value)];
 };
 
-/** The order of HTTP filters, the only place that knows it. Requests pass from top to bottom, responses from bottom to top. */
+/** Requests pass from top to bottom, responses from bottom to top. */
 const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: string }[] = [
   { build: dotSegmentsEntry, reason: "all later filters see the path that the backend will serve" },
   { build: stageEntry("authn"), reason: "extensions prepare the credentials that any later filter checks" },

@@ -1,6 +1,7 @@
-// A listener's filters cannot see which route takes a request. So a route has a flag in its metadata for each exception
-// that depends on it, and the listener's first step copies the flags of the request's route to the filter state. If the
-// request later gets another route, `recheckOf` refuses it there.
+// Lets named routes skip a listener's filter (an exception). A listener's filters cannot see which route takes a
+// request. So a route has a flag in its metadata for each exception that depends on it, and the listener's first step
+// copies the flags of the request's route to the filter state. If the request later gets another route, `recheckOf`
+// refuses it there.
 import { appliesToRule, isSameRule, type Origin, type RequestFilter, type Route } from "../../core/ir/index.ts";
 import { exceptionFlagOf, flagOfBypass, flagsNamespace, formatFilterState, markPrefix } from "../../filters/index.ts";
 import type { FilterStep } from "./step.ts";
@@ -21,8 +22,8 @@ const flagsIn = (filters: readonly RequestFilter[]) =>
     ]);
 
 /** Returns a function that gives the metadata with a route's flags; undefined if the route has none. */
-export function routeFlagsOf(ofListener: readonly RequestFilter[] = []) {
-  const flags = flagsIn(ofListener);
+export function routeFlagsOf(listenerFilters: readonly RequestFilter[] = []) {
+  const flags = flagsIn(listenerFilters);
   return ({ origin }: Route) => {
     const own = flags.filter(({ isOn }) => isOn(origin));
     return own.length === 0
@@ -31,8 +32,8 @@ export function routeFlagsOf(ofListener: readonly RequestFilter[] = []) {
   };
 }
 
-export function flagCopySteps(ofListener: readonly RequestFilter[]): readonly FilterStep[] {
-  const flags = flagsIn(ofListener).map(({ flag }) => flag);
+export function flagCopySteps(listenerFilters: readonly RequestFilter[]): readonly FilterStep[] {
+  const flags = flagsIn(listenerFilters).map(({ flag }) => flag);
   if (flags.length === 0) return [];
   const formats = Object.fromEntries(flags.map((flag) => [flag, `%METADATA(ROUTE:${flagsNamespace}:${flag})%`]));
   return [{ filters: [{ ...formatFilterState(formats), name: `${markPrefix}flags` }] }];

@@ -1,7 +1,8 @@
-// The HTTP filter chain has one section for the filters of listeners, and one for those of routes. Each includes
-// backstops for rate limits (`backstop.ts`). A route puts its filters into an entry of the chain in one of two ways: as
-// a list of any length, or by filling the fixed slots that the entry contains.
-// docs/adr/0016-filter-chains-never-change.md
+// Builds the fixed containers in Envoy's `http_filters` that routes fill, so that edits never change the chain. It has
+// one section for the filters of listeners, and one for those of routes. Each includes backstops, second rate limiters
+// that survive route updates. A step is a group of filters, and a slot is a composite filter. A route puts its filters
+// into an entry of the chain in one of two ways: as a list of any length, or by filling the fixed slots that the entry
+// contains. docs/adr/0016-filter-chains-never-change.md
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
@@ -196,14 +197,11 @@ function divide(section: ChainSection, steps: readonly FilterStep[], endsLast = 
 export function inLists(steps: readonly FilterStep[]): PlacedFilters {
   const { first, middle, last, used } = divide(routeLists, steps);
   if (last.length === 0) return listOf(routeLists.first, first);
-  const cuts = cutsOf([...(middle.length === 0 ? [routeLists.middle.name] : []), ...idleBackstops(used)]);
+  const cuts = noOpsFor([...(middle.length === 0 ? [routeLists.middle.name] : []), ...idleBackstops(used)]);
   return listsOf(routeLists, { first, middle, last: [cuts, ...last] });
 }
 
-/**
- * `hasBackstops` says whether the listener's entry has backstops. Its parts need not be cut off, since they cost
- * nothing while they are empty.
- */
+/** `hasBackstops` says whether the listener's entry has any. Its parts cost nothing while empty, so they stay. */
 export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): PlacedFilters {
   const isSkipping = steps.some(({ exception }) => exception);
   const { used, ...divided } = divide(listenerSection, steps, isSkipping);
@@ -214,7 +212,7 @@ export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: bo
       : { ...divided, first: [], last: steps };
   return mergePlaced(
     enabled(listenerEntryName),
-    listsOf(listenerSection, { ...parts, last: [cutsOf(hasBackstops ? idleBackstops(used) : []), ...last] }),
+    listsOf(listenerSection, { ...parts, last: [noOpsFor(hasBackstops ? idleBackstops(used) : []), ...last] }),
     { configs: isSkipping ? switchConfigs : {}, limits: [] },
   );
 }
@@ -229,7 +227,7 @@ function skipping({ first, middle, last }: StepsByPart): StepsByPart {
 
 const idleBackstops = (used: readonly string[]) => backstopNames.filter((name) => !used.includes(name));
 
-const cutsOf = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => doNothing(name)) });
+const noOpsFor = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => doNothing(name)) });
 
 const listsOf = (section: ChainSection, parts: StepsByPart): PlacedFilters =>
   mergePlaced(...partNames.map((part) => listOf(section[part], parts[part])));

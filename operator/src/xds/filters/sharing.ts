@@ -1,5 +1,6 @@
-// Envoy builds the filters of each route separately, and builds them all again for any edit of the table. So the filters
-// that routes have in common move to their virtual host: docs/adr/0131-shared-filters-stand-once.md
+// Deduplicates `typed_per_filter_config`. Envoy builds the filters of each route separately, and builds them all again
+// for any edit of the table. So the filters that routes have in common move to their virtual host:
+// docs/adr/0131-shared-filters-stand-once.md
 import { hash } from "node:crypto";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { Route, VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -50,9 +51,7 @@ type CommonPrefix = {
   readonly savedBytes: number;
 };
 
-/**
- * Of the prefixes that have at least the first `length` filters, which all `lists` share, the one that saves the most.
- */
+/** The prefix that saves most, of those that have at least the first `length` filters, which all `lists` share. */
 function bestStart(lists: readonly HeldList[], length: number): CommonPrefix {
   const filters = lists[0]?.filters.slice(0, length) ?? [];
   const savedBytes = (lists.length - 1) * sumOf(filters, ({ typedConfig }) => bytesOf(typedConfig));
@@ -89,7 +88,7 @@ function shareList(host: ConfigHolder, holders: readonly ConfigHolder[]): void {
   }
 }
 
-/** A slot runs the filters of the host unless the route has others for it. */
+/** A slot (composite filter) runs the filters of the host unless the route has others for it. */
 function shareSlots(host: ConfigHolder, holders: readonly ConfigHolder[]): void {
   const enables = ({ typedPerFilterConfig }: ConfigHolder) => typedPerFilterConfig[slotEntry] === enabledEntryConfig;
   const withSlots = enables(host) ? holders : holders.filter(enables);

@@ -1,6 +1,6 @@
-// Exceptions in the lists of a listener, which has no slots. Envoy wraps each filter of a nested list in the matcher of
-// its container. That matcher skips filters while a switch in filter state is on. So a filter with exceptions sits
-// between one filter that sets the switch and one that clears it: docs/adr/0120-exceptions.md
+// Lets requests that match an HTTPFilter's `except` skip that filter on a listener. Envoy wraps each filter of a nested
+// list in the matcher of its container. That matcher skips filters while a switch in filter state is on. So a filter
+// with exceptions sits between one filter that sets the switch and one that clears it: docs/adr/0120-exceptions.md
 import { ActionSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { ExtensionWithMatcherPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
@@ -28,7 +28,7 @@ export const switchConfigs: FilterConfigs = {
   [switchName]: packAny(ExtensionWithMatcherPerRouteSchema, { xdsMatcher: {} }),
 };
 
-const turning = (format: string, first: Readonly<Record<string, string>> = {}): NamedFilter => ({
+const setSwitch = (format: string, first: Readonly<Record<string, string>> = {}): NamedFilter => ({
   ...formatFilterState({ ...first, [switchKey]: format }),
   name: switchName,
 });
@@ -41,18 +41,18 @@ const verdict = (name: string) => matcherAction(name, packAny(ActionSchema, { na
  * Sets the mark to `true` or `false`, and the switch with it. A host's own matchers can read only headers, so shadow
  * rules of `rbac` decide. They refuse nothing, and always overwrite their result.
  */
-function opening({ mark, predicate, instead }: StepException): readonly NamedFilter[] {
-  if (instead === undefined) return [turning(valueOf(mark))];
+function switchOn({ mark, predicate, instead }: StepException): readonly NamedFilter[] {
+  if (instead === undefined) return [setSwitch(valueOf(mark))];
   const shadowMatcher = matcherWhen(predicate, verdict("true"), verdict("false"));
   return [
     { name: mark, typedConfig: packAny(RBACSchema, { shadowMatcher, shadowRulesStatPrefix: "except_" }) },
-    turning(valueOf(mark), { [mark]: `%DYNAMIC_METADATA(${decisionKey})%` }),
+    setSwitch(valueOf(mark), { [mark]: `%DYNAMIC_METADATA(${decisionKey})%` }),
   ];
 }
 
-const closing = ({ mark, instead = [] }: StepException): readonly NamedFilter[] => [
-  ...(instead.length === 0 ? [] : [turning(`not ${valueOf(mark)}`), ...instead]),
-  turning("false"),
+const switchOff = ({ mark, instead = [] }: StepException): readonly NamedFilter[] => [
+  ...(instead.length === 0 ? [] : [setSwitch(`not ${valueOf(mark)}`), ...instead]),
+  setSwitch("false"),
 ];
 
 /** Puts the switches around each run of steps that have the same exception. */
@@ -61,9 +61,9 @@ export function withSwitches(steps: readonly FilterStep[]): readonly FilterStep[
   return steps.flatMap((step, index) => {
     const { exception } = step;
     if (exception === undefined) return step;
-    const before = opened === undefined ? opening(exception) : [];
+    const before = opened === undefined ? switchOn(exception) : [];
     const first = opened ?? exception;
     opened = steps[index + 1]?.exception?.mark === exception.mark ? first : undefined;
-    return [{ filters: before }, step, { filters: opened === undefined ? closing(first) : [] }];
+    return [{ filters: before }, step, { filters: opened === undefined ? switchOff(first) : [] }];
   });
 }

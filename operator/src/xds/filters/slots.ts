@@ -1,5 +1,6 @@
-// A slot is an empty composite filter in the chain. Unlike a list, it follows the route that a request has when it gets there, and it can
-// tell requests apart. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/composite_filter
+// Fills slots with a route's steps (groups of HTTP filters). A slot is an empty composite filter in the chain. Unlike a
+// `filter_chain` filter's list, it follows the route that a request has when it gets there, and it can tell requests
+// apart. https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/composite_filter
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   CompositePerRouteSchema,
@@ -16,7 +17,6 @@ import { forUpgrades } from "./upgrades.ts";
 
 export const emptySlot = packAny(CompositeSchema, {});
 
-/** The steps of one slot. */
 export type SlotGroup = readonly FilterStep[];
 
 /**
@@ -56,18 +56,18 @@ export function fillSlots(slots: readonly string[], groups: readonly SlotGroup[]
   const record = recordOf(early);
   const configs: Record<string, Any> = {};
   if (early.length > 0 && earlyExceptionsIn(early) <= maxEarlyExceptions)
-    configs[earlySlot] = holding(earlyMatcher([...early, { filters: [storeFilterState(recordKey, record)] }]));
+    configs[earlySlot] = asPerRoute(earlyMatcher([...early, { filters: [storeFilterState(recordKey, record)] }]));
   for (const [index, slot] of slots.entries()) {
     const group: SlotGroup = [...(groups[index] ?? []), ...(index === 0 ? [selection] : [])];
     // The route table fills the slot of a limit.
     if (group[0]?.limit) configs[slot] = enabledEntryConfig;
     else if (filtersIn(group).length > 0) {
-      const usual = running(filtersIn(group), variantsOf(group, record));
+      const usual = runMatcher(filtersIn(group), variantsOf(group, record));
       const exception = group[0]?.exception;
       const instead = exception?.instead
-        ? [markFilter(exception.mark), ...exception.instead, ...unselecting(exception.mark, slots, groups)]
+        ? [markFilter(exception.mark), ...exception.instead, ...deselectLimits(exception.mark, slots, groups)]
         : [];
-      configs[slot] = holding(
+      configs[slot] = asPerRoute(
         exception
           ? matcherWhen(exception.predicate, matcherAction("except", execute(instead)), nestedMatcher(usual))
           : usual,
@@ -80,7 +80,7 @@ export function fillSlots(slots: readonly string[], groups: readonly SlotGroup[]
 const filtersIn = (group: SlotGroup): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
 
 /** Deselects the limit for the requests that have this mark, and so skip it. */
-const unselecting = (mark: string, slots: readonly string[], groups: readonly SlotGroup[]): readonly NamedFilter[] =>
+const deselectLimits = (mark: string, slots: readonly string[], groups: readonly SlotGroup[]): readonly NamedFilter[] =>
   slots.flatMap((place, index) => {
     const [step] = groups[index] ?? [];
     return step?.limit && step.exception?.mark === mark ? [storeFilterState(place, "none")] : [];
@@ -94,7 +94,7 @@ export const earlyExceptionsIn = (steps: readonly FilterStep[]): number =>
 
 /** Chooses the filters of the early slot, which all steps must share. `chosen` run before `steps`. */
 function earlyMatcher([step, ...rest]: readonly FilterStep[], chosen: readonly NamedFilter[] = []): MatcherInit {
-  if (step === undefined) return running(chosen);
+  if (step === undefined) return runMatcher(chosen);
   const usual = earlyMatcher(rest, [...chosen, ...step.filters]);
   if (step.exception?.instead === undefined) return usual;
   const { mark, predicate, instead } = step.exception;
@@ -120,15 +120,15 @@ const execute = (filters: readonly NamedFilter[]): Any =>
     filterChain: { typedConfig: filters.length > 0 ? [...filters] : [doNothing()] },
   });
 
-const running = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeof variantsOf>): MatcherInit => ({
+const runMatcher = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeof variantsOf>): MatcherInit => ({
   ...(matcherType && { matcherType }),
   onNoMatch: matcherAction("filters", execute(filters)),
 });
 
-const holding = (matcher: MatcherInit): Any => packAny(CompositePerRouteSchema, { matcher });
+const asPerRoute = (matcher: MatcherInit): Any => packAny(CompositePerRouteSchema, { matcher });
 
 /** Keeps a slot empty for a route, although its virtual host fills it. */
-export const idleSlot = holding({});
+export const idleSlot = asPerRoute({});
 
 // Filters that authenticate run early, before extensions of phase AUTHZ, and leave a record of their names in filter
 // state. They are also in their usual slots, which skip them only if the request has that record. So a request that an

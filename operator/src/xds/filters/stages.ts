@@ -1,7 +1,7 @@
+// A stage is one of the three fixed positions in Envoy's `http_filters` where TrafficExtensions run.
 import type { HttpStage } from "../../core/ir/index.ts";
 import { type ChainBuilder, discoveredEntry } from "./chain.ts";
 
-/** The name of the chain's entry and of its ECDS resource. */
 export const stageName = (stage: HttpStage, listener: string): string => `gatewright.${stage}/${listener}`;
 
 /** An entry whose TrafficExtensions come by ECDS, so that a change applies to open connections too. */

@@ -2,7 +2,7 @@ import type { Origin } from "../../core/ir/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 import type { Predicate } from "./predicates.ts";
 
-/** A step is a group of Envoy's filters that run together, with the facts needed to place it in a list or a slot. */
+/** A group of Envoy HTTP filters that run together, with the facts that decide where in the chain it can run. */
 export type FilterStep = {
   readonly filters: readonly NamedFilter[];
   /** Set if the step may hold back a request or a response. */
@@ -17,7 +17,7 @@ export type FilterStep = {
   readonly withoutBackend?: readonly NamedFilter[];
   /** Set for a limit that counts across routes, so that its instance is in the route table. */
   readonly limit?: { readonly counter: string; readonly origin: Origin };
-  /** Set for a limit whose backstop takes its place in the parts of a split table. */
+  /** Set for a rate limit that counts across the parts of a split route table, and so only in its backstop. */
   readonly spansParts?: true;
   /** The step's HTTPFilter, if the step also runs before TrafficExtensions of phase AUTHZ. */
   readonly early?: Origin;

@@ -1,3 +1,4 @@
+// Turns the IR's request filters into steps: groups of Envoy HTTP filters that run together.
 import {
   type BackendFilters,
   filtersOfBackend,
@@ -22,22 +23,19 @@ import {
 } from "../../filters/index.ts";
 import { flagCopySteps } from "./route-flags.ts";
 
-/** The steps for the filters of a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
+/** The steps for a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
 export const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
   filters.filter((filter) => !hasOwnEntry(filter)).flatMap(stepsOfFilter);
 
-/**
- * The steps for the filters of a listener. Unlike on a rule, CORS is one of the steps, and runs at its position among
- * the filters.
- */
+/** The steps for a listener. Unlike on a rule, CORS is one of them, and runs at its written position. */
 export function stepsOfListener(
   filters: readonly RequestFilter[],
   adapt: (steps: readonly FilterStep[], filter: RequestFilter) => readonly FilterStep[] = (steps) => steps,
 ): readonly FilterStep[] {
   const skippable = skippableCorsOf(filters);
-  const ofCors = skippable ? withExceptions(skippable, [corsStep(skippableCors)]) : [corsStep(corsFilter)];
+  const corsSteps = skippable ? withExceptions(skippable, [corsStep(skippableCors)]) : [corsStep(corsFilter)];
   const steps = withoutRepeatedLogins(filters).flatMap((filter, index, all) => {
-    if (hasOwnEntry(filter)) return ofCors;
+    if (hasOwnEntry(filter)) return corsSteps;
     const isBeforeCors = filter.filter === gateName && all.slice(index).some(hasOwnEntry);
     return [...adapt(stepsOfFilter(filter), filter), ...(isBeforeCors ? [followMarks] : [])];
   });
@@ -58,22 +56,22 @@ const followMarks: FilterStep = {
 function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
   const { before, after, last, beforeWaits, afterWaits, ...built } = buildFilter(filter);
   const { counter, origin, isEarly, spansParts } = filter;
-  const ofAll = traitsOf(filter).limit === "global" && ({ needsBackend: true } as const);
+  const backendFlag = traitsOf(filter).limit === "global" && ({ needsBackend: true } as const);
   const early = origin && isEarly && { early: origin };
   const step: FilterStep = {
     ...built,
     ...(mayWait(filter) && { waits: true }),
-    ...ofAll,
+    ...backendFlag,
     ...(traitsOf(filter).authenticates && { authenticates: true }),
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
     ...(spansParts && { spansParts }),
     ...early,
   };
   return withExceptions(filter, [
-    ...(before ? [{ filters: before, ...(beforeWaits && { waits: beforeWaits }), ...ofAll, ...early }] : []),
+    ...(before ? [{ filters: before, ...(beforeWaits && { waits: beforeWaits }), ...backendFlag, ...early }] : []),
     step,
-    ...(after ? [{ filters: after, ...(afterWaits && { waits: afterWaits }), ...ofAll }] : []),
-    ...(last ? [{ filters: [last], ...ofAll, ...(asksForKeys(filter) && { waits: true as const }) }] : []),
+    ...(after ? [{ filters: after, ...(afterWaits && { waits: afterWaits }), ...backendFlag }] : []),
+    ...(last ? [{ filters: [last], ...backendFlag, ...(asksForKeys(filter) && { waits: true as const }) }] : []),
   ]);
 }
 
@@ -85,7 +83,6 @@ export function buildRequestFilter(filter: RequestFilter): readonly NamedFilter[
 
 export const hasOwnEntry = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
-/** The filters of each backend of the route. */
 export const backendFiltersOf = (route: Route): readonly (BackendFilters | undefined)[] =>
   routeBackendsOf(route).map(({ filters }) => filters);
 

@@ -1,6 +1,6 @@
-// Envoy builds the filters of each host separately, and builds them all again for any edit of the table. So a list that
-// many hosts have is stored once in their route table, and each of these hosts only switches it on:
-// docs/adr/0131-shared-filters-stand-once.md
+// Deduplicates lists of HTTP filters across virtual hosts. Envoy builds the filters of each host separately, and builds
+// them all again for any edit of the table. So a list that many hosts have is stored once in their route table, and
+// each of these hosts only switches it on: docs/adr/0131-shared-filters-stand-once.md
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -43,7 +43,7 @@ export const canShareLists = (proxy: ConfigurationKey): boolean => configuration
 const refusing = (name: string): NamedFilter => ({ ...buildRespond({ status: 503 }), name });
 const noList = "gatewright.no-list";
 const checkName = (id: string): string => `gatewright/${id}`;
-const disarmed = packAny(HTTPFaultSchema, {});
+const noFault = packAny(HTTPFaultSchema, {});
 
 /**
  * A chain with an exact server name serves one host, and a port can have thousands of such chains. So they get a small
@@ -85,13 +85,13 @@ const referenceBytes = 350;
 /** `first` is a filter that a list should start with, if all requests of the host pass that list before any other. */
 export function movableLists(host: VirtualHost, first: NamedFilter | undefined): readonly MovableList[] {
   const configs = host.typedPerFilterConfig;
-  return [...ofListener(host), ...ofRules(host)].flatMap(({ entries, remove, config }) => {
+  return [...listenerLists(host), ...ruleLists(host)].flatMap(({ entries, remove, config }) => {
     const start = entries.includes(tableEntries.beforeListener) ? first : undefined;
     const { filters, bytes, hash } = startingWith(start ?? noStart)(config);
     if (filters.length === 1 || bytes <= referenceBytes) return [];
     const move = (id: string) => {
       remove(id);
-      Object.assign(configs, { [entryName(id)]: enabledEntryConfig, [checkName(id)]: disarmed });
+      Object.assign(configs, { [entryName(id)]: enabledEntryConfig, [checkName(id)]: noFault });
     };
     return {
       ids: entries.map((entry) => entry + hash),
@@ -108,7 +108,10 @@ const noStart = doNothing();
 /** A host's list as its table would have it. Hosts share the lists of their listener, so each is encoded once. */
 const startingWith = memoize((start: NamedFilter) =>
   memoize((config: Any) => {
-    const filters = [{ ...start, name: noList }, ...unpackFilterList(config).filter((filter) => !isCut(filter))];
+    const filters = [
+      { ...start, name: noList },
+      ...unpackFilterList(config).filter((filter) => !isBackstopNoOp(filter)),
+    ];
     const { value } = packFilterList(filters);
     return { filters, bytes: value.length, hash: contentVersion(value) };
   }),
@@ -120,20 +123,20 @@ type FoundList = {
   readonly remove: (id: string) => void;
 };
 
-const isCut = ({ name }: NamedFilter): boolean => backstopNames.some((each) => each === name);
+const isBackstopNoOp = ({ name }: NamedFilter): boolean => backstopNames.some((each) => each === name);
 
 /** What remains of a listener's last list when its filters move. */
-const cutsIn = memoize((config: Any) => {
-  const cuts = unpackFilterList(config).filter(isCut);
+const backstopNoOpsIn = memoize((config: Any) => {
+  const cuts = unpackFilterList(config).filter(isBackstopNoOp);
   return cuts.length > 0 ? packFilterList(cuts) : enabledEntryConfig;
 });
 
 /** Backstops stay in the listener's entry. So if there are limits, only the lists before and after them can move. */
-function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
+function listenerLists({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
   const { beforeListener, afterListener } = tableEntries;
   const parts = listenerParts.flatMap((name) => {
     const config = configs[name];
-    return config && !unpackFilterList(config).every(isCut) ? { name, config } : [];
+    return config && !unpackFilterList(config).every(isBackstopNoOp) ? { name, config } : [];
   });
   const [first, last] = [parts[0], parts.at(-1)];
   // The route for upgrades replaces filters of the host's lists, which works only within one entry.
@@ -149,14 +152,14 @@ function ofListener({ typedPerFilterConfig: configs, routes }: VirtualHost): rea
     config,
     remove: () => {
       drop([name]);
-      if (name === listenerParts.at(-1)) configs[name] = cutsIn(config);
+      if (name === listenerParts.at(-1)) configs[name] = backstopNoOpsIn(config);
     },
   });
   return [found(beforeListener, first), found(afterListener, last)];
 }
 
 /** The list that `shareFilters` has moved from the routes to the host. */
-function ofRules({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
+function ruleLists({ typedPerFilterConfig: configs, routes }: VirtualHost): readonly FoundList[] {
   const isOff = (config: Any | undefined) =>
     config?.typeUrl === disabledEntryConfig.typeUrl && Buffer.compare(config.value, disabledEntryConfig.value) === 0;
   const remove = (id: string) => {

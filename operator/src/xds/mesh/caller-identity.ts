@@ -1,4 +1,5 @@
-// The caller's side of mTLS: it selects the key of the calling pod, and tells the receiver the client's address.
+// The client side of the mesh's mTLS. A node's Envoy selects the calling pod's certificate (key) by its source IP, and
+// tells the receiver, the Envoy of the called pod's node, the client's address.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";

@@ -1,3 +1,4 @@
+// The bootstrap listener of a mesh node's Envoy, to which the node redirects (captures) connections to Services.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   type ClusterSchema,

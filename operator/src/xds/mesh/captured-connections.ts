@@ -1,3 +1,4 @@
+// Selects filter chains in the mesh's listeners, which get the connections that a node redirects (captures) to Envoy.
 import { fromBinary } from "@bufbuild/protobuf";
 import { StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
@@ -19,8 +20,8 @@ import { byValue, matcherAction, type OnMatch } from "../filters/index.ts";
 import { withFields } from "../resource.ts";
 
 /**
- * The fields of a listener that takes captured connections, as all nodes share them. A matcher selects the filter
- * chain. With a `filter_chain_match` instead, Envoy would drain a chain whenever a pod comes or goes.
+ * The fields that all nodes share. A matcher selects the filter chain. With a `filter_chain_match` instead, Envoy would
+ * drain a chain whenever a pod comes or goes.
  */
 export function captureSettings({ captures, bind, extensions }: Listener): Init<typeof ListenerSchema> {
   if (captures === undefined) return {};

@@ -1,4 +1,5 @@
-// Both ends get their key by SDS when a handshake needs it, so clusters and filter chains are the same for all Envoys.
+// The transport sockets of the mesh's mTLS, for the caller's Envoy and the called pod's (the receiver). Both get their
+// certificate (key) by on-demand SDS, so clusters and filter chains are the same for all Envoys.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { ConfigSchema as ByFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/filter_state_override/v3/config_pb";
 import { StaticNameSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/static_name/v3/config_pb";

@@ -1,6 +1,6 @@
-// Three resources differ from node to node: the cluster that prefetches keys, the filter that identifies callers, and
-// the receiver's listener. All nodes share a blank form of each, and each node gets an amendment, which Envoy merges
-// with it.
+// Builds the per-node xDS of the mesh's mTLS. Three resources differ from node to node: the cluster that prefetches
+// keys, the filter that identifies callers, and the listener that terminates mTLS (the receiver). All nodes share a
+// blank form of each, and each node gets an amendment, which Envoy merges with it.
 import type { DescMessage } from "@bufbuild/protobuf";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";

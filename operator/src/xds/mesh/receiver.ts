@@ -1,4 +1,5 @@
-// The receiver's side of mTLS. The node redirects `meshPort` of its pods to the capture port, whose listener hands the connection over.
+// Configures the receiver: the Envoy on a called pod's node, which terminates the mesh's mTLS and authorizes callers.
+// The node redirects `meshPort` of its pods to the capture port, whose listener hands the connection over.
 import {
   type ClusterSchema,
   Cluster_DiscoveryType,
@@ -42,7 +43,7 @@ export const receiverListenerSettings = ({ receives }: Listener): Init<typeof Li
         filterChainMatcher: { onNoMatch: toChain(closingChain, closingChain) },
       };
 
-/** The firewall mark of connections that have passed the receiver's checks. The node lets no others reach an enrolled port. */
+/** The firewall mark of connections that have passed the receiver. The node lets no others reach an mTLS port. */
 export const receivedMark = 0x08;
 
 /** The fields of a cluster that leads to one port of the pod that the caller has dialled. */

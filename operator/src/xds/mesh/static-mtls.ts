@@ -1,4 +1,4 @@
-// A static configuration has no operator that issues keys, so nothing in it reaches an enrolled port.
+// Without an operator, nothing issues the mesh's certificates, so a static Envoy configuration reaches no mTLS port.
 import type { Cluster } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { Listener } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { receiverName } from "../../core/ir/index.ts";

@@ -1,3 +1,4 @@
+// Builds the Envoy filters that load a dynamic module (native code).
 import { type Any, StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";

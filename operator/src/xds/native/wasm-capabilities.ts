@@ -1,3 +1,5 @@
+// Lists the proxy-wasm and WASI calls that a Wasm plugin may use, for Envoy's `capability_restriction_config`.
+
 const words = (prefix: string, text: string): readonly string[] => text.split(/\s+/).map((word) => prefix + word);
 
 /** What every plugin may use. Envoy has only an allow-list, which must name the plugin's own hooks too. https://github.com/proxy-wasm/spec */

@@ -1,5 +1,6 @@
-// The compact forms of hosts and route tables, in which lists of filters that many hosts have are stored once, in the
-// table: docs/adr/0131-shared-filters-stand-once.md
+// Shrinks RDS and VHDS resources. In their compact form, a list of HTTP filters that many virtual hosts have is stored
+// once, in the route table. Each host offers its lists, and the table chooses:
+// docs/adr/0131-shared-filters-stand-once.md
 import { create } from "@bufbuild/protobuf";
 import {
   RouteMatchSchema,
@@ -54,7 +55,7 @@ const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: bo
 const listsOf = (host: VirtualHost, { methodRoute }: RoutesOutline) =>
   movableLists(host, methodRoute === -1 ? undefined : methodCaseFilter);
 
-/** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists compare as equal. */
+/** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists are equal. */
 export class CompactForm {
   readonly lists: readonly string[];
   readonly #build: (ids: readonly string[]) => Uint8Array;
@@ -71,7 +72,7 @@ export class CompactForm {
   }
 }
 
-/** Encodes a host that may have a compact form. It keeps the host's bytes and shared lists in memory, and not its message. */
+/** Encodes a host that may have a compact form. It keeps its bytes and shared lists, and not its message. */
 export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): EncodedResource & EncodedHost {
   const outline = outlineOf(message, keepsRoute);
   const found = listsOf(message, outline);

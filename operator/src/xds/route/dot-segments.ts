@@ -1,11 +1,12 @@
-// Paths with dot segments such as `/..;x/` are refused by a filter of the chain, which costs a request 2 %. A virtual
-// host switches that filter off if it needs no check, or if it refuses such paths with a route instead.
+// Chooses how a virtual host refuses path traversal such as `/..;x/`. By default a filter of the chain does, which
+// costs a request 2 %. A virtual host switches that filter off if it needs no check, or if it refuses such paths with a
+// route instead.
 //
 // A host needs no check if all its rules forward every path unchanged and without filters: a client could ask for the
-// resolved path anyway. Having no guard is not enough, since a rule for `/public` alone is meant to hide the rest. The
-// route costs 0.2 %, but Envoy compiles its regex for each host at each edit, so only hosts with filters get it. It
-// arrives in one resource with their guards. The filter is on by default, and stays on under filters and extensions of
-// the listener, which can move a request that has matched no route.
+// resolved path anyway. Having no guard (auth filter) is not enough, since a rule for `/public` alone is meant to hide
+// the rest. The route costs 0.2 %, but Envoy compiles its regex for each host at each edit, so only hosts with filters
+// get it. It arrives in one resource with their guards. The filter is on by default, and stays on under filters and
+// extensions of the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { disabledEntryConfig, dotSegments, dotSegmentsFilter, type FilterConfigs } from "../filters/index.ts";
 import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
@@ -21,7 +22,7 @@ const byRoute: DotSegmentsCheck = {
   routes: [statusRoute(ambiguousPathRoute, { ...everyPath, headers: dotSegments }, 400)],
 };
 
-/** Chooses the host's check for dot segments. The check's routes go before those of the host's rules. */
+/** The check's routes go before those of the host's rules. */
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): DotSegmentsCheck {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
   if (filters !== undefined || rerouting !== undefined) return byFilter;

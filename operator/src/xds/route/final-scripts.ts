@@ -1,4 +1,4 @@
-// Adds final scripts to routes: scripts, such as the cache's, that must run after all filters and extensions. Envoy
+// Adds final scripts to routes: Lua scripts, such as the cache's, that must run after all filters and extensions. Envoy
 // runs the list of filters that a route gives a chain entry after that entry's own filters. So we give the scripts to
 // the entry of the last stage of extensions, and the chain need not change.
 //
@@ -7,6 +7,7 @@
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import {
+  type HeaderChange,
   listenerName,
   parseRouteTableKey,
   type Route,
@@ -16,10 +17,45 @@ import {
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildScript, type FinalScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
 import { type FilterConfigs, type FilterLayout, packFilterList, stageName } from "../filters/index.ts";
-import { labelHeader } from "../upstream-filters/index.ts";
 import { unresolvedCluster } from "../typed-config.ts";
-import { changesAny, copyingOriginals, type ResponseEdits } from "./original-headers.ts";
+import { labelHeader } from "../upstream-filters/index.ts";
+import type { HeaderOptionInit } from "./headers.ts";
 import type { RouteInit } from "./route-init.ts";
+
+// These helpers show a script the response headers as the backend sent them: see `FinalScript.originals`.
+
+type ResponseEdits = Pick<RouteInit, "responseHeadersToAdd" | "responseHeadersToRemove">;
+
+const changesAny = (change: HeaderChange | undefined, names: readonly string[]): boolean =>
+  change !== undefined &&
+  [...change.remove, ...[...change.set, ...change.add].map(({ name }) => name)].some((name) =>
+    names.includes(name.toLowerCase()),
+  );
+
+const overwrite = (key: string, value: string): HeaderOptionInit => ({
+  header: { key, value },
+  appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD,
+  keepEmptyValue: true,
+});
+
+/** `%RESP()%` would give only the first line of a header. */
+const copy = (name: string) =>
+  overwrite(`x-gatewright-sent-${name}`, `%CEL("${name}" in response.headers ? response.headers["${name}"] : "")%`);
+
+/**
+ * Adds the copies to the first edits that a response passes. Envoy computes all values before it writes one, but after it
+ * has removed headers. So these headers are emptied instead of removed.
+ */
+function copyingOriginals(
+  { responseHeadersToAdd = [], responseHeadersToRemove = [] }: ResponseEdits,
+  names: readonly string[],
+): ResponseEdits {
+  const emptied = responseHeadersToRemove.filter((name) => names.includes(name.toLowerCase()));
+  return {
+    responseHeadersToAdd: [...emptied.map((name) => overwrite(name, "")), ...responseHeadersToAdd, ...names.map(copy)],
+    responseHeadersToRemove: responseHeadersToRemove.filter((name) => !emptied.includes(name)),
+  };
+}
 
 type Scripts = ReturnType<typeof finalScriptsOf>;
 

@@ -1,3 +1,4 @@
+// Builds Envoy's RouteAction: weighted clusters (shares), rewrites, timeouts and mirrors.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   HeaderValueOption_HeaderAppendAction,
@@ -31,17 +32,16 @@ import type { Init } from "../../core/proto/index.ts";
 type ActionInit = Init<typeof RouteActionSchema>;
 type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;
 
-/** Gives the configuration of filters for one share of the requests. */
+/** Gives the `typed_per_filter_config` of one weighted cluster. */
 export type ShareConfigs = (backend?: BackendFilters) => FilterConfigs;
 
-/** The action of a forwarding route. */
 export function buildForward(
   action: ForwardAction,
   { match, requestHeaders }: Route,
-  ofShare: ShareConfigs,
+  shareConfigs: ShareConfigs,
 ): ActionInit {
   return {
-    ...destination(action, requestHeaders, ofShare),
+    ...destination(action, requestHeaders, shareConfigs),
     clusterNotFoundResponseCode:
       action.failing?.status === 503
         ? RouteAction_ClusterNotFoundResponseCode.SERVICE_UNAVAILABLE
@@ -63,7 +63,7 @@ export const changesByBackend = (action: Route["action"]): boolean =>
   action.kind === "forward" &&
   action.backends.some(({ requestHeaders, hostRewrite }) => requestHeaders !== undefined || hostRewrite !== undefined);
 
-function destination(action: ForwardAction, headers: HeaderChange | undefined, ofShare: ShareConfigs): ActionInit {
+function destination(action: ForwardAction, headers: HeaderChange | undefined, shareConfigs: ShareConfigs): ActionInit {
   const { backends, failing } = action;
   const [first, ...others] = backends;
   const byBackend = changesByBackend(action);
@@ -80,15 +80,15 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, o
   // one random number for all decisions about a request, so after such a route, the backends would see only part of the
   // range, and some would get no requests.
   const failingShare = (weight = 0) =>
-    weight > 0 ? [{ name: unresolvedCluster, weight, typedPerFilterConfig: ofShare() }] : [];
+    weight > 0 ? [{ name: unresolvedCluster, weight, typedPerFilterConfig: shareConfigs() }] : [];
   const { weight: failingWeight = 0, before = [] } = failing ?? {};
   const clusters = [
     ...backends.flatMap((backend, index) => [
       ...failingShare(before[index]),
       {
-        ...(byBackend ? ownRequest(backend, separateHostChange(headers).rest, host) : {}),
+        ...(byBackend ? backendRequestEdits(backend, separateHostChange(headers).rest, host) : {}),
         ...weighted(backend),
-        typedPerFilterConfig: ofShare(backend.filters),
+        typedPerFilterConfig: shareConfigs(backend.filters),
       },
     ]),
     ...failingShare(before.reduce((rest, weight) => rest - weight, failingWeight)),
@@ -112,7 +112,7 @@ function weighted({ cluster, weight, responseHeaders }: WeightedBackend): Weight
 }
 
 /** The request changes for one backend. */
-function ownRequest(
+function backendRequestEdits(
   backend: WeightedBackend,
   rule: HeaderChange | undefined,
   ruleHost: string | undefined,

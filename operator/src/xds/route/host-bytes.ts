@@ -1,5 +1,6 @@
-// Most of a host's bytes are the lists of its listener, which Envoy usually gets only once, in the route table. So a
-// host is encoded without them. Protobuf merges concatenated messages, so they can be appended when they are needed.
+// Encodes a VirtualHost in two parts, to save memory. Most of its bytes are its listener's lists of HTTP filters, which
+// Envoy usually gets only once, in the route table. So a host is encoded without them. Protobuf merges concatenated
+// messages, so they can be appended when they are needed.
 import { create, fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader } from "@bufbuild/protobuf/wire";
 import type { Any } from "@bufbuild/protobuf/wkt";

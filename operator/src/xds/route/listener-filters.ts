@@ -1,3 +1,4 @@
+// Adds the HTTP filters of a Gateway listener to a virtual host, with the temporary routes that they need.
 import { create } from "@bufbuild/protobuf";
 import {
   RouteAction_ClusterNotFoundResponseCode,
@@ -33,21 +34,24 @@ export const catchAllRoute = "none";
  */
 export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layout: FilterLayout): FilteredHost {
   const { filters } = host;
-  const own = filters ? layout.listener(filters).configs : {};
+  const listenerConfigs = filters ? layout.listener(filters).configs : {};
   const { forUpgrades, countingCluster } = layout;
   const used = layout.reroutes ? [...entriesOf(routes)] : [];
   const all: readonly RouteInit[] = [
-    ...(skippableCors in own ? routes.map(withCorsForListener) : routes),
+    ...(skippableCors in listenerConfigs ? routes.map(withCorsForListener) : routes),
     // The catch-all returns 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
     // CORS filter ignores requests that are not to be forwarded.
     {
       name: catchAllRoute,
       match: everyPath,
-      action: corsFilter in own || skippableCors in own ? { case: "route", value: toNowhere } : notFound,
+      action:
+        corsFilter in listenerConfigs || skippableCors in listenerConfigs
+          ? { case: "route", value: toNowhere }
+          : notFound,
     },
   ];
   return {
-    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, enabledEntryConfig])), ...own },
+    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, enabledEntryConfig])), ...listenerConfigs },
     routes: [
       ...(countingCluster === undefined ? [] : [countingRoute(countingCluster)]),
       ...(forUpgrades
@@ -100,10 +104,7 @@ const unfiltered: NonNullable<RouteInit["match"]> = {
   ],
 };
 
-/**
- * The temporary route that a request has while a global limit of the listener counts it. No request still has it at the
- * router.
- */
+/** A request's route while a global rate limit of the listener counts it. None still has it at the router. */
 const countingRoute = (cluster: string): RouteInit => ({
   name: "counting",
   match: { ...everyPath, filterState: [{ key: countingMark.key, matcher: matchingText("exact", countingMark.value) }] },

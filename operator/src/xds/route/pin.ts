@@ -1,6 +1,6 @@
-// Some filters make Envoy select the route again. The request may then match another rule, whose guards, and those of
-// its Service, would not run. So a route with such a filter stores its name with the request. A copy of the route comes
-// before all routes and matches that name, which pins the request to its route.
+// Keeps a request on its route when a filter clears the route cache. The request may then match another rule, whose
+// auth filters, and those of its Service, would not run. So a route with such a filter stores its name with the
+// request. A copy of the route comes before all routes and matches that name, which pins the request to its route.
 import { filtersOfRoute, type Route } from "../../core/ir/index.ts";
 import { matchingText, traitsOf } from "../../filters/index.ts";
 import { type NamedFilter, storeFilterState } from "../filters/index.ts";

@@ -1,3 +1,4 @@
+// Builds a route's retry policy and backend timeout, and the `x-envoy-*` headers that complete them.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
@@ -34,7 +35,7 @@ const tableHeaders = {
   },
 } satisfies Record<string, HeaderOptionInit>;
 
-/** A setting of routes that needs a header in their table. Each request of the table pays for that header. */
+/** A setting of routes that needs a header in their RouteConfiguration. Each request there pays for that header. */
 export type TableNeed = keyof typeof tableHeaders;
 
 export const allTableNeeds: readonly TableNeed[] = ["retry", "backendTimeout"];
@@ -73,9 +74,9 @@ export function retries({
   backends,
   backendTimeoutMs,
 }: ForwardAction): Pick<Init<typeof RouteActionSchema>, "retryPolicy"> {
-  const stated = retry && retry.attempts > 0 && withStandbys(statedRetryPolicy(retry), backends);
+  const rulePolicy = retry && retry.attempts > 0 && withStandbys(statedRetryPolicy(retry), backends);
   const retryPolicy = {
-    ...(stated && (backends.some(({ receiver }) => receiver) ? alsoIfUnreached(stated) : stated)),
+    ...(rulePolicy && (backends.some(({ receiver }) => receiver) ? alsoIfUnreached(rulePolicy) : rulePolicy)),
     // For a WebSocket, only the handshake is an attempt.
     ...(backendTimeoutMs ? { perTryTimeout: durationFromMs(backendTimeoutMs) } : {}),
   };

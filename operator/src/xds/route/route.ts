@@ -1,3 +1,4 @@
+// Builds the Envoy routes for one route of the IR, with extra ones for CORS preflights, upgrades, sessions and uploads.
 import {
   type BackendFilters,
   type HeaderChange,
@@ -37,11 +38,11 @@ import { hasPlainRetry, routerSettings } from "./retries.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 import { dividedByMethod, uploadRoutes } from "./uploads.ts";
 
-/** The Envoy routes for one route. Those that its CORS policy needs come first. */
+/** The routes that the CORS policy needs come first. */
 export function buildRoute(route: Route, layout: FilterLayout): readonly RouteInit[] {
   const first = firstFilters(route);
-  const ofShare = (backend?: BackendFilters) => layout.share(route, first, backend).configs;
-  const own = { ...layout.route(route, first).configs, ...buildOverrides(route) };
+  const shareConfigs = (backend?: BackendFilters) => layout.share(route, first, backend).configs;
+  const filterConfigs = { ...layout.route(route, first).configs, ...buildOverrides(route) };
   const request = requestEdit(
     changesByBackend(route.action) ? undefined : separateHostChange(route.requestHeaders).rest,
   );
@@ -56,7 +57,7 @@ export function buildRoute(route: Route, layout: FilterLayout): readonly RouteIn
     ...settings,
     name: route.name,
     match: buildMatch(route.match),
-    action: buildAction(route, ofShare),
+    action: buildAction(route, shareConfigs),
     requestHeadersToAdd: [...request.add, ...requestHeadersToAdd],
     requestHeadersToRemove: [...request.remove, ...requestHeadersToRemove],
     responseHeadersToAdd: [
@@ -65,28 +66,28 @@ export function buildRoute(route: Route, layout: FilterLayout): readonly RouteIn
       ...(route.cors || filtersOfRoute(route).some(variesByOrigin) ? [varyByOrigin] : []),
     ],
     responseHeadersToRemove: [...response.remove, ...(lacksCredentials(route) ? [credentialsHeader] : [])],
-    typedPerFilterConfig: withCors(own, route.cors),
+    typedPerFilterConfig: withCors(filterConfigs, route.cors),
   });
   const { cors } = route;
   const served = [
     ...pinnedRoutes(built, route),
     ...upgradeRoutes(built, route, layout, first),
-    ...sessionRoutes(built, route, ofShare),
+    ...sessionRoutes(built, route, shareConfigs),
     built,
   ].flatMap((each) => (isByMethod ? dividedByMethod(each) : [...uploadRoutes(each, route), each]));
   if (cors === undefined) return served;
   const isLocal = route.action.kind !== "forward" && !isSubstituteResponse(route.action);
-  const needsOwn = isLocal || needsPreflightRoute(route);
-  const match = needsOwn ? buildPreflightMatch(route.match) : buildMatch(route.match);
+  const hasPreflightRoute = isLocal || needsPreflightRoute(route);
+  const match = hasPreflightRoute ? buildPreflightMatch(route.match) : buildMatch(route.match);
   const preflight = isLocal ? { ...built, action: preflightAction, responseHeadersToAdd: [] } : built;
   const routes = [
-    ...(needsOwn ? [{ ...preflight, match }] : []),
+    ...(hasPreflightRoute ? [{ ...preflight, match }] : []),
     ...(isLocal ? redirectOrigins(built, route) : []),
     ...served,
   ];
   if (!echoesHeaders(cors)) return routes;
-  const silent = withCors(own, { ...cors, allowHeaders: [] });
-  return [{ ...preflight, match: withoutAskedHeaders(match), typedPerFilterConfig: silent }, ...routes];
+  const withoutEcho = withCors(filterConfigs, { ...cors, allowHeaders: [] });
+  return [{ ...preflight, match: withoutAskedHeaders(match), typedPerFilterConfig: withoutEcho }, ...routes];
 }
 
 /**
@@ -116,17 +117,17 @@ export function codeViolations(route: Route, layout: FilterLayout): readonly Pro
 function headerChanges(route: Route): readonly (readonly [string, HeaderChange | undefined])[] {
   const { action } = route;
   const backends = action.kind === "forward" ? action.backends : [];
-  return [route, ...backends].flatMap((of) => [
-    ["request_headers", separateHostChange(of.requestHeaders).rest] as const,
-    ["response_headers", of.responseHeaders] as const,
+  return [route, ...backends].flatMap((owner) => [
+    ["request_headers", separateHostChange(owner.requestHeaders).rest] as const,
+    ["response_headers", owner.responseHeaders] as const,
   ]);
 }
 
-function buildAction(route: Route, ofShare: ShareConfigs): NonNullable<RouteInit["action"]> {
+function buildAction(route: Route, shareConfigs: ShareConfigs): NonNullable<RouteInit["action"]> {
   const { action, match } = route;
   switch (action.kind) {
     case "forward":
-      return { case: "route", value: buildForward(action, route, ofShare) };
+      return { case: "route", value: buildForward(action, route, shareConfigs) };
     case "redirect":
       return { case: "redirect", value: buildRedirect(action, match) };
     case "respond":
@@ -161,7 +162,7 @@ const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
  * If a backend of the rule is missing, its share of the requests fails. This builds a route, placed before the rule's
  * own, that keeps requests with a session out of that share, since their backend exists.
  */
-function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): readonly RouteInit[] {
+function sessionRoutes(built: RouteInit, route: Route, shareConfigs: ShareConfigs): readonly RouteInit[] {
   const { action, filters = [] } = route;
   const session = filters.find((filter) => isFilterOf(sessionPersistence, filter))?.config;
   if (session === undefined || action.kind !== "forward" || action.failing === undefined) return [];
@@ -172,7 +173,7 @@ function sessionRoutes(built: RouteInit, route: Route, ofShare: ShareConfigs): r
     {
       ...built,
       match: ofSession(buildMatch(route.match), session),
-      action: { case: "route", value: buildForward({ ...served, backends }, route, ofShare) },
+      action: { case: "route", value: buildForward({ ...served, backends }, route, shareConfigs) },
     },
   ];
 }

@@ -1,3 +1,5 @@
+// Builds Envoy's routes for a step of a host's route plan (`access/plan`): an IR route, or a copy that header tests
+// narrow, which may refuse requests that could bypass an auth filter.
 import { refusals, type PlannedRoute } from "../../access/index.ts";
 import { type HeaderTest, maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
@@ -6,7 +8,7 @@ import { otherSpellings } from "./headers.ts";
 import { buildMatch, matchViolations } from "./match.ts";
 import { type RouteInit, statusRoute } from "./route-init.ts";
 
-/** Envoy's routes for a planned one. `build` gives those of a route that is served. */
+/** `build` gives the routes of a step that is no refusal. */
 export function buildStep(step: PlannedRoute, build: (route: Route) => readonly RouteInit[]): readonly RouteInit[] {
   const { route, refusal, headerTests, removed = new Map<string, boolean>() } = step;
   const built = refusal ? [statusRoute(refusal, buildMatch(route.match), refusals[refusal].status)] : build(route);

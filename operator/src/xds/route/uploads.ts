@@ -1,5 +1,6 @@
-// Envoy goes on reading a body while it pauses before a retry, and returns 507 once the route's buffer is full. It has
-// no setting that stops it from reading. So a body that may not fit takes a copy of its route, which retries at once.
+// Lets large uploads survive retries. Envoy goes on reading a body while it pauses before a retry, and returns 507 once
+// the route's buffer is full. It has no setting that stops it from reading. So a body that may not fit takes a copy of
+// its route, which retries at once.
 import { create } from "@bufbuild/protobuf";
 import {
   type RetryPolicy,

@@ -1,3 +1,4 @@
+// Builds Envoy's VirtualHost from a host of the IR. A route that Envoy would reject returns 500 or is left out.
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { planRoutes } from "../../access/index.ts";
@@ -30,7 +31,7 @@ import { keepCorsWhole } from "./whole-cors.ts";
 
 export type HostBuild = ResourceBuild & { readonly encoded: EncodedHost | undefined };
 
-/** Builds one host with all its routes. `tableName` is the name of its route table in Envoy. */
+/** `tableName` is the name of the host's route table in Envoy. */
 export function buildVirtualHost(
   host: VirtualHost,
   tableName: string,
@@ -85,8 +86,7 @@ export function layOutHost(
     // The filters of two rules together may need more slots than the chain has.
     const fails = violations[step.index]?.length || (step.hasBorrowed && codeViolations(step.route, layout).length > 0);
     const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
-    // A client that skips the listener's guard on this rule gets the reason for the refusal, and is not asked to
-    // authenticate first.
+    // A client that skips the listener's auth filter on this rule gets the refusal, and no request to authenticate.
     return step.refusal ? withMetadata(built, flagsOf(step.route) ?? {}) : built;
   });
   const message = assemble(name, host, routes, layout);
@@ -106,17 +106,19 @@ function withAttributes(built: readonly RouteInit[], { match }: Route, names: re
   return built.map((each) => ({ ...each, tracing: { customTags: names.map((tag) => ({ tag, type })) } }));
 }
 
-function assemble(name: string, host: VirtualHost, ofRules: readonly RouteInit[], layout: FilterLayout) {
+function assemble(name: string, host: VirtualHost, ruleRoutes: readonly RouteInit[], layout: FilterLayout) {
   const check = dotSegmentsCheck(host);
-  const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ofRules]);
-  const { configs: ofCallers, ...ofReceiver } = host.callers ? admittedCallersConfig(host.callers) : { configs: {} };
+  const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ruleRoutes]);
+  const { configs: callerConfigs, ...receiverFields } = host.callers
+    ? admittedCallersConfig(host.callers)
+    : { configs: {} };
   const typedPerFilterConfig = {
-    ...ofCallers,
+    ...callerConfigs,
     ...check.configs,
     ...withoutUnusedSlots(entriesOf(routes)),
     ...finalScriptsOfHost(host, layout),
   };
-  const init = { name, domains: [host.host], typedPerFilterConfig, ...ofReceiver };
+  const init = { name, domains: [host.host], typedPerFilterConfig, ...receiverFields };
   if (host.filters === undefined && host.rerouting !== "early")
     return create(VirtualHostSchema, { ...init, routes: withRoomForPages(host, routes) });
   const filtered = filterHost(host, routes, layout);

@@ -1,5 +1,6 @@
-// Envoy fills each field that a CORS policy leaves empty from the policies above it: a weighted backend's from its
-// route's, and a route's from its host's. A policy must apply as a whole, so no policy may have another one above it.
+// Keeps Envoy from merging CORS policies. It fills each field that a CORS policy leaves empty from the policies above
+// it: a weighted backend's from its route's, and a route's from its host's. A policy must apply as a whole, so no
+// policy may have another one above it.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { corsFilter, enabledEntryConfig, skippableCors } from "../filters/index.ts";

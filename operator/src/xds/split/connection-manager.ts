@@ -1,3 +1,5 @@
+// Switches an HttpConnectionManager to scoped routes (SRDS), for a large route table that is split by host into parts.
+// Our own dynamic module (the key module) writes the part's key into a header.
 import { create } from "@bufbuild/protobuf";
 import { DynamicModuleEarlyHeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/dynamic_modules/v3/dynamic_modules_pb";
 import {
@@ -12,7 +14,7 @@ import { collectionOf } from "./scopes.ts";
 /** Matches Envoy's errors if it lacks the module's file, cannot load it, or has no such kind of module. */
 export const keyModuleError = new RegExp(`${keyModuleName}|early[_ ]?header[_ ]?mutation`, "i");
 
-/** A copy of a connection manager that takes its routes from the parts of a table, which `table` names by its key. */
+/** `table` is the key of the route table. */
 export function withParts(
   manager: HttpConnectionManager,
   table: string,

@@ -1,6 +1,7 @@
-// Envoy reads the key again whenever it selects a route again. If a filter has changed the key, the request reaches a part that lacks
-// its host, and a wildcard host would take it without having run its guards. So the chain ends with a filter that denies everything.
-// The filter is off, except for requests that start at a host where the route can change, and that host exempts its own routes.
+// Protects route tables that are split by host into parts (SRDS). Envoy reads the scope key again whenever it selects a
+// route again. If a filter has changed the key, the request reaches a part that lacks its host, and a wildcard host
+// would take it without having run its auth filters. So the chain ends with a filter that denies everything. The filter
+// is off, except for requests that start at a host where the route can change, and that host exempts its own routes.
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {

@@ -1,6 +1,7 @@
-// The code of the module that writes a request's `partKeyOf(host)` into a header. It is so short that we keep it as an
-// assembler's listing, and need no compiler. Each line has the bytes of an instruction, and its source for GNU as. The
-// tests assemble the source, and compare.
+// The machine code of our Envoy dynamic module that hashes a request's host, as `partKeyOf` does, into a header. That
+// header is the SRDS key, which selects a part of a split route table. It is so short that we keep it as an assembler's
+// listing, and need no compiler. Each line has the bytes of an instruction, and its source for GNU as. The tests
+// assemble the source, and compare.
 //
 // The labels that start with `on_` are the functions that Envoy calls. The first returns the version of Envoy's
 // interface. The second shares that code, because it may return any pointer as the configuration. `version`,

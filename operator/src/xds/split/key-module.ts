@@ -1,8 +1,9 @@
-// The dynamic module that tells Envoy which part of a split route table serves a request.
+// Builds the `.so` files of our dynamic module that hashes a request's host into a header. By this SRDS key, Envoy
+// selects the part of a split route table.
 import { arm64Listing, x64Listing } from "./key-code.ts";
 import { buildSharedObject, codeBytes, type ElfMachine, importsOffset } from "./shared-object.ts";
 
-/** The header with the key of the part. The module replaces whatever a client has sent in it. The listings state its length. */
+/** The module replaces whatever a client has sent in this header. The listings state its length. */
 export const keyHeader = "x-gatewright-part";
 
 /** A running Envoy never loads a file again, so a module with other code needs another name. */

@@ -1,3 +1,4 @@
+// Splits a large route table by host into parts, which Envoy selects by SRDS, so that an edit resends only one part.
 import {
   type Ir,
   isInEveryPart,
@@ -43,7 +44,7 @@ export type TableParts = {
   ) => EncodedResource;
 };
 
-/** An encoded virtual host as a part has it. */
+/** Adds the check that keeps a rerouted request from leaving its host, if the host needs it. */
 export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
   if (!needsHostCheck(host)) return encoded;
   const { body, compact, offers = [] } = encoded;
@@ -60,7 +61,7 @@ export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
 
 const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey;
 
-/** Builds the parts of split tables. An edit of a host rebuilds one part, and an edit of a wildcard host all of them. */
+/** An edit of a host rebuilds one part, and an edit of a wildcard host all of them. */
 export function createTableParts(
   graph: Graph,
   ir: Pick<Ir, "routeTables" | "virtualHosts" | "virtualHostsOf">,

@@ -1,5 +1,6 @@
-// Envoy finds the part for a key in a scope (SRDS). Each table has a collection of scopes of its own, so a listener waits for
-// exactly its parts, and Envoy drops them with the last connection that uses them.
+// Builds the SRDS scopes by which Envoy finds the part of a route table that is split by host. Each table has a
+// collection of scopes of its own, so a listener waits for exactly its parts, and Envoy drops them with the last
+// connection that uses them.
 import { ScopedRouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/scoped_route_pb";
 import { parsePartName, partKeys, partName, wholeKey } from "../../core/ir/index.ts";
 import type { CollectionLayout, Collections } from "../../core/lib/index.ts";

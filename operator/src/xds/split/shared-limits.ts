@@ -1,4 +1,5 @@
-// A limit that spans the parts of a table counts only in its backstop: docs/adr/0129-split-route-tables.md
+// Handles a local rate limit whose hosts are in several parts of a split route table. Each part would count by itself,
+// so only the backstop counts, a second limiter in the filter chain: docs/adr/0129-split-route-tables.md
 import type { RequestFilter, RouteTable, VirtualHost } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { idleLimit, type LimitInstance } from "../filters/index.ts";

@@ -1,24 +1,27 @@
-import type { Any } from "@bufbuild/protobuf/wkt";
+// Builds the Envoy filter for a TrafficExtension: Wasm, Lua, a dynamic module, or a stub that allows or denies all.
+import { type Any, StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/wasm/v3/wasm_pb";
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
+import { FailurePolicy, type PluginConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
 import {
+  calloutsVariable,
   type ExtensionCode,
   extensionName,
   isGuardExtension,
   scriptNameOf,
   type TrafficExtension,
+  type WasmCode,
 } from "../../core/ir/index.ts";
-import { packAny } from "../../core/proto/index.ts";
+import { type Init, packAny } from "../../core/proto/index.ts";
 import { markKeyOf, sandboxed, skipMarkOf } from "../../filters/index.ts";
 import { buildRespond, type NamedFilter, notPredicate, type Predicate, stateIsTrue } from "../filters/index.ts";
-import { buildNativeFilter } from "../native/index.ts";
+import { buildCapabilities, buildModuleFile, buildNativeFilter } from "../native/index.ts";
 import { onlyFor } from "./marked.ts";
 import { nativeName } from "./native.ts";
 import { buildSlot } from "./slot.ts";
-import { buildPlugin } from "./wasm.ts";
 
 export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
   const { code, origin } = extension;
@@ -75,4 +78,40 @@ function buildLua(
   });
   // A Service's script may change the path and headers, but the request must stay with that Service.
   return packAny(LuaSchema, { ...script, ...(ofService && { clearRouteCache: false }) });
+}
+
+const policies = {
+  FAIL_CLOSE: FailurePolicy.FAIL_CLOSED,
+  FAIL_OPEN: FailurePolicy.FAIL_OPEN,
+  FAIL_RELOAD: FailurePolicy.FAIL_RELOAD,
+};
+
+function buildPlugin(
+  { origin, callouts, restarts }: TrafficExtension,
+  code: WasmCode,
+): Init<typeof PluginConfigSchema> {
+  const name = `${origin.namespace}.${origin.name}`;
+  return {
+    name,
+    rootId: code.rootId,
+    ...(code.config !== "" && { configuration: packAny(StringValueSchema, { value: code.config }) }),
+    failurePolicy: policies[restarts ? "FAIL_RELOAD" : code.failStrategy],
+    // Envoy 1.40 deprecates this field in favour of one in the VM's configuration. We keep it, because an Envoy that
+    // does not know the new field would allow everything.
+    capabilityRestrictionConfig: buildCapabilities({ call: callouts.length > 0, isPrivileged: code.isPrivileged }),
+    vm: {
+      case: "vmConfig",
+      value: {
+        // The ID names the extension, because plugins with the same ID share their data. It also names the
+        // capabilities, because a running VM keeps those with which it started.
+        vmId: `${name}${callouts.length > 0 ? "+calls" : ""}${code.isPrivileged ? "+root" : ""}`,
+        runtime: "envoy.wasm.runtime.v8",
+        code: buildModuleFile(code.file),
+        environmentVariables: {
+          keyValues: { ...code.env, ...(callouts.length > 0 && { [calloutsVariable]: callouts.join(",") }) },
+          hostEnvKeys: [...code.hostEnv],
+        },
+      },
+    },
+  };
 }

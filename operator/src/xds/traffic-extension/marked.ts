@@ -1,4 +1,4 @@
-// Runs filters of a stage only for some requests, which have or lack a mark.
+// Runs TrafficExtensions only for the requests that have, or lack, a mark in filter state.
 //
 // A plugin is not even created for other requests. Envoy calls a merely skipped one when it logs, which would show it
 // the headers of other teams.
@@ -18,10 +18,7 @@ import {
   stateIsTrue,
 } from "../filters/index.ts";
 
-/**
- * A filter that creates and runs `filters` for the requests that match. Skipping them would not do: Envoy shows a
- * skipped wasm plugin every request when it writes the log.
- */
+/** A composite filter that creates and runs `filters` only for the requests that match. */
 export function onlyFor(name: string, requests: Predicate, filters: readonly NamedFilter[]): NamedFilter {
   const execute = packAny(ExecuteFilterActionSchema, { filterChain: { typedConfig: [...filters] } });
   return {

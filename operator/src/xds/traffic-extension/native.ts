@@ -1,3 +1,4 @@
+// Builds the per-route configuration (overrides) of dynamic modules, which we call native code.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { buildSuffix, type NativeCode, type Route } from "../../core/ir/index.ts";

@@ -1,3 +1,4 @@
+// Adds L4 TrafficExtensions to a filter chain, as network filters that Envoy gets by ECDS.
 import { hash } from "node:crypto";
 import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
@@ -6,7 +7,7 @@ import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { type ExtensionCode, extensionName, guardKey, type Listener } from "../../core/ir/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 
-/** What a filter chain says about a network extension. */
+/** `guardVersion` is set for a guard, an extension that authenticates or refuses connections. */
 export type NetworkUse = {
   readonly name: string;
   readonly failsOpen: boolean;

@@ -1,6 +1,7 @@
-// An extension can make Envoy select another host or rule, whose filters have not run. So the stages record where a request was, and the last
-// one denies it if it has moved to a place with filters. The check reads the route's metadata, because a stage's own filters cannot rely on
-// per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
+// Keeps TrafficExtensions from bypassing auth filters. An extension can make Envoy select another host or rule, whose
+// filters have not run. So the stages (the three positions of extensions in the chain) record where a request was, and
+// the last one denies it if it has moved to a place with filters. The check reads the route's metadata, because a
+// stage's own filters cannot rely on per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { formatFilterState, locks, type NamedFilter, reroutingFilter } from "../filters/index.ts";
@@ -33,13 +34,13 @@ export function reroutingMetadata(host: VirtualHost, hostName: string, route: Ro
 }
 
 /** A format string that reads a field of the route's metadata. Envoy formats a missing value as `-`. */
-const ofRoute = (field: ReroutingField): string => `%METADATA(ROUTE:${name}:${field})%`;
+const routeField = (field: ReroutingField): string => `%METADATA(ROUTE:${name}:${field})%`;
 
 const record = (formats: Readonly<Record<string, string>>): NamedFilter => ({ ...formatFilterState(formats), name });
 
 export const recordHost = (): NamedFilter => record({ "gatewright.first-host": "%CEL(xds.virtual_host_name)%" });
 export const recordRule = (field: "rule" | "early"): NamedFilter =>
-  record({ [`gatewright.first-${field}`]: ofRoute(field) });
+  record({ [`gatewright.first-${field}`]: routeField(field) });
 
 /**
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
@@ -53,7 +54,7 @@ function hasStayed(field: ReroutingField): string {
 export const checkRerouting = (): readonly NamedFilter[] =>
   denyUnless(
     fields.map(hasStayed),
-    Object.fromEntries(fields.map((field) => [`gatewright.last-${field}`, ofRoute(field)])),
+    Object.fromEntries(fields.map((field) => [`gatewright.last-${field}`, routeField(field)])),
   );
 
 /**
@@ -65,7 +66,7 @@ export const checkServiceExtensions = (): NamedFilter =>
     name,
     anyMarkKey,
     denyUnless(["filter_state['gatewright.first-rule'] == filter_state['gatewright.service-rule']"], {
-      "gatewright.service-rule": ofRoute("rule"),
+      "gatewright.service-rule": routeField("rule"),
     }),
   );
 

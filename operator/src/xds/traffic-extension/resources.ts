@@ -1,3 +1,4 @@
+// Builds the ECDS resources of TrafficExtensions. A stage is one of their three positions in the HTTP filter chain.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import {
@@ -61,9 +62,7 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
   };
 }
 
-/**
- * Builds the resource for a group of extensions. Undefined while a module is pending, so that its new listener waits.
- */
+/** Undefined while a module is pending, so that its new listener waits. */
 export function buildExtensionGroup(name: string, group: ExtensionGroup): EncodedResource | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
   const modules = group.extensions.flatMap(({ origin, code }) =>
@@ -79,14 +78,14 @@ export function buildExtensionGroup(name: string, group: ExtensionGroup): Encode
 function configOf(group: ExtensionGroup): Any {
   if (group.stage === "network") return buildNetworkExtension(group.extensions[0]);
   const { stage, extensions, mayReroute } = group;
-  const ofServices = extensions.filter(({ ofService }) => ofService !== undefined);
+  const serviceExtensions = extensions.filter(({ ofService }) => ofService !== undefined);
   const filters = [
     ...(stage === "authn" && mayReroute ? [recordHost()] : []),
     ...(stage === "authn" && extensions.some(({ skipKey }) => skipKey) ? [firstGates] : []),
     ...(stage === "authz" && extensions.length > 0 ? [recordRule("early")] : []),
     ...(stage === "last" && extensions.length > 0 ? [recordRule("rule")] : []),
-    ...ofServices.map(buildHttpExtension),
-    ...(ofServices.length > 0 ? [checkServiceExtensions()] : []),
+    ...serviceExtensions.map(buildHttpExtension),
+    ...(serviceExtensions.length > 0 ? [checkServiceExtensions()] : []),
     ...extensions.filter(({ ofService }) => ofService === undefined).map(buildHttpExtension),
     ...(stage === "last" && mayReroute ? [...checkLocks(), ...checkRerouting()] : []),
   ];

@@ -1,6 +1,7 @@
-// A module's filter looks up a route's configuration by the filter's name. If the filter is part of a stage, Envoy
-// frees that name when it updates the stage, even during a request. So a module that routes configure gets its filter
-// from the route table, which a request keeps until it ends.
+// Wraps a dynamic module's filter, to avoid a use-after-free in Envoy. The filter looks up a route's configuration by
+// its name. If it is part of a stage (an ECDS resource with TrafficExtensions), Envoy frees that name when it updates
+// the stage, even during a request. So a module that routes configure gets its filter from the route table, which a
+// request keeps until it ends.
 //
 // The cause is envoy#44962, since which Envoy keeps only a pointer to the name. Each module of a stage is therefore in
 // a wrapper, a `filter_chain` filter that prefers the table's instance. Envoy advises against such nesting, so

@@ -5,7 +5,10 @@ import { buildNativeFilter } from "../native/index.ts";
 import { nativeName } from "./native.ts";
 import { fillSlot } from "./slot.ts";
 
-/** Returns the dynamic modules that a route table owns, by its key: those that one of its routes overrides. */
+/**
+ * Returns a route table's own instances of dynamic module filters, by the table's key. It has one for each module that
+ * one of its routes configures (overrides).
+ */
 export function createTableModules(graph: Graph, ir: Pick<Ir, "virtualHosts">): (routeTable: string) => FilterConfigs {
   const hostsOf = graph.index("xds hosts with overrides", ir.virtualHosts, ({ modules, routeTable }) =>
     modules ? [routeTable] : [],

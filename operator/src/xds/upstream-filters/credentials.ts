@@ -1,4 +1,5 @@
-// Which requests get a backend's credential. The cluster sees a request as the backend will, after all rewrites.
+// Builds the upstream HTTP filters that add a backend's credential to requests, except to those that match `except`.
+// They see a request as the backend will, after all rewrites.
 import type { FilterException, RequestFilter } from "../../core/ir/index.ts";
 import {
   ambiguousPathsPattern,

@@ -1,4 +1,4 @@
-// The filters of a cluster. They run for each attempt, after all filters of the route.
+// Builds a cluster's upstream HTTP filters. They run for each attempt, after all filters of the route.
 import { UpstreamCodecSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/upstream_codec/v3/upstream_codec_pb";
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";

@@ -1,5 +1,5 @@
-// Loaded on first use by validate.ts. It imports no module with state, since in a bundle this file may get its own copy
-// of such a module.
+// Runs protovalidate on a message of Envoy's API. validate.ts loads this file on first use. It imports no module with
+// state, since in a bundle it may get its own copy of such a module.
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { createValidator, type Violation as LibraryViolation } from "@bufbuild/protovalidate";
 import { annotate, headerNames } from "./annotate.ts";

@@ -1,4 +1,4 @@
-// Applies the rules that Envoy's fields carry. Tests compare the verdicts with `ValidateAll()` of go-control-plane.
+// Validates messages of Envoy's API by the protoc-gen-validate rules of their fields.
 //
 // In the product, protovalidate checks only the configuration that users write, and is loaded for the first HTTPFilter.
 // Applied to every resource, it took 38 % of the start of `check`. An interpreter of our own would need code for each

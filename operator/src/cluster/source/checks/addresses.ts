@@ -1,11 +1,12 @@
+// Validates the addresses in Services and EndpointSlices from files, with the API server's rules and messages.
 import { isIPv4, isIPv6 } from "node:net";
 import type { Path } from "@gatewright/crd-types/schema";
 import { type ApiViolation, invalid, required } from "./violation.ts";
 import { labelViolations, subdomainViolations } from "./names.ts";
 
 export function addressViolations(address: string, path: Path): readonly ApiViolation[] {
-  const isZeroed = /^\d+(\.\d+){3}$/.test(address) && isIPv4(address.replaceAll(/\b0+(?=\d)/g, ""));
-  if (isZeroed && !isIPv4(address)) return [invalid(path, address, "must not have leading 0s")];
+  const hasLeadingZeros = /^\d+(\.\d+){3}$/.test(address) && isIPv4(address.replaceAll(/\b0+(?=\d)/g, ""));
+  if (hasLeadingZeros && !isIPv4(address)) return [invalid(path, address, "must not have leading 0s")];
   if (!isIPv4(address) && (!isIPv6(address) || address.includes("%")))
     return [invalid(path, address, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
   return isIPv6(address) && canonical(address).startsWith("::ffff:")
@@ -16,10 +17,7 @@ export function addressViolations(address: string, path: Path): readonly ApiViol
 /** The canonical form of an IPv6 address, which URLs use: https://www.rfc-editor.org/rfc/rfc5952 */
 const canonical = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
 
-/**
- * Checks the address of an endpoint as the API server does, but allows loopback addresses: in standalone mode backends
- * run on this machine.
- */
+/** Unlike the API server, allows loopback addresses: in standalone mode, backends run on this machine. */
 export function endpointAddressViolations(
   type: unknown,
   address: string,
@@ -35,10 +33,10 @@ export function endpointAddressViolations(
   if (type === "IPv6" && isV4) return [invalid(list, address, "must be an IPv6 address")];
   if (type === "IPv6" && canonical(address) !== address)
     return [invalid(path, address, `must be in canonical form ("${canonical(address)}")`)];
-  return specialViolations(address, path);
+  return reservedIpViolations(address, path);
 }
 
-export function specialViolations(address: string, path: Path): readonly ApiViolation[] {
+export function reservedIpViolations(address: string, path: Path): readonly ApiViolation[] {
   const plain = address.toLowerCase();
   if (plain === "0.0.0.0" || /^[0:]+$/.test(plain))
     return [invalid(path, address, `may not be unspecified (${address})`)];

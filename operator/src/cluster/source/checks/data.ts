@@ -1,3 +1,4 @@
+// Normalizes and validates the data of Secrets and ConfigMaps from files, as the API server would.
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, sumOf, textOf } from "../../../core/lib/index.ts";
 import { dataKeyViolations } from "./names.ts";
@@ -132,10 +133,7 @@ const keyViolation = (path: readonly string[], key: string, violation: string): 
 const sizeOf = (data: Fields, encoding: "utf8" | "base64"): number =>
   sumOf(Object.values(data), (text) => Buffer.byteLength(textOf(text), encoding));
 
-/**
- * The result of Go's `encoding/base64.StdEncoding`, which the API server uses; `failedAt` is the offset of the first
- * invalid character.
- */
+/** The result of Go's `base64.StdEncoding`; `failedAt` is the offset of the first invalid character. */
 type Base64Result =
   { readonly kind: "bytes"; readonly bytes: Buffer } | { readonly kind: "corrupt"; readonly failedAt: number };
 

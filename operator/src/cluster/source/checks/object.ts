@@ -1,3 +1,4 @@
+// Selects for each kind the schema, defaults and built-in validation that the API server would apply to a manifest.
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
@@ -40,10 +41,7 @@ const namespaceViolations = ({ spec }: Fields): readonly ApiViolation[] =>
 const withoutByteFormat = (schema: Schema): Schema =>
   JSON.parse(JSON.stringify(schema, (key, value) => (key === "format" && value === "byte" ? undefined : value)));
 
-/**
- * Allows in an EndpointSlice's schema what the API server allows: an endpoint may repeat an address, and a zone may
- * lack a name, which then is an empty one.
- */
+/** As in the API server, an endpoint may repeat an address, and a zone may lack a name. */
 const withLenientEndpoints = (schema: Schema): Schema =>
   JSON.parse(
     JSON.stringify(schema, (key, value) => {

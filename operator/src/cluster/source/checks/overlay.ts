@@ -1,3 +1,5 @@
+// Selects the schema for objects that use `clusterTrustBundleRef`. An overlay is our patch of the Gateway API's CRDs
+// that adds this unreleased field (docs/adr/0011).
 import type { Path, Schema } from "@gatewright/crd-types/schema";
 import { overlaySchemas } from "@gatewright/crd-types/schemas";
 import type { StoredKind } from "../../../core/store/index.ts";
@@ -5,10 +7,7 @@ import { fieldOf, fieldsOf } from "../../../core/lib/index.ts";
 
 const overlaidField = "clusterTrustBundleRef";
 
-/**
- * For an object that uses `clusterTrustBundleRef`, the schema to which our overlay has added that unreleased field of
- * the Gateway API (docs/adr/0011). Undefined for all other objects, which keep the released schema.
- */
+/** Undefined for an object without that field, which keeps the released schema. */
 export function overlaySchemaOf(kind: StoredKind, object: unknown): Schema | undefined {
   return kind !== "Pod" && overlaidFieldsOf(kind, object).length > 0 ? overlaySchemas[kind] : undefined;
 }

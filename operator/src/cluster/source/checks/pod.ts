@@ -3,7 +3,7 @@ import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/li
 import { activePortsAnnotations, restartsIn } from "../../../core/store/index.ts";
 
 /**
- * Reads the fields of a pod that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
+ * Trims a Pod to the fields that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
  * a finished pod still reports an address that is no longer its own.
  */
 export function readPod({ metadata, spec, status }: Fields): Pod | undefined {

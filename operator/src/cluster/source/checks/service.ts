@@ -1,7 +1,8 @@
+// Validates a Service from a file, with the API server's rules and messages.
 import { isIPv6 } from "node:net";
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
-import { addressViolations, specialViolations } from "./addresses.ts";
+import { addressViolations, reservedIpViolations } from "./addresses.ts";
 import { type ApiViolation, duplicate, forbidden, invalid, required, unsupported } from "./violation.ts";
 import { labelProblems } from "./metadata.ts";
 import {
@@ -44,18 +45,18 @@ export function serviceViolations(service: Fields): readonly ApiViolation[] {
   return [
     ...portViolations(spec, type),
     ...typeViolations(spec, type),
-    ...choice(spec, "type", types),
-    ...choice(spec, "sessionAffinity", affinities),
-    ...choice(spec, "ipFamilyPolicy", familyPolicies),
-    ...choice(spec, "internalTrafficPolicy", trafficPolicies),
-    ...choice(spec, "externalTrafficPolicy", trafficPolicies),
+    ...enumViolations(spec, "type", types),
+    ...enumViolations(spec, "sessionAffinity", affinities),
+    ...enumViolations(spec, "ipFamilyPolicy", familyPolicies),
+    ...enumViolations(spec, "internalTrafficPolicy", trafficPolicies),
+    ...enumViolations(spec, "externalTrafficPolicy", trafficPolicies),
     ...labelProblems(fieldsOf(spec["selector"]), ["spec", "selector"]),
     ...clusterIpViolations(spec, type),
     ...externalIpViolations(spec),
   ];
 }
 
-function choice(spec: Fields, field: string, supported: readonly string[]): readonly ApiViolation[] {
+function enumViolations(spec: Fields, field: string, supported: readonly string[]): readonly ApiViolation[] {
   const value = spec[field];
   return typeof value !== "string" || value === "" || supported.includes(value)
     ? []
@@ -181,5 +182,5 @@ const externalIpViolations = (spec: Fields): readonly ApiViolation[] =>
     const path = ["spec", "externalIPs", index];
     const address = textOf(entry);
     const violations = addressViolations(address, path);
-    return violations.length > 0 ? violations : specialViolations(address, path);
+    return violations.length > 0 ? violations : reservedIpViolations(address, path);
   });

@@ -1,3 +1,4 @@
+// Tracks which objects of the manifest files are in effect. A guard is a filter that refuses or authenticates.
 import { deepEqual, more } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, storedKinds } from "../../../core/store/index.ts";
 import { type FileContent, type FilePosition, formatObjectName, maxDetailedProblems } from "./file-content.ts";
@@ -6,10 +7,9 @@ import type { SourceProblem } from "./problem.ts";
 import type { ReadObject } from "./read-object.ts";
 
 /**
- * Decides which objects are in effect, out of all that the files contain. If two objects have the same name, the first
- * one by path and line wins, and the other is reported. Invalid input removes nothing: an object that became invalid
- * keeps its last valid version, and so do the objects of a file with a syntax error. An invalid guard without such a
- * version takes effect all the same, and makes its targets fail closed.
+ * If two objects have the same name, the first one by path and line wins, and the other is reported. Invalid input
+ * removes nothing: an object that became invalid keeps its last valid version, and so do the objects of a file with a
+ * syntax error. An invalid guard without such a version takes effect all the same, and makes its targets fail closed.
  */
 export type FileCatalog = {
   /** Sets the content of a file. */
@@ -35,7 +35,7 @@ type EffectiveObject = { readonly object: ReadObject; readonly place: FilePositi
 const isValid = ({ isInvalid }: CatalogEntry): boolean => !isInvalid;
 
 /** Whoever empties a bundle intends to stop trusting its CAs, and GEP-5075 forbids falling back to earlier ones. */
-const isTrust = (name: string): boolean => name.startsWith("ClusterTrustBundle ");
+const isTrustBundle = (name: string): boolean => name.startsWith("ClusterTrustBundle ");
 
 export function createFileCatalog(): FileCatalog {
   const files = new Map<string, CatalogFile>();
@@ -62,7 +62,7 @@ export function createFileCatalog(): FileCatalog {
         own.set(name, entries);
       }
       for (const { object, severity } of parsed.problems)
-        if (severity === "error" && object !== undefined && !isTrust(object)) invalid.add(withNamespace(object));
+        if (severity === "error" && object !== undefined && !isTrustBundle(object)) invalid.add(withNamespace(object));
     }
     // Keep objects that may be missing only because something in the file is invalid.
     for (const [name, entries] of before?.entries ?? []) {
@@ -103,7 +103,7 @@ export function createFileCatalog(): FileCatalog {
     else fileProblems.set(file, problems);
   }
 
-  function settle(name: string): Change | undefined {
+  function resolveObject(name: string): Change | undefined {
     const candidates = [...(filesByObject.get(name) ?? [])]
       .sort()
       .flatMap((file) => files.get(file)?.entries.get(name) ?? []);
@@ -155,7 +155,7 @@ export function createFileCatalog(): FileCatalog {
     put,
     remove: (file) => replace(file, files.get(file), undefined),
     take: () => {
-      const changes = [...touched].flatMap((name) => settle(name) ?? []);
+      const changes = [...touched].flatMap((name) => resolveObject(name) ?? []);
       touched.clear();
       return changes;
     },
@@ -189,10 +189,7 @@ function problemsOf(file: string, { content, entries }: CatalogFile): readonly S
   return [...content.problems, ...reported, ...rest];
 }
 
-/**
- * The message of a problem. For an error it adds that the object's last valid version stays in effect, or that the
- * object is a guard which now protects nothing.
- */
+/** For an error, adds that the last valid version stays in effect, or that a guard now protects nothing. */
 function problemMessage(
   { object, severity, message }: Omit<SourceProblem, "file">,
   entries: CatalogFile["entries"],

@@ -1,3 +1,4 @@
+// Parses a manifest file into objects and problems. A guard is a filter that refuses or authenticates requests.
 import { hash } from "node:crypto";
 import type { StoredKind } from "../../../core/store/index.ts";
 import { decode } from "@gatewright/crd-types/text";
@@ -31,10 +32,7 @@ export type ParsedFileDocument = {
 
 /** What was read from one document. Lines are counted from 1 within the document. */
 type DocumentContent = {
-  /**
-   * The objects of the document. One with `isInvalid` is an invalid guard, which is kept so that its targets fail
-   * closed.
-   */
+  /** One with `isInvalid` is an invalid guard, which is kept so that its targets fail closed. */
   readonly objects: readonly (ReadObject & { readonly line: number; readonly isInvalid?: true })[];
   readonly problems: readonly (Omit<SourceProblem, "file" | "line"> & { readonly line: number })[];
   readonly isBroken: boolean;

@@ -1,3 +1,4 @@
+// Reads Kubernetes objects from manifest files and folders, and watches them for changes.
 import { readFile, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, normalize } from "node:path";
 import { type Clock, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
@@ -51,7 +52,7 @@ const maxListings = 10;
 
 type KnownFile = { readonly signature: string; readonly content: FileContent };
 
-/** Reads objects from files and watches for changes. Unchanged files and documents are not read again. */
+/** Unchanged files and documents are not read again. */
 export function createFileSource(options: FileSourceOptions): FileSource {
   const { logger, clock = systemClock, settleMs = 10, pollMs = 1_000, emptyMs = 1_000 } = options;
   const roots = options.paths.map((path) => normalize(path).replace(/(?<=.)\/+$/, ""));
@@ -63,7 +64,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   const changed = new Set<string>();
   /** Files that were truncated and may be written again in a moment. */
   const emptied = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
-  let everything = false;
+  let needsScan = false;
   let reportedProblems = "[]";
   let work: Promise<void> = Promise.resolve();
   let cancelTimer: (() => void) | undefined;
@@ -72,13 +73,13 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   let closed = false;
 
   /** Processes all changes noted so far. Passes run one after the other. */
-  function pass(): Promise<void> {
+  function runPass(): Promise<void> {
     cancelTimer = undefined;
     work = work.then(async () => {
       if (closed) return;
-      const all = everything;
+      const all = needsScan;
       const some = [...changed];
-      everything = false;
+      needsScan = false;
       changed.clear();
       const looked = all ? [] : await Promise.all(some.map(checkPath));
       if (all || looked.includes(true)) await scan();
@@ -111,10 +112,10 @@ export function createFileSource(options: FileSourceOptions): FileSource {
         path === root || (root === "." ? !path.startsWith("..") && !isAbsolute(path) : path.startsWith(`${root}/`)),
     );
 
-  function note(path: string): void {
+  function noteChange(path: string): void {
     if (!isInside(path)) return;
     changed.add(path);
-    cancelTimer ??= clock.after(settleMs, () => void pass());
+    cancelTimer ??= clock.after(settleMs, () => void runPass());
   }
 
   async function scan(): Promise<void> {
@@ -153,7 +154,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   }
 
   function forget(file: string): void {
-    fill(file);
+    cancelEmptyWait(file);
     known.delete(file);
     catalog.remove(file);
   }
@@ -165,15 +166,15 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       const signature = [dev, ino, size, mtimeMs, ctimeMs].join(":");
       if (signature === before?.signature) return;
       if (size === 0 && isHeldBack(file, before)) return;
-      fill(file);
+      cancelEmptyWait(file);
       const content =
         size > maxFileBytes ? tooLargeContent(file) : readFileContent(file, await readFile(file), before?.content);
-      take(file, { signature, content });
+      storeFile(file, { signature, content });
     } catch (error) {
       if (isGone(error)) forget(file);
       // Keep the objects until the file is readable again.
       else
-        take(file, {
+        storeFile(file, {
           signature: "",
           content: unreadableContent(file, messageOf(error)),
         });
@@ -188,18 +189,18 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     const state = { isOver: false, cancel: clock.after(emptyMs, () => endWait()) };
     const endWait = () => {
       state.isOver = true;
-      note(file);
+      noteChange(file);
     };
     emptied.set(file, state);
     return true;
   }
 
-  function fill(file: string): void {
+  function cancelEmptyWait(file: string): void {
     emptied.get(file)?.cancel();
     emptied.delete(file);
   }
 
-  function take(file: string, now: KnownFile): void {
+  function storeFile(file: string, now: KnownFile): void {
     // Remember the content, so that the next read can skip the file, or those of its documents that are unchanged.
     known.set(file, now);
     catalog.put(file, now.content);
@@ -224,13 +225,13 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     const unwatched = new Set<string>();
     const poll = () => {
       cancelPoll = clock.after(pollMs, () => {
-        everything ||= unwatched.size > 0 || listing.size > 0 || watching?.isReplaced(anchors) === true;
+        needsScan ||= unwatched.size > 0 || listing.size > 0 || watching?.isReplaced(anchors) === true;
         unwatched.clear();
-        if (everything) void pass();
+        if (needsScan) void runPass();
         poll();
       });
     };
-    watching = watchFolders(note, (folder, error) => {
+    watching = watchFolders(noteChange, (folder, error) => {
       unwatched.add(folder);
       logger.debug({ folder, err: String(error) }, "the folder cannot be watched; polling it instead");
     });
@@ -240,12 +241,12 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   return {
     start: () => {
       if (options.watch) startWatching();
-      everything = true;
-      return pass();
+      needsScan = true;
+      return runPass();
     },
     reload: () => {
-      everything = true;
-      return pass();
+      needsScan = true;
+      return runPass();
     },
     problems: currentProblems,
     place: catalog.place,

@@ -1,4 +1,5 @@
-// The policies that other implementations attach to Gateways and routes. Their authors may rely on them as guards.
+// Finds the targets of the policies of Envoy Gateway, Istio or Traefik among manifests. Gatewright ignores these
+// policies, so it must report them: their authors may rely on them for authentication or authorization.
 import { groupOf } from "@gatewright/crd-types";
 import { type Fields, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
@@ -63,29 +64,29 @@ export function readForeignPolicy(object: Fields): ForeignPolicy | undefined {
   const { apiVersion, metadata, spec } = object;
   const kind = textOf(object["kind"]);
   const group = groupOf(textOf(apiVersion)).replace("traefik.containo.us", "traefik.io");
-  const own = textOf(fieldsOf(metadata)["namespace"]) || "default";
-  const stated = (...fields: string[]) =>
+  const ownNamespace = textOf(fieldsOf(metadata)["namespace"]) || "default";
+  const refsIn = (...fields: string[]) =>
     fields
       .flatMap((field) => fieldsOf(spec)[field])
       .filter(isFields)
       .filter(isOfGatewayApi);
-  const named = stated("targetRef", "targetRefs").map((ref) => ({
+  const named = refsIn("targetRef", "targetRefs").map((ref) => ({
     kind: textOf(ref["kind"]),
-    namespace: textOf(ref["namespace"]) || own,
+    namespace: textOf(ref["namespace"]) || ownNamespace,
     name: textOf(ref["name"]),
     sectionName: textOf(ref["sectionName"]),
   }));
-  const selected = stated("targetSelector", "targetSelectors").map((selector) => ({
+  const selected = refsIn("targetSelector", "targetSelectors").map((selector) => ({
     kind: textOf(selector["kind"]),
-    ...((textOf(fieldsOf(selector["namespaces"])["from"]) || "Same") === "Same" && { namespace: own }),
+    ...((textOf(fieldsOf(selector["namespaces"])["from"]) || "Same") === "Same" && { namespace: ownNamespace }),
     sectionName: textOf(selector["sectionName"]),
     selector,
   }));
-  const implied = impliedTargets(group, object, own);
+  const implied = impliedTargets(group, object, ownNamespace);
   const targets = [...named, ...selected, ...implied];
   const isNamedByRules = group === "traefik.io" && kind === "Middleware";
   if (targets.length === 0 && !isNamedByRules) return undefined;
-  const key = `${own}/${textOf(fieldsOf(metadata)["name"])}`;
+  const key = `${ownNamespace}/${textOf(fieldsOf(metadata)["name"])}`;
   const isForAllPods = group === "security.istio.io" && implied.some(({ selector }) => selector !== undefined);
   const createdAt = textOf(fieldsOf(metadata)["creationTimestamp"]);
   const substitutes = substitutesFor(group, kind, spec);

@@ -1,4 +1,5 @@
-// An invalid guard is kept, because leaving it out would admit the requests that it is meant to refuse.
+// Keeps an invalid guard from a file, so that its targets fail closed instead of being served unprotected. A guard is
+// an object that refuses or authenticates requests, such as an HTTPFilter.
 //
 // Its last valid version still takes precedence, and a syntax error makes nothing fail closed. Otherwise each
 // half-written edit would cause an outage. At startup there is no last valid version, so standalone mode does not start
@@ -49,10 +50,7 @@ const unread: readonly UnreadField[] = [
 
 type InvalidGuard = { readonly kind: StoredKind; readonly key: string; readonly object: NonNullable<Change["object"]> };
 
-/**
- * Turns an invalid guard into the form in which translation would get it from a cluster: marked as unread, so that its
- * targets fail closed.
- */
+/** Marks the guard's spec as unreadable, as the cluster's source would, so that its targets fail closed. */
 export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | undefined {
   const { needsTargets } = guardKinds[kind] ?? {};
   const stated = fieldsOf(given["metadata"]);

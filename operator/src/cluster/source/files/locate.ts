@@ -1,3 +1,4 @@
+// Finds the line and column of a field in a YAML document, for error messages.
 import type { Path } from "@gatewright/crd-types/schema";
 import { firstContent } from "./split.ts";
 import { readYaml, type YamlPosition } from "../../../core/text/index.ts";
@@ -16,17 +17,14 @@ export type LocatedField = {
 /** The length at which `lineText` is truncated, since a document may be a single long line. */
 const maxLineText = 10_000;
 
-/**
- * Only the last document is cached. Callers ask about one document at a time, and the positions of all its fields take
- * more memory than its text.
- */
+/** Only the last document is cached: callers ask about one at a time, and its positions take much memory. */
 let latest: { readonly text: string; readonly root: YamlPosition | undefined; readonly lines: LineTable } | undefined;
 
 /** Finds the positions of fields by their paths. Parses the document on first use. */
 export const createLocator =
   (text: string) =>
   (path: Path): LocatedField => {
-    if (latest?.text !== text) latest = { text, root: readSpots(text), lines: createLineTable(text) };
+    if (latest?.text !== text) latest = { text, root: readPositions(text), lines: createLineTable(text) };
     const { root, lines } = latest;
     if (root === undefined) return { line: lineOfFirstContent(text), column: 1, lineText: "" };
     const { offset, source } = find(root, path);
@@ -36,20 +34,20 @@ export const createLocator =
     return { ...lines(offset), lineText, ...(source !== undefined && { source }) };
   };
 
-function readSpots(text: string): YamlPosition | undefined {
+function readPositions(text: string): YamlPosition | undefined {
   // Only valid documents get here. `isJson` also accepts JSON's escapes, which is harmless for YAML.
   const read = readYaml(text, { isJson: true, isTraced: true });
   return read.kind === "value" ? read.spot : undefined;
 }
 
 function find(root: YamlPosition, path: Path): Pick<YamlPosition, "offset" | "source"> {
-  let spot = root;
+  let position = root;
   for (const segment of path) {
-    const inner = typeof segment === "number" ? spot.items?.[segment] : fieldAt(spot, segment);
-    if (inner === undefined) return { offset: spot.offset };
-    spot = inner;
+    const inner = typeof segment === "number" ? position.items?.[segment] : fieldAt(position, segment);
+    if (inner === undefined) return { offset: position.offset };
+    position = inner;
   }
-  return spot;
+  return position;
 }
 
 /** The position of a field, also if it is spelled in snake_case, as it may be in Istio's kinds and Envoy's messages. */

@@ -1,3 +1,4 @@
+// Parses one YAML or JSON document of a manifest, and rejects what kubectl would.
 import { objectSizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
@@ -16,13 +17,11 @@ export type ParseResult =
     }
   | ({ readonly kind: "problem" } & LineMessage);
 
-/**
- * Parses one document. Never throws because of its content, and limits time and memory. `isBrief`: skip the explanation
- * of syntax errors.
- */
+/** Never throws because of the content, and limits time and memory. `isBrief` skips explaining syntax errors. */
 export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief = false): ParseResult {
-  const obstacle = refusal ?? objectSizeProblem(text);
-  if (obstacle !== undefined) return { kind: "problem", message: obstacle, line: lineOfFirstContent(text), column: 1 };
+  const rejection = refusal ?? objectSizeProblem(text);
+  if (rejection !== undefined)
+    return { kind: "problem", message: rejection, line: lineOfFirstContent(text), column: 1 };
   const refused = findRefused(text);
   if (refused !== undefined) return { kind: "problem", ...withPosition(text, refused) };
   const read = readYaml(text, { isJson });

@@ -1,6 +1,6 @@
 import type { ForeignPolicy } from "./foreign-policy.ts";
 
-/** A problem in the files. */
+/** An error or warning about a manifest file. */
 export type SourceProblem = {
   readonly severity: "error" | "warning";
   /** The path as given or found. */
@@ -13,7 +13,7 @@ export type SourceProblem = {
   /** `spec.rules[0].matches`. */
   readonly field?: string;
   readonly message: string;
-  /** Set if the document looks like a guard whose targets cannot be read, so that we cannot make them fail closed. */
+  /** Set if it looks like a security filter with unreadable targets, which we therefore cannot make fail closed. */
   readonly hidesGuard?: true;
   /** Set if the object is a policy of another implementation. */
   readonly policy?: ForeignPolicy;

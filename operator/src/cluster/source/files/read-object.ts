@@ -1,3 +1,4 @@
+// Defaults and validates the objects of a parsed manifest as the API server would: metadata, schema and CEL rules.
 import { isIP } from "node:net";
 import { findKindInGroup, groupOf, versionOf } from "@gatewright/crd-types";
 import {
@@ -70,7 +71,7 @@ export type ObjectProblem = {
 
 export type ReadResult = {
   readonly objects: readonly ReadObject[];
-  /** The invalid objects whose targets must fail closed. */
+  /** Invalid security filters and policies, whose targets must fail closed. */
   readonly invalidGuards?: readonly ReadObject[];
   readonly problems: readonly ObjectProblem[];
 };
@@ -101,10 +102,10 @@ const ownGroups = new Set(["gateway.networking.k8s.io", "gateway.networking.x-k8
 export function readObjects(value: unknown, path: Path = [], served: KindSchemas = allKinds): ReadResult {
   if (value === null || value === undefined) return { objects: [], problems: [] };
   if (!isFields(value))
-    return refused(path, "this is not a Kubernetes object: it must have apiVersion, kind and metadata");
+    return notAnObject(path, "this is not a Kubernetes object: it must have apiVersion, kind and metadata");
   const { apiVersion, kind } = value;
   if (typeof apiVersion !== "string" || typeof kind !== "string" || apiVersion === "" || kind === "")
-    return refused(
+    return notAnObject(
       path,
       `this is not a Kubernetes object: ${typeof apiVersion === "string" && apiVersion !== "" ? "kind" : "apiVersion"} is missing`,
     );
@@ -112,21 +113,21 @@ export function readObjects(value: unknown, path: Path = [], served: KindSchemas
   if (items !== undefined) return readList(items, path, served);
   const stored = storedKindOf(apiVersion, kind);
   if (stored === undefined) return { objects: [], problems: notServed(apiVersion, kind, value, path) };
-  if (stored === "Pod") return readStatedPod(value, path);
+  if (stored === "Pod") return readFilePod(value, path);
   const read = wrongVersion(stored, apiVersion, value, path, served) ?? readStored(stored, value, path, served);
   const guard = read.objects.length === 0 ? asInvalidGuard(stored, value) : undefined;
   return guard === undefined ? read : { ...read, invalidGuards: [guard] };
 }
 
-/**
- * A file can state the address of a pod for backends to select. Pods without an address are meant for a cluster to
- * run, and are ignored.
- */
-function readStatedPod(value: Fields, path: Path): ReadResult {
+/** Backends can select a pod from a file if it has an address. Other pods are for a cluster to run. */
+function readFilePod(value: Fields, path: Path): ReadResult {
   const object = readPod(value);
   if (object === undefined) return { objects: [], problems: [] };
-  const ofAddress = { path: ["status", "podIP"], message: "status.podIP: Invalid value: must be an IP address" };
-  const violations = [...metadataViolationsOf("Pod", value), ...(isIP(object.status?.podIP ?? "") ? [] : [ofAddress])];
+  const addressError = { path: ["status", "podIP"], message: "status.podIP: Invalid value: must be an IP address" };
+  const violations = [
+    ...metadataViolationsOf("Pod", value),
+    ...(isIP(object.status?.podIP ?? "") ? [] : [addressError]),
+  ];
   const problems = withRule("builtin", violations).map(problemIn(displayName("Pod", value), path));
   return { objects: violations.some(isError) ? [] : [{ kind: "Pod", key: storeKeyOf(object), object }], problems };
 }
@@ -220,27 +221,29 @@ const unique = (violations: readonly RuledViolation[]): RuledViolation[] => [
 
 /** Completes and validates an object in the same order as the API server. */
 function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectValidation {
-  const ofMetadata = withRule("metadata", metadataViolationsOf(kind, given));
-  if (!isFields(given["metadata"] ?? {})) return { whole: undefined, violations: ofMetadata };
+  const metadataErrors = withRule("metadata", metadataViolationsOf(kind, given));
+  if (!isFields(given["metadata"] ?? {})) return { whole: undefined, violations: metadataErrors };
   const spelled = storedKinds[kind].group.endsWith(".istio.io")
     ? withCamelCase(given, schema)
     : withCurrentNames(kind, given);
-  const { object: completed, violations: ofData } = completeBuiltin(kind, withStoredIdentity(kind, spelled.object));
+  const { object: completed, violations: dataErrors } = completeBuiltin(kind, withStoredIdentity(kind, spelled.object));
   const defaulted = applyDefaults(schema, completed);
   const fields = fieldsOf(defaulted);
   const unknown = unknownFields(schema, completed);
-  const ofSchema = validate(schema, defaulted);
+  const schemaErrors = validate(schema, defaulted);
   // For a value of the wrong type, only that is reported.
-  const mistyped = new Set(ofSchema.flatMap((problem) => (problem.kind === "type" ? [formatPath(problem.path)] : [])));
-  const ofKind = objectViolations(kind, fields).filter(({ path }) => !mistyped.has(formatPath(path)));
+  const mistyped = new Set(
+    schemaErrors.flatMap((problem) => (problem.kind === "type" ? [formatPath(problem.path)] : [])),
+  );
+  const kindErrors = objectViolations(kind, fields).filter(({ path }) => !mistyped.has(formatPath(path)));
   const violations = unique([
-    ...ofMetadata,
-    ...withRule("builtin", ofData),
+    ...metadataErrors,
+    ...withRule("builtin", dataErrors),
     ...withRule("unknown-field", [...spelled.violations, ...unknown]),
-    ...withRule("schema", ofSchema),
-    ...withRule("builtin", ofKind),
+    ...withRule("schema", schemaErrors),
+    ...withRule("builtin", kindErrors),
   ]);
-  if (unknown.length === 0 && canEvaluateCel(ofMetadata, ofSchema))
+  if (unknown.length === 0 && canEvaluateCel(metadataErrors, schemaErrors))
     violations.push(...withRule("cel", ruleProblems(schema, fields)));
   // The schema has validated the type.
   return { whole: violations.some(isError) ? undefined : (defaulted as ReadObject["object"]), violations };
@@ -260,9 +263,12 @@ function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; vi
 const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);
 
 /** The API server evaluates CEL rules only if the object has none of these problems. */
-export const canEvaluateCel = (ofMetadata: readonly ApiViolation[], ofSchema: readonly SchemaProblem[]): boolean =>
-  !ofSchema.some(({ kind }) => blocking.has(kind)) &&
-  !ofMetadata.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
+export const canEvaluateCel = (
+  metadataErrors: readonly ApiViolation[],
+  schemaErrors: readonly SchemaProblem[],
+): boolean =>
+  !schemaErrors.some(({ kind }) => blocking.has(kind)) &&
+  !metadataErrors.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
 
 /** Drops the status, except for what translation reads of a ServiceImport's, and sets version and namespace. */
 function withStoredIdentity(kind: StoredKind, given: Fields): Fields {
@@ -287,10 +293,7 @@ function completeMetadata(metadata: Fields): Fields {
   };
 }
 
-/**
- * The API version in which an object is stored: the one that translation reads. All versions of a kind have the same
- * fields here.
- */
+/** The version that translation reads. All versions of a kind have the same fields here. */
 function storedVersion(kind: StoredKind, apiVersion: string): string {
   return findKindInGroup(storedKinds[kind].group, kind)?.apiVersion ?? apiVersion;
 }
@@ -308,7 +311,7 @@ function displayName(kind: string, { metadata }: Fields): string {
   return parts.length === 0 ? kind : `${kind} ${parts.join("/")}`;
 }
 
-const refused = (path: Path, message: string): ReadResult => ({
+const notAnObject = (path: Path, message: string): ReadResult => ({
   objects: [],
   problems: [{ severity: "error", rule: "not-an-object", path, message }],
 });

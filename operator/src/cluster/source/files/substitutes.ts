@@ -1,4 +1,5 @@
-// Gatewright's replacements for the guards and settings of other implementations.
+// Suggests the Gatewright feature that replaces a policy of Envoy Gateway, Istio or Traefik. A guard is a filter that
+// refuses or authenticates requests.
 import { fieldOf, listOf } from "../../../core/lib/index.ts";
 
 export type Substitute = {

@@ -1,8 +1,7 @@
-// Each kind has a watch of its own, so the changes of different kinds arrive in any order, and a watch may be late,
-// silent or broken. A route must still never be served without a guard that was stored before it.
-//
-// To apply all changes in the order of their resourceVersions, we would have to wait for a bookmark of every kind,
-// which takes seconds. So only the changes that can expose a route wait, and only for the kinds that matter to them.
+// Delays watch events so that a route is never served without a guard (an auth or other fail-closed filter) that was
+// stored before it. Each kind has its own watch, which may be late. A risky change waits for a confirmation round, in
+// which the watches of the kinds that matter to it catch up. Ordering all changes by resourceVersion would take
+// seconds, since it needs a bookmark of every kind.
 import { isOlderVersion } from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, sleep } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -22,7 +21,7 @@ import {
 } from "./protection.ts";
 
 /** A change that waits, and the version that it replaces. */
-export type HeldChange = { readonly change: Change; readonly before: StoredResource | undefined };
+export type DelayedChange = { readonly change: Change; readonly before: StoredResource | undefined };
 
 export type ChangeOrderOptions = {
   /**
@@ -31,11 +30,11 @@ export type ChangeOrderOptions = {
    */
   readonly confirm: (
     risk: ExposureRisk,
-    held: readonly HeldChange[],
+    delayed: readonly DelayedChange[],
     needsServices: () => boolean,
   ) => Promise<string | undefined>;
   /** Replaces changes that remove a guard, before they are confirmed. Resolves with the reason if it cannot decide. */
-  readonly revise: (held: readonly HeldChange[]) => Promise<ReadonlyMap<HeldChange, Change> | string>;
+  readonly revise: (delayed: readonly DelayedChange[]) => Promise<ReadonlyMap<DelayedChange, Change> | string>;
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets what `confirm` or `onChanges` has thrown. */
   readonly onError: (error: unknown) => void;
@@ -124,7 +123,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   }
 
   /** Queues a change, unless it can pass at once. */
-  function hold(change: Change, isSingle: boolean): boolean {
+  function enqueue(change: Change, isSingle: boolean): boolean {
     const { kind, key, object } = change;
     if (endpointKinds.has(kind)) return false;
     const name = `${kind} ${key}`;
@@ -175,7 +174,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       entry.change = change;
       if (lastOf.get(entry.name) === entry) noteLatest(change);
     }
-    const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(isOfServices));
+    const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(protectedServices));
     return await options.confirm(risk, entries, needsServices);
   }
 
@@ -216,7 +215,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       options.onError(error);
     }
     for (const [resolve, upTo] of drains)
-      if (!queue.some((entry) => entry.serial <= upTo && !isLostPolicy(entry)) && drains.delete(resolve)) resolve();
+      if (!queue.some((entry) => entry.serial <= upTo && !isDeletedPolicy(entry)) && drains.delete(resolve)) resolve();
   }
 
   function pass(changes: readonly Change[]): void {
@@ -229,7 +228,7 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   return {
     take: (changes, isSingle = false) => {
       const first = queue.length;
-      const passing = changes.filter((change) => !hold(change, isSingle));
+      const passing = changes.filter((change) => !enqueue(change, isSingle));
       for (const { risk } of queue.slice(first)) if (risk !== undefined && !rounds.has(risk)) void run(risk);
       pass(passing);
     },
@@ -249,22 +248,22 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   };
 }
 
-const isOfServices = ({ before }: QueuedChange): boolean => coversServices(before);
+const protectedServices = ({ before }: QueuedChange): boolean => coversServices(before);
 
 const isPlainDeletion = ({ change, risk }: QueuedChange): boolean => change.object === undefined && risk === undefined;
 
-const isLostPolicy = ({ change }: QueuedChange): boolean =>
+const isDeletedPolicy = ({ change }: QueuedChange): boolean =>
   change.object === undefined && policyKinds.includes(change.kind);
 
 /** The entries that are not confirmed, and those that must not overtake them. */
 function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> {
   const waiting = new Set(queue.filter(({ risk, horizon }) => risk !== undefined && horizon === undefined));
-  const impatient = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
+  const starved = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
   for (let size = 0; size < waiting.size; ) {
     size = waiting.size;
     const ordered = queue.filter((entry) => waiting.has(entry));
     const firstOf = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));
-    const causes = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isLostPolicy(entry));
+    const causes = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isDeletedPolicy(entry));
     const mayPrecede = {
       opens: precedenceOf(
         causes.filter(({ change }) => change.object !== undefined && !routeKinds.includes(change.kind)),
@@ -275,7 +274,7 @@ function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> 
       const { name, serial, risk, horizon = 0, isOverdue } = entry;
       // A version that was replaced while it was held back may have had a guard that was created and deleted without
       // our seeing it.
-      const isReplaced = (firstOf.get(name) ?? Infinity) <= Math.max(serial, impatient.has(name) ? 0 : horizon);
+      const isReplaced = (firstOf.get(name) ?? Infinity) <= Math.max(serial, starved.has(name) ? 0 : horizon);
       const isBehind =
         risk === undefined
           ? isPlainDeletion(entry) && !isOverdue && (ordered[0]?.serial ?? Infinity) < serial

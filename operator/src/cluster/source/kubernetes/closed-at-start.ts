@@ -1,5 +1,5 @@
-// A starting operator cannot keep guards that vanished before it saw them. So it makes whatever they may have guarded
-// fail closed, in the same way as an object with a field that we cannot read.
+// Makes routes and Gateways fail closed if their guards (auth or other fail-closed filters) may have been deleted with
+// their CRD or namespace before the operator started. Marks them like objects with an unreadable field.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -35,7 +35,7 @@ const crdDeletedMessage = "the HTTPFilters that targeted this object were delete
 
 const guardsDeleted = "GuardsDeleted";
 
-const closing = (field: string, message: string, reason = "UnsupportedValue") => ({
+const unreadMark = (field: string, message: string, reason = "UnsupportedValue") => ({
   unread: [{ field, reason, message }],
 });
 
@@ -50,7 +50,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     if (object !== undefined && namespaces.has(namespaceOf(key))) {
       if (kind === "Service") return { kind, key, object: undefined };
       if (targetKinds.includes(kind))
-        return withStoreFields(change, object, closing("metadata.namespace", namespaceDeletedMessage));
+        return withStoreFields(change, object, unreadMark("metadata.namespace", namespaceDeletedMessage));
     }
     const name = `${kind} ${key}`;
     const before = orphans.get(name)?.object?.metadata;
@@ -61,7 +61,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     return withStoreFields(
       change,
       object,
-      closing("spec", `${crdDeletedMessage}; create one again, or edit this spec`, guardsDeleted),
+      unreadMark("spec", `${crdDeletedMessage}; create one again, or edit this spec`, guardsDeleted),
     );
   }
 
@@ -71,7 +71,7 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
     );
 
   /** The objects whose status mentions filters, although no filter targets them. */
-  function findSuspects(): readonly Change[] {
+  function findUntargeted(): readonly Change[] {
     const targets = new Set([...order.latest("HTTPFilter").values()].flatMap(targetsOf));
     return targetKinds
       .flatMap((kind) => changesOf(kind, (object) => conditionsOf(object).some(mentionsFilters)))
@@ -80,26 +80,26 @@ export function createClosedAtStart({ api, order, isEnding, isServed, logger }: 
 
   async function decide(): Promise<string | undefined> {
     const read = () => (isServed("HTTPFilter") ? readDeletionState(api, crdPath("HTTPFilter")) : goneState);
-    const lifetime = findSuspects().length > 0 ? await read() : undefined;
+    const lifetime = findUntargeted().length > 0 ? await read() : undefined;
     if (typeof lifetime === "string") return lifetime;
     const isOrphan = ({ object }: Change) =>
       conditionsOf(object).some(
         (each) =>
           // Another operator has made the object fail closed, which has replaced the condition about its filters.
-          (isClosing(each) && each["observedGeneration"] === object?.metadata.generation) ||
+          (saysGuardsDeleted(each) && each["observedGeneration"] === object?.metadata.generation) ||
           (isAffected(each) && (lifetime?.isEnding || lifetime?.isGoneSince(textOf(each["lastTransitionTime"])))),
       );
-    for (const change of lifetime === undefined ? [] : findSuspects().filter(isOrphan)) {
+    for (const change of lifetime === undefined ? [] : findUntargeted().filter(isOrphan)) {
       orphans.set(`${change.kind} ${change.key}`, change);
       logger.warn({}, `${change.kind} ${change.key} is closed: ${crdDeletedMessage}`);
     }
-    const ofEnding = [...targetKinds, "Service" as const].flatMap((kind) =>
+    const terminating = [...targetKinds, "Service" as const].flatMap((kind) =>
       changesOf(kind, (_, key) => isEnding(namespaceOf(key))),
     );
-    for (const { key } of ofEnding) namespaces.add(namespaceOf(key));
+    for (const { key } of terminating) namespaces.add(namespaceOf(key));
     if (namespaces.size > 0)
       logger.info({ namespaces: [...namespaces] }, "the routes of namespaces that are being deleted now fail closed");
-    order.take([...orphans.values(), ...ofEnding].map(mark));
+    order.take([...orphans.values(), ...terminating].map(mark));
     return undefined;
   }
 
@@ -140,7 +140,7 @@ function conditionsOf(object: StoredResource | undefined): readonly RawCondition
 const isAffected = ({ type, status }: RawCondition): boolean =>
   status === "True" && textOf(type).endsWith("HTTPFilterAffected");
 
-const isClosing = ({ reason, message }: RawCondition): boolean =>
+const saysGuardsDeleted = ({ reason, message }: RawCondition): boolean =>
   reason === guardsDeleted || textOf(message).includes(crdDeletedMessage);
 
-const mentionsFilters = (condition: RawCondition): boolean => isAffected(condition) || isClosing(condition);
+const mentionsFilters = (condition: RawCondition): boolean => isAffected(condition) || saysGuardsDeleted(condition);

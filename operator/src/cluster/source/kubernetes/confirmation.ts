@@ -1,3 +1,5 @@
+// Confirms that a delayed change is safe to apply, by making the watches catch up on which it depends: first those of
+// guards (auth and other fail-closed filters), and then those of routes.
 import { kinds } from "@gatewright/crd-types";
 import {
   type ApiServer,
@@ -11,7 +13,7 @@ import {
   resourcePath,
 } from "../../kubernetes/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
-import type { ChangeOrderOptions, HeldChange } from "./change-order.ts";
+import type { ChangeOrderOptions, DelayedChange } from "./change-order.ts";
 import {
   admittingKinds,
   guardKinds,
@@ -45,10 +47,7 @@ const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
 
 const customKinds = [...orderedKinds].filter(isCustomKind);
 
-/**
- * The marker HTTPFilter. The operator writes to it to learn that its watch has caught up, instead of listing all
- * HTTPFilters. It has no targets.
- */
+/** A dummy HTTPFilter. When its watch delivers our write to it, that watch has caught up. */
 export const filterMarkerIn = (namespace: string): MarkerObject => ({
   apiVersion: `${kinds.HTTPFilter.group}/${kinds.HTTPFilter.version}`,
   kind: "HTTPFilter",
@@ -66,12 +65,8 @@ export const filterMarkerIn = (namespace: string): MarkerObject => ({
 type CatchUpOptionsByKind = (kind: StoredKind) => CatchUpOptions;
 
 /**
- * Makes the watches catch up that held-back changes depend on. Routes come last: if a route still exists after we have
- * seen no guard for it, then it really had none.
- *
- * This takes one request for each kind, even for a kind without objects: its first guard may be the one that we have
- * missed, and the API server cannot list several kinds at once. Against a mock, HTTP/2 saved only a sixth of the CPU of
- * these requests.
+ * Routes come last: if a route still exists after we have seen no guard for it, then it really had none. Each kind
+ * takes a request, even one without objects: its first guard may be the one that we have missed.
  */
 export function createConfirmation({ api, watchOf, dataRead, onDoubt }: ConfirmationOptions): Confirmation {
   async function catchUp(kind: StoredKind, wanted: CatchUpOptions): Promise<string | undefined> {
@@ -96,18 +91,21 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     }
   }
 
-  const newestIn = (some: readonly StoredKind[]) =>
-    newestVersionOf(some.map((kind) => watchOf(kind)?.state().newestVersion));
+  const newestIn = (chosenKinds: readonly StoredKind[]) =>
+    newestVersionOf(chosenKinds.map((kind) => watchOf(kind)?.state().newestVersion));
 
-  async function step(some: readonly StoredKind[], wanted: CatchUpOptionsByKind): Promise<string | undefined> {
+  async function catchUpKinds(
+    chosenKinds: readonly StoredKind[],
+    wanted: CatchUpOptionsByKind,
+  ): Promise<string | undefined> {
     // An outdated list must not count. It has to be as new as the changes, and as the lists of the earlier steps.
-    const [ofCustom, ofAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
+    const [newestCustom, newestOfAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
     const floorOf = (kind: StoredKind) => ({
-      notBefore: isCustomKind(kind) ? ofCustom : undefined,
-      likelyNotBefore: ofAll,
+      notBefore: isCustomKind(kind) ? newestCustom : undefined,
+      likelyNotBefore: newestOfAll,
     });
-    const failures = await Promise.all(some.map((kind) => catchUp(kind, { ...wanted(kind), ...floorOf(kind) })));
-    await dataRead(some);
+    const failures = await Promise.all(chosenKinds.map((kind) => catchUp(kind, { ...wanted(kind), ...floorOf(kind) })));
+    await dataRead(chosenKinds);
     return failures.find((failure) => failure !== undefined);
   }
 
@@ -117,39 +115,42 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     ...(watchOf("TrafficExtension")?.state().objects ? (["EnvoyFilter"] as const) : []),
   ];
 
-  async function steps(
+  async function catchUpInOrder(
     wanted: CatchUpOptionsByKind,
     needsServices: () => boolean,
     last: readonly StoredKind[],
     wantedLast = wanted,
   ): Promise<string | undefined> {
-    const failure = (await step(firstKinds, wanted)) ?? (await step(dependentKinds(needsServices()), wanted));
-    return failure ?? (await step(last, wantedLast));
+    const failure =
+      (await catchUpKinds(firstKinds, wanted)) ?? (await catchUpKinds(dependentKinds(needsServices()), wanted));
+    return failure ?? (await catchUpKinds(last, wantedLast));
   }
 
   /** The newest resourceVersion at which one of these kinds was listed. Undefined if we do not know it. */
-  function lastListed(some: readonly StoredKind[]): string | undefined {
-    const versions = some.flatMap((kind) => watchOf(kind)?.state() ?? []).map(({ listedVersion }) => listedVersion);
+  function lastListed(chosenKinds: readonly StoredKind[]): string | undefined {
+    const versions = chosenKinds
+      .flatMap((kind) => watchOf(kind)?.state() ?? [])
+      .map(({ listedVersion }) => listedVersion);
     return versions.includes(undefined) ? undefined : newestVersionOf(versions);
   }
 
   return {
-    confirm: (risk, held, needsServices) => {
-      if (risk === "uncovers") return steps(() => ({}), needsServices, [...routeKinds, ...admittingKinds]);
-      const own = [...new Set(held.map(({ change }) => change.kind))];
-      return steps((kind) => ({ scopes: scopesOfAll(kind, held) }), needsServices, own);
+    confirm: (risk, delayed, needsServices) => {
+      if (risk === "uncovers") return catchUpInOrder(() => ({}), needsServices, [...routeKinds, ...admittingKinds]);
+      const own = [...new Set(delayed.map(({ change }) => change.kind))];
+      return catchUpInOrder((kind) => ({ scopes: affectedScopes(kind, delayed) }), needsServices, own);
     },
     confirmStart: (needsServices) => {
       const [guards, routes] = [lastListed(guardingKinds), lastListed(routeKinds)];
       const wanted: CatchUpOptionsByKind = (kind) => ({ enough: kind === "Service" ? undefined : routes });
-      return steps(wanted, needsServices, routeKinds, () => ({ enough: guards }));
+      return catchUpInOrder(wanted, needsServices, routeKinds, () => ({ enough: guards }));
     },
   };
 }
 
-function scopesOfAll(kind: StoredKind, held: readonly HeldChange[]): readonly CatchUpScope[] | undefined {
+function affectedScopes(kind: StoredKind, delayed: readonly DelayedChange[]): readonly CatchUpScope[] | undefined {
   const scopes = new Map<string, CatchUpScope>();
-  for (const { change } of held) {
+  for (const { change } of delayed) {
     const own = scopesFor(kind, change);
     if (own === undefined) return undefined;
     for (const scope of own) scopes.set(`${scope.namespace}/${scope.name}`, scope);

@@ -1,3 +1,4 @@
+// Detects when a replica's watches no longer follow the cluster, by a periodic check that is called a beat.
 import { fewObjects, type ListWatch } from "../../kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
@@ -37,12 +38,9 @@ const beatMs = 5_000;
  */
 const graceBeats = 2;
 
-const beatingKinds: readonly StoredKind[] = ["GatewayClass", ...policyKinds, ...parentKinds];
+const probedKinds: readonly StoredKind[] = ["GatewayClass", ...policyKinds, ...parentKinds];
 
-/**
- * Checks the view at regular intervals, called beats. A watch that is cut off looks like one without changes, so each
- * beat also makes one small kind catch up.
- */
+/** A watch that is cut off looks like one without changes, so each beat makes one small kind catch up. */
 export function createFreshness(
   options: FreshnessOptions,
 ): Freshness & { readonly start: () => void; readonly close: () => void } {
@@ -59,26 +57,26 @@ export function createFreshness(
   let isClosed = false;
 
   async function checkOneKind(): Promise<void> {
-    const candidates = beatingKinds.flatMap((kind) => {
+    const candidates = probedKinds.flatMap((kind) => {
       const watch = watches().get(kind);
       return watch !== undefined && watch.state().objects <= fewObjects ? [{ kind, watch }] : [];
     });
     const chosen = candidates[turn % candidates.length];
-    const own = (check ??= { beat });
-    if (own.isRunning) return;
-    own.isRunning = true;
+    const current = (check ??= { beat });
+    if (current.isRunning) return;
+    current.isRunning = true;
     const failure = await chosen?.watch.catchUp();
-    own.isRunning = false;
+    current.isRunning = false;
     if (isClosed) return;
     if (failure !== undefined && failure.kind !== "missing") {
-      own.failure =
+      current.failure =
         failure.kind === "unreachable" ? failure.message : `${chosen?.kind} cannot be read: ${failure.message}`;
       return;
     }
     check = undefined;
     turn++;
     // After an outage, a watch may hang on a dead connection, or be in a long backoff.
-    if (beat - own.beat >= graceBeats) for (const watch of watches().values()) watch.refresh(graceBeats * beatMs);
+    if (beat - current.beat >= graceBeats) for (const watch of watches().values()) watch.refresh(graceBeats * beatMs);
   }
 
   /** What is wrong now, each under a key that stays the same while it lasts. */

@@ -1,3 +1,5 @@
+// The operator's input: lists and watches all kinds that it reads, and reports changes in an order that never leaves a
+// route without its guards (auth and other fail-closed filters).
 import {
   type Clock,
   createBackoff,
@@ -53,7 +55,7 @@ export type KubernetesSourceOptions = {
   /** The namespace in which the source may write to an HTTPFilter of its own. By default, it only reads. */
   readonly markerNamespace?: string;
   readonly logger: Logger;
-  /** Gets the changes in an order that never leaves a route without a guard that it has in the cluster. */
+  /** Gets the changes when it is safe to apply them. */
   readonly onChanges: (changes: readonly Change[]) => void;
   /** Gets the changes as they arrive, before any of them waits. */
   readonly onArrival?: (changes: readonly Change[]) => void;
@@ -97,7 +99,6 @@ export type KubernetesSource = {
 
 type KindWatch = { readonly watch: ListWatch; readonly skipped: Set<string>; version: string };
 
-/** Lists and watches all kinds of the store that the API server serves. */
 export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
   const { served, logger, namespaces = allNamespaces, clock = systemClock, random = Math.random } = options;
   const gate = namespaces.list() === undefined ? undefined : createNamespaceGate();
@@ -108,7 +109,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const kindWatches = new Map<StoredKind, KindWatch>();
   const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
   /** The objects that need pods. While there is no such object, pods are not watched. */
-  const selecting = new Set<string>();
+  const podUsers = new Set<string>();
   /** The confirmations that wait for the data of Secrets and ConfigMaps, with the kinds that they confirm. */
   const dataWaiters = new Map<() => void, readonly StoredKind[]>();
   const closing = new AbortController();
@@ -136,7 +137,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   const stopReviewing = served.onRedefined?.((kind, at) => {
     if (isStoredKind(kind)) pruned.review(kind, at).catch(onError);
   });
-  const closed = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
+  const closedAtStart = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
   const freshness = createFreshness({
     watches: () => new Map([...kindWatches].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that revokes our permissions must not make the view of all others stale.
@@ -151,14 +152,14 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   let stopListening: (() => void) | undefined;
 
   /** Starts, moves and stops watches according to the served kinds. */
-  function follow(): void {
+  function syncWatches(): void {
     const now = served.served();
     for (const kind of allKinds) {
       const kindWatch = kindWatches.get(kind);
-      const at = kind === "Pod" && selecting.size === 0 ? undefined : now.get(kind);
+      const at = kind === "Pod" && podUsers.size === 0 ? undefined : now.get(kind);
       if (at === undefined) {
-        if (kindWatch !== undefined) drop(kind, kindWatch);
-      } else if (kindWatch === undefined) kindWatches.set(kind, open(kind, at));
+        if (kindWatch !== undefined) stopWatch(kind, kindWatch);
+      } else if (kindWatch === undefined) kindWatches.set(kind, startWatch(kind, at));
       else {
         kindWatch.version = at.version;
         kindWatch.watch.moveTo(resourcePath(at));
@@ -168,7 +169,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     notifyState();
   }
 
-  function open(kind: StoredKind, at: ServedKind): KindWatch {
+  function startWatch(kind: StoredKind, at: ServedKind): KindWatch {
     const skipped = new Set<string>();
     // `share` keeps the last object in memory, which must not be a Secret.
     const share = kind === "Secret" ? (change: Change) => change : createStructuralSharing();
@@ -183,7 +184,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       onEvents: (events, origin) =>
         deliver(
           events
-            .flatMap((event) => take(kind, event, skipped) ?? [])
+            .flatMap((event) => toChange(kind, event, skipped) ?? [])
             .map(share)
             .map(pruned.pass),
           origin,
@@ -199,10 +200,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     return { watch, skipped, version: at.version };
   }
 
-  /**
-   * Reads one Secret or ConfigMap again, to get the data that was dropped from it. Returns a function that stops that.
-   * If the object was deleted meanwhile, the watch of its kind reports that.
-   */
+  /** Reads a Secret or ConfigMap again, to get the data that we dropped. Returns a function that stops that. */
   function reread({ kind, key }: DataRef): () => void {
     const [namespace, name] = key.split("/");
     const { onState: _, ...shared } = options;
@@ -211,7 +209,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
       path: `/api/v1/namespaces/${namespace}/${kind.toLowerCase()}s`,
       name: `${kind} ${key}`,
       selectors: { fieldSelector: `metadata.name=${name}` },
-      onEvents: (events) => deliver(events.flatMap((event) => take(kind, event, new Set()) ?? [])),
+      onEvents: (events) => deliver(events.flatMap((event) => toChange(kind, event, new Set()) ?? [])),
     }).close;
   }
 
@@ -231,14 +229,14 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function arrive(changes: readonly Change[], isSingle = false): void {
     if (changes.length === 0) return;
     options.onArrival?.(changes);
-    order.take(changes.map(closed.mark), isSingle);
+    order.take(changes.map(closedAtStart.mark), isSingle);
   }
 
   function apply(changes: readonly Change[]): void {
     options.onChanges(changes);
     followPods(changes);
     vanished.observe(changes);
-    closed.observe(changes);
+    closedAtStart.observe(changes);
   }
 
   namespaces.onChange((namespace) => {
@@ -248,17 +246,17 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   });
 
   function followPods(changes: readonly Change[]): void {
-    const before = selecting.size > 0;
+    const before = podUsers.size > 0;
     for (const { kind, key, object } of changes) {
       if (!isBackendKind(kind) && kind !== "ServicePolicy") continue;
-      if (needsPods(object)) selecting.add(`${kind} ${key}`);
+      if (needsPods(object)) podUsers.add(`${kind} ${key}`);
       // A deleted ServicePolicy stays in the set: its ports leave mTLS in steps, which still need the pods.
-      else if (kind !== "ServicePolicy") selecting.delete(`${kind} ${key}`);
+      else if (kind !== "ServicePolicy") podUsers.delete(`${kind} ${key}`);
     }
-    if (selecting.size > 0 !== before) follow();
+    if (podUsers.size > 0 !== before) syncWatches();
   }
 
-  function take(kind: StoredKind, event: ObjectEvent, skipped: Set<string>): Change | undefined {
+  function toChange(kind: StoredKind, event: ObjectEvent, skipped: Set<string>): Change | undefined {
     const { key } = event;
     skipped.delete(key);
     if (event.kind === "gone") return { kind, key, object: undefined };
@@ -277,7 +275,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     return change;
   }
 
-  function drop(kind: StoredKind, { watch }: KindWatch): void {
+  function stopWatch(kind: StoredKind, { watch }: KindWatch): void {
     kindWatches.delete(kind);
     watch.close();
     deliver([...watch.keys()].map((key) => pruned.pass({ kind, key, object: undefined })));
@@ -306,7 +304,8 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   /** The kinds were listed at different times, so a route may be listed and its guard not. */
   async function finishSync(): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
-    const attempt = async () => (await confirmStart(order.hasServiceSelectors)) ?? order.drained().then(closed.decide);
+    const attempt = async () =>
+      (await confirmStart(order.hasServiceSelectors)) ?? order.drained().then(closedAtStart.decide);
     while (!closing.signal.aborted && (await attempt()) !== undefined)
       await sleep(backoff.next(), closing.signal, clock);
     if (closing.signal.aborted) return;
@@ -318,8 +317,8 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   return {
     start: () => {
       if (stopListening !== undefined) return;
-      stopListening = served.onChange(follow);
-      follow();
+      stopListening = served.onChange(syncWatches);
+      syncWatches();
     },
     isSynced: () => isSynced,
     state: () =>

@@ -1,9 +1,10 @@
+// Asks the API server whether a namespace or a CRD is being deleted, or has been deleted or recreated.
 import { kinds } from "@gatewright/crd-types";
 import { apiFailure, type ApiServer, ApiUnreachableError, isSuccess, resourcePath } from "../../kubernetes/index.ts";
 import { fieldOf, textOf } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 
-/** What the API server says about a namespace or CRD. If we may not read it, we assume that it is unchanged. */
+/** If we may not read the object, we assume that it is unchanged. `isEnding` means that it is terminating. */
 export type DeletionState = {
   readonly isEnding: boolean;
   /** Whether the object that existed at this time is gone, even if another of the same name has been created since. */

@@ -1,8 +1,8 @@
 import { type Change, storedKinds } from "../../../core/store/index.ts";
 
 /**
- * Lets the objects of a namespace pass all at once, so that no route is served before its guards and policies. The
- * Namespace object passes with them: until it is there, translation treats the namespace as not watched.
+ * Buffers the objects of a newly watched namespace, and releases them at once, so that no route precedes its filters.
+ * The Namespace object passes with them: until it is there, translation treats the namespace as not watched.
  */
 export type NamespaceGate = {
   /** Returns the change, or nothing if it has to wait until its namespace is open. */

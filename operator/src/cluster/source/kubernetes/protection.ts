@@ -1,4 +1,5 @@
-// Says which changes can expose a route if they are applied before an earlier change of another kind.
+// Classifies the changes that can expose a route if they are applied before an earlier change of another kind. A guard
+// is a filter or extension that refuses or authenticates requests.
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import type { CatchUpScope } from "../../kubernetes/index.ts";
@@ -178,17 +179,17 @@ function exposureRelevantFields(object: StoredResource, isSelected: LabelTest): 
   const rules = listOf(spec["rules"]).map((rule) => {
     const { timeouts, backendRefs, ...rest } = fieldsOf(rule);
     // An invalid value makes its rule fail closed, so correcting it lets requests through again.
-    return [rest, areValid(timeouts) || timeouts, listOf(backendRefs).map(withoutShare)];
+    return [rest, areValidTimeouts(timeouts) || timeouts, listOf(backendRefs).map(withoutWeight)];
   });
   return { ...object, metadata: [uid, Object.fromEntries(counted)], status: undefined, spec: { ...spec, rules } };
 }
 
-function withoutShare(ref: unknown): unknown {
+function withoutWeight(ref: unknown): unknown {
   const { weight = 1, ...rest } = fieldsOf(ref);
   return [rest, typeof weight === "number" && weight > 0 && weight <= maxWeight ? 1 : weight];
 }
 
-function areValid(timeouts: unknown): boolean {
+function areValidTimeouts(timeouts: unknown): boolean {
   const [whole, each] = ["request", "backendRequest"].map((name) =>
     parseDurationMs(textOf(fieldOf(timeouts, name) ?? "0s")),
   );

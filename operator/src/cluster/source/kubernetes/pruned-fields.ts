@@ -1,5 +1,5 @@
-// When a CRD is replaced by one that lacks a field, the API server prunes that field from the stored objects. Nobody
-// meant to expose a route by that, so an object that can guard requests keeps its previous spec until it is edited.
+// Keeps the previous spec of a Gateway or a security policy in force, until it is edited, when the API server prunes
+// its fields because a new CRD lacks them. Otherwise a downgrade of CRDs could expose a route.
 import {
   type ApiServer,
   ApiUnreachableError,

@@ -1,3 +1,5 @@
+// Converts an object from the API server to the form of the operator's store: applies defaults, drops unneeded data,
+// and notes the fields that we cannot read.
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
@@ -18,17 +20,10 @@ export type ClusterReadResult =
 type Fields = Readonly<Record<string, unknown>>;
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
-/**
- * Larger values in Secrets and ConfigMaps are mostly dropped unless something refers to the object: see `keptData`. The
- * size fits a few CA certificates, but not a bundle of all public CAs, which has over 200 KB and may be in every
- * namespace.
- */
+/** Fits a few CA certificates, but not a bundle of all public CAs, which may be in every namespace. */
 const largeValue = 16 * 1024;
 
-/**
- * Converts an object to the form of the store, and keeps its status as it is. The object is always read, with notes of
- * the fields that we cannot read: to skip it would leave its previous content in effect.
- */
+/** Even an object with such fields is stored: to skip it would leave its previous content in effect. */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReadResult {
   if (kind === "Pod") return { kind: "change", change: { kind, key: storeKeyOf(raw), object: readPod(raw) } };
   const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : dropUnneededData(kind, raw)).object;

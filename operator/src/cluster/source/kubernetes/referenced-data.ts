@@ -1,4 +1,5 @@
-// The operator drops most data of Secrets and ConfigMaps when it reads them. Those that an object refers to must be whole.
+// Reads a Secret or ConfigMap again when an object starts to refer to it, and delays that object meanwhile. The
+// operator drops most data of those that nothing refers to.
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 
 export type DataRef = { readonly kind: "Secret" | "ConfigMap"; readonly key: string };

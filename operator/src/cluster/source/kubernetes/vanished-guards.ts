@@ -1,9 +1,9 @@
-// Kubernetes deletes the objects of a deleted namespace or CRD in any order. Nobody meant to expose a route by that, so
-// a guard that vanishes in this way stays in force.
+// Keeps a guard (an auth or other fail-closed filter) in force when it is deleted along with its namespace or CRD.
+// Kubernetes deletes such objects in any order, so its routes could otherwise be served unprotected.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
 import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
-import type { HeldChange } from "./change-order.ts";
+import type { DelayedChange } from "./change-order.ts";
 import { crdPath, type DeletionState, goneState, namespacePath, readDeletionState } from "./lifetimes.ts";
 import { guardKinds, type StoredResource, withStoreFields } from "./protection.ts";
 
@@ -25,7 +25,7 @@ export type VanishedGuards = {
    * Finds the guards that must stay in force although they are deleted. A string result says why that cannot be decided
    * now.
    */
-  readonly revise: (held: readonly HeldChange[]) => Promise<ReadonlyMap<HeldChange, Change> | string>;
+  readonly revise: (delayed: readonly DelayedChange[]) => Promise<ReadonlyMap<DelayedChange, Change> | string>;
   /** Call it with the changes that were applied. */
   readonly observe: (changes: readonly Change[]) => void;
   /** Whether a namespace is being deleted, as far as its watch knows. */
@@ -51,25 +51,25 @@ function causeOf(guard: StoredResource, namespace: DeletionState, definition: De
 
 export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGuards {
   const { api, deliver, exists, isServed, logger, clock } = options;
-  const ending = new Set<string>();
+  const terminating = new Set<string>();
   /** The deletions of the guards that stay until their namespace is gone. */
   const deferred = new Map<string, Change>();
   const discards = new WeakSet<Change>();
   let cancelRecheck: (() => void) | undefined;
 
-  async function revise(held: readonly HeldChange[]): Promise<ReadonlyMap<HeldChange, Change> | string> {
-    const lost = held.filter(
+  async function revise(delayed: readonly DelayedChange[]): Promise<ReadonlyMap<DelayedChange, Change> | string> {
+    const deleted = delayed.filter(
       ({ change }) => !change.object && guardKinds.includes(change.kind) && !discards.has(change),
     );
     const unserved = guardKinds.filter((kind) => !isServed(kind));
-    const pathsOf = ({ change }: HeldChange) => [namespacePath(namespaceOf(change.key)), crdPath(change.kind)];
-    const reads = [...new Set(lost.flatMap(pathsOf))].map(
+    const pathsOf = ({ change }: DelayedChange) => [namespacePath(namespaceOf(change.key)), crdPath(change.kind)];
+    const reads = [...new Set(deleted.flatMap(pathsOf))].map(
       async (path) => [path, await readDeletionState(api, path)] as const,
     );
     const lifetimes = new Map(await Promise.all(reads));
     for (const kind of unserved) lifetimes.set(crdPath(kind), goneState);
-    const revised = new Map<HeldChange, Change>();
-    for (const each of lost) {
+    const revised = new Map<DelayedChange, Change>();
+    for (const each of deleted) {
       const [namespace = "", definition = ""] = pathsOf(each).map((path) => lifetimes.get(path));
       if (typeof namespace === "string") return namespace;
       if (typeof definition === "string") return definition;
@@ -81,7 +81,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
 
   /** Retries the deferred deletions whose namespace is no longer being deleted, as far as its watch knows. */
   function recheck(): void {
-    const due = [...deferred].filter(([, { key }]) => !ending.has(namespaceOf(key)));
+    const due = [...deferred].filter(([, { key }]) => !terminating.has(namespaceOf(key)));
     for (const [name] of due) deferred.delete(name);
     for (const [, deletion] of due) if (!exists(deletion)) deliver(deletion);
   }
@@ -91,8 +91,8 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     for (const change of changes) {
       const { kind, key, object } = change;
       if (keptCauseOf(object) !== undefined && !exists(change)) options.refer(change);
-      if (kind === "Namespace" && object?.metadata.deletionTimestamp !== undefined) ending.add(key);
-      else if (kind === "Namespace") hasEnded = ending.delete(key) || hasEnded;
+      if (kind === "Namespace" && object?.metadata.deletionTimestamp !== undefined) terminating.add(key);
+      else if (kind === "Namespace") hasEnded = terminating.delete(key) || hasEnded;
       else if (keptCauseOf(object) === "namespace") {
         logger.info({}, `${kind} ${key} stays in force until its namespace is gone`);
         deferred.set(`${kind} ${key}`, { kind, key, object: undefined });
@@ -106,7 +106,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
   return {
     revise,
     observe,
-    isEnding: (namespace) => ending.has(namespace),
+    isEnding: (namespace) => terminating.has(namespace),
     keep: (change) => {
       if (change.object === undefined || exists(change)) return "exists";
       deliver(withStoreFields(change, change.object, { kept: "CRD" }));

@@ -1,3 +1,4 @@
+// Writes the statuses of objects to YAML files, for standalone mode, which has no API server.
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { parseAllDocuments, stringify } from "yaml";
@@ -24,10 +25,7 @@ export type StatusFilesOptions = {
 export type StatusFiles = {
   /** Sets the statuses of objects by `statusKey`; undefined removes the file. The last one wins. */
   readonly write: (statuses: Iterable<readonly [key: string, status: DesiredStatus | undefined]>) => void;
-  /**
-   * Renames the status files of an earlier run, so that nobody takes them for current. `write` brings a file back if
-   * its status is still true.
-   */
+  /** Renames an earlier run's files to `.old`. `write` brings a file back if its status is still true. */
   readonly setAside: () => void;
   /** Removes the status files of all other objects, which were deleted between runs. Other files stay. */
   readonly prune: (keys: ReadonlySet<string>) => Promise<void>;

@@ -1,3 +1,4 @@
+// Converts the access log settings of ingress-nginx, such as `log-format-upstream`, to a MeshConfig's `accessLog`.
 import type { AccessLog } from "@gatewright/crd-types/config/v1";
 import { isFields, parseJson } from "../../../core/lib/index.ts";
 import { stringMapOf } from "../input/objects.ts";
@@ -44,8 +45,8 @@ export function convertAccessLog(conversion: NginxConversion): AccessLog | undef
 
 function convertLogFormat({ controller, notes }: NginxConversion): AccessLog {
   const topic = "log-format-upstream";
-  const stated = controller.config.get(topic)?.trim();
-  if (!stated) return {};
+  const format = controller.config.get(topic)?.trim();
+  if (!format) return {};
   const missing = new Set<string>();
   const convert = (text: string) =>
     expandVariables(text.replaceAll("%", "%%"), (name) => {
@@ -53,10 +54,10 @@ function convertLogFormat({ controller, notes }: NginxConversion): AccessLog {
       if (command === undefined) missing.add(`$${name}`);
       return command ?? "-";
     });
-  const fields = jsonFields(stated);
+  const fields = jsonFields(format);
   const log = fields
     ? { json: Object.fromEntries([...fields].map(([name, value]) => [name, convert(value)])) }
-    : { format: convert(stated) };
+    : { format: convert(format) };
   notes.add(
     { source: controller.configMap, topic },
     "differs",

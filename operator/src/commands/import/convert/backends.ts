@@ -1,4 +1,4 @@
-// References to Services, and the policies for connections to them.
+// Converts the backends of Ingresses to backendRefs, and their nginx annotations to ServicePolicies and TLS policies.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import { fieldsOf, listOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
 import { dig, namespacedName } from "../input/objects.ts";
@@ -35,8 +35,8 @@ export function toBackendRef(scope: LocationScope, backend: IngressBackend, kind
 /** nginx connects to the `targetPort` of an external name. Kubernetes ignores that field, and so does Gatewright. */
 function checkTargetPort(scope: LocationScope, backend: IngressBackend): void {
   const spec = dig(scope.controller.lookup("Service", namespacedName(backend))?.value, "spec");
-  const stated = listOf(dig(spec, "ports")).find((each) => dig(each, "port") === backend.port);
-  const targetPort = dig(stated, "targetPort");
+  const given = listOf(dig(spec, "ports")).find((each) => dig(each, "port") === backend.port);
+  const targetPort = dig(given, "targetPort");
   if (dig(spec, "type") === "ExternalName" && typeof targetPort === "number" && targetPort !== backend.port)
     scope.notes.confirm(
       noteSubject(scope, `target-port-${backend.name}`),
@@ -119,9 +119,9 @@ export function addBackendPolicies(scope: LocationScope, backend: IngressBackend
 
 function addMaxAge(scope: LocationScope, backend: IngressBackend): void {
   const [topic, { config, configMap: source }] = ["upstream-keepalive-time", scope.controller];
-  const stated = config.get(topic)?.trim().replace(/^\d+$/, "$&s");
-  if (stated === undefined) return;
-  const seconds = Math.ceil((parseDurationMs(stated) ?? 0) / 1000);
+  const given = config.get(topic)?.trim().replace(/^\d+$/, "$&s");
+  if (given === undefined) return;
+  const seconds = Math.ceil((parseDurationMs(given) ?? 0) / 1000);
   if (seconds > 0 && seconds <= 86_400) addServicePolicy(scope, backend, { maxConnectionAge: formatSeconds(seconds) });
   else scope.notes.add({ source, topic }, "differs", "it is not imported: maxConnectionAge takes a time up to 24h");
 }
@@ -133,23 +133,23 @@ function addClusterIp(scope: LocationScope, backend: IngressBackend): boolean {
   const isWanted = isOn("service-upstream");
   const isUsed = "routeTo" in earlier || (isWanted && !("loadBalancing" in earlier));
   if (isUsed) addServicePolicy(scope, backend, { routeTo: "ClusterIP" });
-  const lost = isUsed ? ["upstream-hash-by", "load-balance"].filter(get) : isWanted ? ["service-upstream"] : [];
+  const dropped = isUsed ? ["upstream-hash-by", "load-balance"].filter(get) : isWanted ? ["service-upstream"] : [];
   const why = `it is left out: Envoy connects to the ${isUsed ? "cluster IP" : "pods"} of Service ${namespacedName(backend)} for all its Ingresses`;
-  for (const topic of lost) scope.notes.add(noteSubject(scope, topic), "differs", why);
+  for (const topic of dropped) scope.notes.add(noteSubject(scope, topic), "differs", why);
   return isUsed;
 }
 
 function addTls(scope: LocationScope, backend: IngressBackend): void {
   const { get } = scope.location.settings;
-  const [stated, hostname] = [get("proxy-ssl-secret"), get("proxy-ssl-name")];
-  const secret = parseNamespacedRef(stated ?? "", backend.namespace);
+  const [given, hostname] = [get("proxy-ssl-secret"), get("proxy-ssl-name")];
+  const secret = parseNamespacedRef(given ?? "", backend.namespace);
   const hasName = hostname !== undefined && isHostname(hostname);
-  if (stated !== undefined)
+  if (given !== undefined)
     scope.notes.confirm(
       noteSubject(scope, "proxy-ssl-secret"),
       "the client certificate is not sent: a Gateway has a single certificate for all backends, in spec.tls.backend",
     );
-  if (stated === undefined || get("proxy-ssl-verify") !== "on")
+  if (given === undefined || get("proxy-ssl-verify") !== "on")
     askUnverified(
       scope,
       "backend-protocol",
@@ -181,18 +181,18 @@ function hashKey(variable: string) {
 
 function addBalancing(scope: LocationScope, backend: IngressBackend): void {
   const { get } = scope.location.settings;
-  const stated = get("upstream-hash-by");
-  const keys = [...(stated ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
+  const given = get("upstream-hash-by");
+  const keys = [...(given ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
   // nginx chooses between a Service and its canary at random. Setting that explicitly avoids a warning on the rule.
   const hasCanary = () => [...scope.servers.values()].some(({ locations }) => locations.some(({ canary }) => canary));
   if (keys.length > 0 && keys.every((key) => key !== undefined))
     addServicePolicy(scope, backend, {
       loadBalancing: { algorithm: "Maglev", hashBy: keys, ...(hasCanary() && { hashAcrossBackends: false }) },
     });
-  else if (stated !== undefined)
+  else if (given !== undefined)
     scope.notes.confirm(
       noteSubject(scope, "upstream-hash-by"),
-      `Envoy cannot hash by ${stated}, so requests go to any pod`,
+      `Envoy cannot hash by ${given}, so requests go to any pod`,
     );
   else if (get("load-balance") === "round_robin")
     addServicePolicy(scope, backend, { loadBalancing: { algorithm: "RoundRobin" } });
@@ -205,10 +205,10 @@ export type UrlTarget = { readonly backend: IngressBackend; readonly path: strin
  * Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. If there
  * is none, returns a string that says why.
  */
-export function resolveUrlBackend(scope: LocationScope, stated: string, topic = "auth-url"): UrlTarget | string {
+export function resolveUrlBackend(scope: LocationScope, given: string, topic = "auth-url"): UrlTarget | string {
   const { server, servers, controller } = scope;
   const own = "own.invalid";
-  const text = expandVariables(stated, (name) =>
+  const text = expandVariables(given, (name) =>
     hostVariables.includes(name) ? own : name === "scheme" ? "https" : undefined,
   );
   const url = URL.parse(text);

@@ -1,20 +1,17 @@
-// Converts nginx's cache directives to our `convertCache` filter:
+// Converts nginx's cache directives to our `cache` filter:
 // https://nginx.org/en/docs/http/ngx_http_proxy_module.html#proxy_cache
 import { statementsAt } from "../nginx/locations.ts";
 import { type NginxStatement, statementsOfKind } from "../nginx/snippet.ts";
 import { type ConvertedFilter, formatSeconds, type LocationScope, noteSubject } from "./scope.ts";
 
-/** The variables of nginx whose values the key of our `convertCache` filter already includes. */
+/** The variables of nginx whose values the key of our `cache` filter already includes. */
 const keyedVariables =
   /\$\{?(?:scheme|host|http_host|proxy_host|server_name|request_method|request_uri|uri|is_args|args|query_string)\b/g;
 
-/**
- * Whether a statement limits what nginx caches, or who shares a cached response. Our `convertCache` filter would ignore
- * that limit.
- */
+/** Whether a statement limits what nginx caches, or who shares a response. Our filter would ignore that limit. */
 function restricts(statement: NginxStatement): boolean {
   if (statement.kind === "unknown") return /proxy_(?:no_)?cache/.test(statement.text);
-  // nginx decides what to store before it changes response headers, but our `convertCache` decides afterwards.
+  // nginx decides what to store before it changes response headers, but our filter decides afterwards.
   if (statement.kind === "header")
     return statement.of === "response" && /^(?:cache-control|expires|vary|set-cookie)$/.test(statement.name);
   if (statement.kind !== "cache") return false;

@@ -1,3 +1,4 @@
+// Converts the canary annotations of ingress-nginx to header matches and weighted backends.
 import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual, escapeRegex, isToken } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
@@ -26,12 +27,12 @@ function addFailover(
     (namespacedName(backend) === key ||
       (other !== undefined && namespacedName(other.backend) === key && !deepEqual(backend, scope.location.backend)));
   const { get, isOn } = scope.location.settings;
-  const obstacle = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
+  const whyNot = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
     ? `other paths use Service ${key} too`
     : get("affinity") !== undefined || isOn("service-upstream")
       ? "the Ingress has affinity or service-upstream"
       : undefined;
-  if (obstacle === undefined) {
+  if (whyNot === undefined) {
     const from = { kind: "ServicePolicy", namespace: canary.backend.namespace };
     addServicePolicy(scope, canary.backend, {
       failover: [{ ...scope.output.refer(from, "Service", main), port: main.port }],
@@ -39,14 +40,11 @@ function addFailover(
   } else
     scope.notes.confirm(
       { source: canary.settings.ingress, topic: "canary", hosts: [scope.server.host] },
-      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${namespacedName(main)}, which failover cannot do because ${obstacle}`,
+      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${namespacedName(main)}, which failover cannot do because ${whyNot}`,
     );
 }
 
-/**
- * Splits a location between its main backend and its canary, in the order in which ingress-nginx decides: by header, by
- * cookie, by weight.
- */
+/** In the order in which ingress-nginx decides: by header, by cookie, by weight. */
 export function canaryBranches(scope: LocationScope, backend: IngressBackend): readonly CanaryBranch[] {
   const { canary } = scope.location;
   const main = toBackendRef(scope, backend);
@@ -59,7 +57,7 @@ export function canaryBranches(scope: LocationScope, backend: IngressBackend): r
   const [name, value, pattern, cookie] = ["header", "header-value", "header-pattern", "cookie"].map((by) =>
     get(`canary-by-${by}`),
   );
-  const byAlwaysNever = (match: (wish: string) => HTTPHeaderMatch) => [
+  const byAlwaysNever = (match: (choice: string) => HTTPHeaderMatch) => [
     { header: match("always"), backendRefs: [other] },
     { header: match("never"), backendRefs: [main] },
   ];
@@ -74,7 +72,7 @@ export function canaryBranches(scope: LocationScope, backend: IngressBackend): r
       return [];
     }
     if (value !== undefined) return [{ header: { name, value }, backendRefs: [other] }];
-    if (pattern === undefined) return byAlwaysNever((wish) => ({ name, value: wish }));
+    if (pattern === undefined) return byAlwaysNever((choice) => ({ name, value: choice }));
     return [{ header: { type: "RegularExpression", name, value: wholeMatch(pattern) }, backendRefs: [other] }];
   }
 
@@ -83,10 +81,10 @@ export function canaryBranches(scope: LocationScope, backend: IngressBackend): r
     ...byHeader(),
     ...(cookie === undefined
       ? []
-      : byAlwaysNever((wish) => ({
+      : byAlwaysNever((choice) => ({
           type: "RegularExpression",
           name: "cookie",
-          value: `(?:.*; *)?${escapeRegex(cookie)}=${wish}(?:;.*)?`,
+          value: `(?:.*; *)?${escapeRegex(cookie)}=${choice}(?:;.*)?`,
         }))),
     {
       backendRefs:

@@ -1,3 +1,4 @@
+// Builds the Gateway for an IngressClass of ingress-nginx, with its listeners, certificates and routes.
 import type { Listener, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { deepEqual } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
@@ -17,7 +18,6 @@ const maxListeners = 64;
 /** The Gateway or ListenerSet that gets a listener. */
 type ListenerParent = { readonly kind: string; readonly namespace: string };
 
-/** Adds the Gateway of a class with everything for the given hosts. */
 export function addIngressGateway(
   conversion: NginxConversion,
   servers: readonly NginxServer[],
@@ -195,10 +195,7 @@ const certificateWarning =
 const dnsWarning =
   "external-dns needs --source=gateway-httproute, and may move the DNS record as soon as it sees the route";
 
-/**
- * Returns the annotations of external-dns that belong on a Gateway, and adds notes on those of external-dns and
- * cert-manager to the report.
- */
+/** Returns the external-dns annotations that belong on a Gateway, and reports those and cert-manager's. */
 function movedAnnotations(
   { notes }: NginxConversion,
   servers: readonly NginxServer[],

@@ -1,5 +1,5 @@
-// Converts authentication settings, and finds guards that cannot be imported. A location with such a guard fails
-// closed: it returns 403.
+// Converts the basic, external and client certificate authentication of ingress-nginx. A location whose guard (a
+// setting that refuses requests) cannot be imported fails closed: it returns 403.
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import { isConfigEnabled, realIpRanges } from "../nginx/controller.ts";
@@ -30,10 +30,7 @@ export function clientAuthority(
     : { secret: parseNamespacedRef(settings.get("auth-tls-secret") ?? "", settings.ingress.namespace), mode };
 }
 
-/**
- * Whether an Ingress may use a Secret. Since 1.12, the controller rejects references to Secrets of other namespaces by
- * default.
- */
+/** Since 1.12, the controller by default rejects references to Secrets of other namespaces. */
 export const mayUseSecret = (
   { controller }: Pick<LocationScope, "controller">,
   from: string,

@@ -1,4 +1,5 @@
-// Header changes. Literal values use the filters of the Gateway API, and values with variables share one HTTPFilter.
+// Converts the request and response headers that ingress-nginx sets. Literal values use the filters of the Gateway API,
+// and values with variables share one HTTPFilter.
 import { verifyClient } from "../nginx/settings.ts";
 import { isFramingHeader } from "../../../core/lib/index.ts";
 import { hstsOf, isConfigEnabled } from "../nginx/controller.ts";
@@ -114,14 +115,19 @@ type HeaderModifier = {
 
 const maxChanges = 16;
 
-function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders) {
+function mergeEdits(
+  scope: LocationScope,
+  direction: NginxHeaderEdit["of"],
+  defaults: DefaultHeaders,
+  final: DefaultHeaders,
+) {
   const { server, location } = scope;
-  const edits = new Map(Object.entries(usual).map(([name, value]) => [name, { value, isAdded: false }]));
-  const lookedUp = of === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
+  const edits = new Map(Object.entries(defaults).map(([name, value]) => [name, { value, isAdded: false }]));
+  const lookedUp = direction === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
   for (const edit of statementsOfKind(statementsAt(server, location), "header")) {
     const { name, isAdded = false } = edit;
     if (
-      edit.of !== of ||
+      edit.of !== direction ||
       isFramingHeader(name) ||
       lookedUp.includes(name) ||
       (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
@@ -139,9 +145,14 @@ function mergeEdits(scope: LocationScope, of: NginxHeaderEdit["of"], usual: Defa
   return edits;
 }
 
-function changesOf(scope: LocationScope, of: NginxHeaderEdit["of"], usual: DefaultHeaders, final: DefaultHeaders = {}) {
+function changesOf(
+  scope: LocationScope,
+  direction: NginxHeaderEdit["of"],
+  defaults: DefaultHeaders,
+  final: DefaultHeaders = {},
+) {
   const [literal, computed]: [HeaderModifier, HeaderModifier] = [{}, {}];
-  for (const [name, { value, isAdded }] of mergeEdits(scope, of, usual, final)) {
+  for (const [name, { value, isAdded }] of mergeEdits(scope, direction, defaults, final)) {
     const list = value === "" ? "remove" : isAdded ? "add" : "set";
     const changes = hasVariables(value) || literal[list]?.length === maxChanges ? computed : literal;
     const text = changes === literal ? value : expandVariables(value.replaceAll("%", "%%"), commandOperatorFor);

@@ -1,3 +1,4 @@
+// Collects the manifests that `gatewright import` generates, names them, and groups them into YAML files.
 import { hash } from "node:crypto";
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { dump } from "js-yaml";
@@ -39,10 +40,7 @@ export const createManifest = (kind: string, metadata: OutputMetadata, spec?: ob
 
 export const shortHash = (value: unknown): string => hash("sha256", JSON.stringify(value)).slice(0, 8);
 
-/**
- * Joins parts into an object's name. Different parts give different names: a name that is too long or ambiguous ends
- * with a hash.
- */
+/** Different parts give different names: a name that is too long or ambiguous ends with a hash. */
 export function joinObjectName(...parts: readonly string[]): string {
   const name = parts.join("--");
   if (name.length <= 63 && !parts.some((part) => /--|\*/.test(part))) return name;
@@ -58,7 +56,6 @@ export const ingressFileName = ({ namespace, name }: NamespacedName): string =>
 
 export type ImportOutput = ReturnType<typeof createImportOutput>;
 
-/** Collects objects by file. */
 export function createImportOutput() {
   const objects = new Map<string, { readonly file: string; readonly object: OutputManifest }>();
   const specOf = (kind: string, reference: NamespacedName) =>

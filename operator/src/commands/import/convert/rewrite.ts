@@ -1,4 +1,4 @@
-// Rewrites and redirects.
+// Converts nginx's rewrites, redirects and fixed responses to filters of an HTTPRoute's rule.
 import type { HTTPPathModifier } from "@gatewright/crd-types/gateway/v1";
 import type { HttpScheme } from "../nginx/locations.ts";
 import { re2Groups } from "../nginx/patterns.ts";
@@ -7,17 +7,17 @@ import { expandVariables, hostVariables, schemeVariables } from "../nginx/values
 import { asPrefix, type LocationMatch, matchesEveryPath, withoutExclusion } from "./matches.ts";
 import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
-export type StatedRewrite = NginxRewrite & { readonly topic: string };
+export type SourceRewrite = NginxRewrite & { readonly topic: string };
 export type ConvertedRewrite = { readonly path?: HTTPPathModifier; readonly filters: readonly ConvertedFilter[] };
 
 export const noRewrite: ConvertedRewrite = { filters: [] };
 
 /** Whether the pattern matches all paths of the location. */
-export const isUnconditional = ({ topic, pattern }: StatedRewrite): boolean =>
+export const isUnconditional = ({ topic, pattern }: SourceRewrite): boolean =>
   topic === "rewrite-target" || matchesEveryPath(pattern);
 
 /** Converts a rewrite to the simplest path modifier or filter that does the same. Undefined if there is none. */
-function pathChange(rewrite: StatedRewrite, match: LocationMatch): ConvertedRewrite | undefined {
+function pathChange(rewrite: SourceRewrite, match: LocationMatch): ConvertedRewrite | undefined {
   const pattern = withoutExclusion(rewrite.pattern);
   const groups = re2Groups(pattern) ?? 0;
   const target =
@@ -41,7 +41,7 @@ function pathChange(rewrite: StatedRewrite, match: LocationMatch): ConvertedRewr
   return { filters: [{ purpose: "rewrite", spec: { pathRewrite: { pattern, replacement: target } } }] };
 }
 
-export function convertRewrite(scope: LocationScope, rewrite: StatedRewrite, match: LocationMatch): ConvertedRewrite {
+export function convertRewrite(scope: LocationScope, rewrite: SourceRewrite, match: LocationMatch): ConvertedRewrite {
   const { notes, location } = scope;
   const { topic, target } = rewrite;
   const change = rewrite.keepsQuery ? pathChange(rewrite, match) : undefined;
@@ -74,7 +74,7 @@ const ownPath = /^([^$?]*)\$(?:request_uri|uri(?:\$is_args\$args)?)$/;
 
 export function convertRedirect(
   scope: LocationScope,
-  rewrite: StatedRewrite,
+  rewrite: SourceRewrite,
   match: LocationMatch,
   scheme: HttpScheme,
 ): Redirect | undefined {
@@ -114,7 +114,7 @@ export function convertRedirect(
   };
 }
 
-function convertDirectResponse({ status = 200, content }: StatedRewrite): Redirect {
+function convertDirectResponse({ status = 200, content }: SourceRewrite): Redirect {
   const directResponse = { status, ...(status !== 204 && content?.body && content) };
   return { filters: [{ purpose: "answer", spec: { directResponse } }] };
 }

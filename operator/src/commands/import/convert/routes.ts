@@ -1,5 +1,5 @@
-// Distributes the rules of a host over routes: one route for each Ingress and listener, and more if a route reaches the
-// API's limits.
+// Packs the rules that were converted from an nginx host into HTTPRoutes: one for each Ingress and listener, and more
+// if a route reaches the API's limits.
 import type { HTTPRouteMatch, HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
@@ -24,18 +24,18 @@ type ListenerRules = PathRules & { readonly listener: HttpScheme; readonly isOff
 
 export function addRoutes(conversion: NginxConversion, server: NginxServer, parents: ListenerParentRefs): void {
   const { controller, output } = conversion;
-  const passes = isPassthrough(server);
-  if (passes) addPassthrough(conversion, server, parents);
-  const arriving = (scheme: HttpScheme, listener: HttpScheme) =>
+  const hasPassthrough = isPassthrough(server);
+  if (hasPassthrough) addPassthrough(conversion, server, parents);
+  const rulesFor = (scheme: HttpScheme, listener: HttpScheme) =>
     convertServerRules(conversion, server, { scheme, listener }).map(
       (rules): ListenerRules => ({ ...rules, listener, isOffloaded: scheme !== listener }),
     );
   const all = [
     // The HTTPS rules are converted even if the host has no certificate yet, and therefore no HTTPS listener, so that
     // the report already includes their notes.
-    ...(passes ? [] : arriving("https", "https")),
-    ...(isConfigEnabled(controller, "use-forwarded-headers") && !passes ? arriving("https", "http") : []),
-    ...arriving("http", "http"),
+    ...(hasPassthrough ? [] : rulesFor("https", "https")),
+    ...(isConfigEnabled(controller, "use-forwarded-headers") && !hasPassthrough ? rulesFor("https", "http") : []),
+    ...rulesFor("http", "http"),
   ];
   for (const rules of all) {
     const problem = findRuleRejection(rules);
@@ -87,7 +87,7 @@ function packRules(listenerRules: readonly ListenerRules[]): readonly (readonly 
   const routes: MatchingRule[][] = [];
   const byAction = new Map<string, MatchingRule>();
   for (const group of Map.groupBy(listenerRules, ({ match }) => `${match.type} ${match.value}`).values()) {
-    const rules = group.flatMap(finish);
+    const rules = group.flatMap(toRouteRules);
     const [first] = rules;
     if (first === undefined) continue;
     const action = JSON.stringify({ ...first, matches: undefined });
@@ -105,7 +105,7 @@ function packRules(listenerRules: readonly ListenerRules[]): readonly (readonly 
   return routes;
 }
 
-function finish(listenerRules: ListenerRules): MatchingRule[] {
+function toRouteRules(listenerRules: ListenerRules): MatchingRule[] {
   const {
     scope: { closed, location, server, output },
     match: { type, value, start },

@@ -1,5 +1,4 @@
-// Builds the rules of a host for one `ClientScheme`: plain HTTP, HTTPS, or HTTPS that a load balancer in front has
-// terminated.
+// Converts the nginx locations of a host to HTTPRoute rules, for HTTP, HTTPS, or HTTPS that a load balancer has ended.
 import type { HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { isConfigEnabled, redirectStatusOf } from "../nginx/controller.ts";
 import { anyHost, type IngressBackend } from "../nginx/ingress.ts";
@@ -13,7 +12,7 @@ import { canaryBranches } from "./canary.ts";
 import { checkNginxGuards, loginFilters } from "./guards.ts";
 import { type ClientScheme, headerFilters, withConstants } from "./headers.ts";
 import { exactMatch, locationMatch, type LocationMatch, patternMatch, preserveNginxOrder } from "./matches.ts";
-import { convertRedirect, convertRewrite, isUnconditional, noRewrite, type StatedRewrite } from "./rewrite.ts";
+import { convertRedirect, convertRewrite, isUnconditional, noRewrite, type SourceRewrite } from "./rewrite.ts";
 import {
   blockLocation,
   type ConvertedFilter,
@@ -27,7 +26,7 @@ import { corsFilters, experimentalFields, trafficFilters } from "./traffic.ts";
 type LocationEntry = {
   readonly scope: LocationScope;
   readonly match: LocationMatch;
-  readonly redirect?: StatedRewrite;
+  readonly redirect?: SourceRewrite;
 };
 type RuleAction = RuleBody & { readonly header?: HTTPHeaderMatch };
 
@@ -52,7 +51,7 @@ export function convertServerRules(
 }
 
 /** The rewrites and redirects that can apply to a location, up to the first unconditional one. */
-function rewritesAt(scope: LocationScope, { scheme }: ClientScheme): readonly StatedRewrite[] {
+function rewritesAt(scope: LocationScope, { scheme }: ClientScheme): readonly SourceRewrite[] {
   const { server, location, controller, notes } = scope;
   const all = statementsOfKind(statementsAt(server, location), "rewrite").filter(({ when, topic }) => {
     if (
@@ -216,7 +215,7 @@ function forward(
   { scope, match }: LocationEntry,
   schemes: ClientScheme,
   backend: IngressBackend,
-  [rewrite, second]: readonly StatedRewrite[],
+  [rewrite, second]: readonly SourceRewrite[],
 ): readonly RuleAction[] {
   if (rewrite && second)
     blockLocation(scope, rewrite.topic, "a rule can have only one rewrite: give each rewrite its own path", {

@@ -1,3 +1,4 @@
+// The state that all steps of converting ingress-nginx share, and how they report a setting in the import's notes.
 import type { HTTPFilterSpec, LoggedRoute } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { DatabaseKind } from "../../../core/lib/index.ts";
@@ -51,10 +52,7 @@ export function noteSubject(
     : { source: controller.configMap, topic: key, ...rest };
 }
 
-/**
- * Reports a setting that cannot be imported. If the user has decided on one of `choices`, returns it. Otherwise it
- * closes the location, which then returns 403.
- */
+/** Reports a setting that cannot be imported. Returns the user's choice, or else makes the location return 403. */
 export function blockLocation(
   scope: LocationScope,
   topic: string,

@@ -1,3 +1,4 @@
+// Converts the TCP and UDP services of ingress-nginx to listeners with TCPRoutes and UDPRoutes:
 // https://kubernetes.github.io/ingress-nginx/user-guide/exposing-tcp-udp-services/
 import type { Listener, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import { dataOf, namespacedName } from "../input/objects.ts";

@@ -1,4 +1,4 @@
-// Limits, timeouts, CORS, mirrors, error pages, the cache and sessions of a rule that forwards requests.
+// Converts the annotations of ingress-nginx for limits, timeouts, CORS, mirrors, error pages, sessions and retries.
 import { errorBackend } from "../nginx/servers.ts";
 import { corsSettingsOf, defaultIdleSeconds, type RateLimit } from "../nginx/settings.ts";
 import { normalizeCidr, parseCount, parseList } from "../nginx/values.ts";
@@ -75,10 +75,10 @@ export function corsFilters(scope: LocationScope): readonly ConvertedFilter[] {
     /^(?:\*|https?:\/\/(?:\*\.)?[a-z0-9.-]+(?::\d+)?)$/i.test(origin),
   );
   const allowMethods = corsMethods.filter((method) => stated.allowMethods.includes(method));
-  const lost = new Set([...stated.allowOrigins, ...stated.allowMethods]).difference(
+  const unsupported = new Set([...stated.allowOrigins, ...stated.allowMethods]).difference(
     new Set([...allowOrigins, ...allowMethods]),
   );
-  if (lost.size > 0) notes.confirm(subject, `the CORS filter cannot allow ${[...lost].join(", ")}`);
+  if (unsupported.size > 0) notes.confirm(subject, `the CORS filter cannot allow ${[...unsupported].join(", ")}`);
   const isForAll = allowOrigins.includes("*");
   notes.add(
     subject,

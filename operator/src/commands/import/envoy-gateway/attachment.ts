@@ -1,13 +1,12 @@
-// In Envoy Gateway, the most specific policy replaces the others. Our filters add up instead, so a filter gets
-// exceptions for the routes and rules whose own policy replaces it.
+// Attaches the HTTPFilters that Envoy Gateway's policies become to Gateways, routes and rules. There, the most specific
+// policy replaces the others. Our filters add up, so a filter gets exceptions where another replaces it.
 //
-// An excepted route could get more paths later, and a new route could take over an excepted rule's paths. So a guard
-// gets exceptions only with the user's consent. The alternatives are worse. Attaching the Gateway's filters to each
-// route would leave new routes unprotected. Selectors cannot exclude a route by name, miss new namespaces, and apply at
-// all parents. A field that switches a Gateway's filter off would let any route remove its guards.
+// An excepted route could get more paths later, so a guard (a filter that refuses or authenticates) gets exceptions
+// only with the user's consent. Attaching the Gateway's filters to each route would leave new routes unprotected.
+// Selectors cannot exclude a route by name, miss new namespaces, and apply at all parents. A field that switches a
+// Gateway's filter off would let any route remove its guards.
 //
-// The import writes a second Gateway, because each parent has exactly one controller, and tools such as external-dns
-// rely on that.
+// The import writes a second Gateway: each parent has one controller, and tools such as external-dns rely on that.
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import type { ImportNotes } from "../report/notes.ts";
 import {
@@ -51,10 +50,10 @@ type FilterWithExceptions = { readonly filter: PolicyFilter; readonly excepted: 
 /** An HTTPFilter can have 32 exceptions, and an address list may need one of them itself. */
 const maxExceptions = 31;
 
-const has = (filters: readonly PolicyFilter[], { key }: PolicyFilter): boolean =>
+const hasFilter = (filters: readonly PolicyFilter[], { key }: PolicyFilter): boolean =>
   filters.some((each) => each.key === key);
 const distinct = (filters: readonly PolicyFilter[]): readonly PolicyFilter[] =>
-  filters.filter((filter, index) => !has(filters.slice(0, index), filter));
+  filters.filter((filter, index) => !hasFilter(filters.slice(0, index), filter));
 
 /** The features that concern only HTTP. */
 const httpFeatures = /^(cors|csrf|basicAuth|apiKeyAuth|jwt|oidc|extAuth)$/;
@@ -144,7 +143,7 @@ function exempt(
   scopes: readonly MatchScope[],
   policy: SourceObject,
 ): void {
-  const isLacking = ({ filter }: FilterWithExceptions) => !has(wanted, filter);
+  const isLacking = ({ filter }: FilterWithExceptions) => !hasFilter(wanted, filter);
   // A guard may need what an earlier one has verified, so the guards are replaced together.
   const replacesGuards = attached.some((each) => isGuardFeature(each.filter.field) && isLacking(each));
   for (const each of attached) {
@@ -221,7 +220,7 @@ function attachToRoute(
   context: AttachingConversion,
   policies: PolicyIndex,
   route: SourceRoute,
-  above: ReadonlyMap<SourceListener, readonly FilterWithExceptions[]>,
+  byListener: ReadonlyMap<SourceListener, readonly FilterWithExceptions[]>,
   selected: readonly PolicyFilter[],
 ): void {
   const { source, rules } = route;
@@ -233,8 +232,8 @@ function attachToRoute(
   const missingAt = (rule?: SpecField) =>
     listeners.flatMap((listener) => {
       const scopes = rule === undefined ? [] : matchScopesAt(route, rule, listener);
-      const present = [...selected, ...certainFilters((listener && above.get(listener)) ?? [], scopes)];
-      return wantedBy(rule, [listener]).filter((filter) => !has(present, filter));
+      const present = [...selected, ...certainFilters((listener && byListener.get(listener)) ?? [], scopes)];
+      return wantedBy(rule, [listener]).filter((filter) => !hasFilter(present, filter));
     });
   const nameOf = (rule: SpecField) => (isHttpKind(source.kind) ? rule.at("name").text : undefined);
   const policyOf = (rule: SpecField) =>
@@ -252,7 +251,7 @@ function attachToRoute(
       .flatMap((other) => matchScopesAt(route, other))
       .some((other) => scopes.some((each) => mayOverlapException(other, each)));
     if (policy !== undefined) exempt(context, attached, wantedBy(rule), isTaken ? [] : scopes, policy);
-    for (const { field } of selected.filter((filter) => !has(wantedBy(rule), filter)))
+    for (const { field } of selected.filter((filter) => !hasFilter(wantedBy(rule), filter)))
       context.notes.confirm(
         { source: field.source, topic: "targetSelectors" },
         `${describeObject(source)} gets ${field.feature} by its labels, although another policy takes precedence there`,
@@ -260,7 +259,7 @@ function attachToRoute(
   }
   for (const rule of rules.filter((each) => !shared.includes(each))) {
     const present = certainFilters(attached, matchScopesAt(route, rule));
-    for (const filter of distinct(missingAt(rule)).filter((each) => !has(present, each)))
+    for (const filter of distinct(missingAt(rule)).filter((each) => !hasFilter(present, each)))
       context.writer.attach(filter, { ...target, sectionName: nameOf(rule) });
   }
   for (const { filter, excepted } of attached) context.writer.attach(filter, target, exceptionsFor(excepted));
@@ -304,7 +303,7 @@ function listenerFilters(
   policies: PolicyIndex,
 ): ReadonlyMap<SourceListener, readonly FilterWithExceptions[]> {
   const { listeners, routes } = context;
-  const above = new Map(
+  const byListener = new Map(
     listeners.map((listener) => {
       const filters = policies.filtersOf([policies.above(listener) ?? []].flat());
       return [
@@ -319,12 +318,14 @@ function listenerFilters(
     for (const listener of route.listeners)
       for (const { rule, regions: scopes } of exceptionUnitsOf(policies, route, listener)) {
         const chain = policies.chain(route, rule, listener);
-        const [own, attached = []] = [chain.at(-1), above.get(listener)];
+        const [own, attached = []] = [chain.at(-1), byListener.get(listener)];
         if (own === undefined || own === policies.above(listener)) continue;
         const wanted = policies.filtersOf(chain);
         // If the listener does not admit the route, another route gets these requests, and an exception would leave
         // that route unprotected.
-        const isGuardReplaced = attached.some(({ filter }) => isGuardFeature(filter.field) && !has(wanted, filter));
+        const isGuardReplaced = attached.some(
+          ({ filter }) => isGuardFeature(filter.field) && !hasFilter(wanted, filter),
+        );
         if (isGuardReplaced && mayRefuseRoute(context, listener, route)) {
           context.notes.confirm(
             { source: own, topic: "replaces" },
@@ -336,9 +337,9 @@ function listenerFilters(
           // Such a listener serves one route. Only an address list of that route replaces the listener's.
           if (applicableFilters(context, wanted, route.source.kind).length === 0) continue;
           if (routes.every((other) => other === route || !other.listeners.includes(listener))) {
-            above.set(
+            byListener.set(
               listener,
-              attached.filter(({ filter }) => has(wanted, filter) || !maySkip(context.notes, filter, own)),
+              attached.filter(({ filter }) => hasFilter(wanted, filter) || !maySkip(context.notes, filter, own)),
             );
             continue;
           }
@@ -354,15 +355,15 @@ function listenerFilters(
             "CORS preflights must pass the guards of the Gateway first, and a refusal by those guards lacks this policy's Access-Control-* headers",
           );
       }
-  return above;
+  return byListener;
 }
 
 export function attachPolicyFilters(context: AttachingConversion, policies: PolicyIndex): void {
   const { routes } = context;
   if (policies.all.length === 0) return;
-  const above = listenerFilters(context, policies);
+  const byListener = listenerFilters(context, policies);
   const groups = Map.groupBy(
-    [...above].flatMap(([listener, attached]) => attached.map((each) => ({ listener, ...each }))),
+    [...byListener].flatMap(([listener, attached]) => attached.map((each) => ({ listener, ...each }))),
     ({ listener, filter, excepted }) =>
       JSON.stringify([
         namespacedName(listener.gateway),
@@ -385,7 +386,7 @@ export function attachPolicyFilters(context: AttachingConversion, policies: Poli
   for (const route of routes) {
     // A copy that exists alongside its original route has no labels.
     const byLabels = route.name === route.source.name ? selected.get(route.source) : undefined;
-    attachToRoute(context, policies, route, above, byLabels ?? []);
+    attachToRoute(context, policies, route, byListener, byLabels ?? []);
   }
   attachToMissingTargets(context, policies);
 }

@@ -1,5 +1,5 @@
-// In `convertAuthorization`, the first rule that matches a request decides. The policies of `rbac` have no order, so
-// each policy excludes the requests of earlier rules with the opposite action.
+// Converts `authorization` of Envoy Gateway's SecurityPolicy to rbac filters. There, the first matching rule decides.
+// rbac policies have no order, so each excludes the requests of earlier rules with the opposite action.
 import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
 import { type SpecField, unlessEmpty } from "./field.ts";
@@ -57,8 +57,8 @@ function hasClaims({ verdicts }: EnvoyGatewayConversion, field: SpecField, featu
   const providers = features("jwt").at("providers").items;
   const issuerOf = (provider: SpecField | undefined) => provider?.at("issuer").text ?? "";
   const issuer = issuerOf(providers.find((each) => each.at("name").text === field.at("provider").text));
-  const namesakes = providers.filter((each) => issuerOf(each) === issuer);
-  if (namesakes.length !== 1 || (issuer === "" && providers.length > 1))
+  const sameIssuer = providers.filter((each) => issuerOf(each) === issuer);
+  if (sameIssuer.length !== 1 || (issuer === "" && providers.length > 1))
     verdicts.refuse(
       field.at("provider"),
       "it must name a jwt provider that has a unique issuer, and that a policy in the input defines",
@@ -78,7 +78,7 @@ function hasClaims({ verdicts }: EnvoyGatewayConversion, field: SpecField, featu
   ];
 }
 
-/** Envoy Gateway runs extensions before `convertAuthorization` and rate limits. Gatewright runs them afterwards. */
+/** Envoy Gateway runs extensions before authorization and rate limits. Gatewright runs them afterwards. */
 export function checkExtensionOrder({ all, verdicts }: EnvoyGatewayConversion, headers: SpecField): void {
   if (headers.items.length > 0 && all("EnvoyExtensionPolicy").length > 0)
     verdicts.refuse(headers, "it runs before extensions, so it sees what the client has sent", {
@@ -118,7 +118,7 @@ function addressLists(
   conversion: EnvoyGatewayConversion,
   field: SpecField,
   rules: readonly SpecField[],
-  isOpen: boolean,
+  allowsByDefault: boolean,
 ): readonly PolicyFilter[] {
   const listOf = (action: string, all: readonly object[]) => ({
     action,
@@ -135,7 +135,7 @@ function addressLists(
     };
     return allows(rule) ? [] : createPolicyFilter(field, `deny-${index + 1}`, spec);
   });
-  if (isOpen) return denials;
+  if (allowsByDefault) return denials;
   const allowed = rules.filter(allows).flatMap((rule) => principalsOf(conversion, rule));
   const rbac =
     allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", [{ cidr: "0.0.0.0/0" }, { cidr: "::/0" }]);
@@ -159,10 +159,10 @@ export function convertAuthorization(
   features: FeatureReader,
 ): readonly PolicyFilter[] {
   const rules = field.at("rules").items;
-  const isOpen = field.at("defaultAction").text === "Allow";
+  const allowsByDefault = field.at("defaultAction").text === "Allow";
   const conditions = rules.map((rule) => conditionsOf(conversion, rule, features));
   if (rules.every((rule, index) => isAddressList(rule, conditions[index] ?? [], rules.slice(index + 1))))
-    return addressLists(conversion, field, rules, isOpen);
+    return addressLists(conversion, field, rules, allowsByDefault);
   for (const rule of rules.filter((each) => geolocationsOf(each).length > 0))
     conversion.verdicts.refuse(
       rule.at("principal.clientIPGeoLocations"),
@@ -185,7 +185,7 @@ export function convertAuthorization(
     ...rules.flatMap((rule, index) =>
       allows(rule) ? [[`rule-${index + 1}`, unlessDenied(matches.slice(index, index + 1), index)]] : [],
     ),
-    ...(isOpen ? [["default", unlessDenied([], rules.length)]] : []),
+    ...(allowsByDefault ? [["default", unlessDenied([], rules.length)]] : []),
   ];
   const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
   const filter = createPolicyFilter(field, "authorization", opaqueFilterSpec("rbac", "RBACPerRoute", { rbac }));

@@ -1,4 +1,4 @@
-// Backends become Services, and the settings of connections to backends become ServicePolicies.
+// Converts Envoy Gateway's Backends to Services, and its settings for upstream connections to ServicePolicies.
 import { isIP } from "node:net";
 import { deepEqual, type Fields, fieldsOf, listOf, namespaceOf, parseDurationMs } from "../../../core/lib/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";

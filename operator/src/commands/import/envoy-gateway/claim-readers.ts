@@ -1,5 +1,5 @@
-// Envoy Gateway stores a token's claims in Envoy's metadata under the name of its provider. Gatewright stores those of
-// all providers under one key, so whatever reads them must change.
+// Adapts the imported headers and scripts that read JWT claims from Envoy's metadata. Envoy Gateway stores claims under
+// the provider's name, and Gatewright stores those of all providers under one key.
 import { claimsKey, claimsNamespace } from "../../../filters/index.ts";
 import type { EnvoyGatewayConversion } from "./conversion.ts";
 import { type SpecField, specFieldOf } from "./field.ts";

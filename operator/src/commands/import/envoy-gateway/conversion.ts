@@ -1,4 +1,5 @@
-// What all steps of the conversion share.
+// The state and helpers that all steps of importing from Envoy Gateway share. `notes` collects the report and its
+// questions to the user. `verdicts` tracks the features that cannot be converted.
 import type { Channel } from "../../../inspect/check/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
 import { compareText, type Fields, fieldOf, fieldsOf, isFields, parseDurationMs } from "../../../core/lib/index.ts";
@@ -62,7 +63,7 @@ export function createPolicyFilter(field: SpecField, purpose: string, stated: ob
 
 export const closedPurpose = "closed";
 
-/** The filter that takes the place of a guard that is not converted. */
+/** Denies all requests, in place of a security feature that is not converted. */
 export const closedFilter = (field: SpecField): PolicyFilter =>
   createPolicyFilter(field, closedPurpose, { rbac: { action: "DENY", policies: [{ name: "not-imported" }] } });
 

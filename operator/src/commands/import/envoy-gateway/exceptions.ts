@@ -1,4 +1,5 @@
-// An exception can name a route, but no rule. So a single rule can skip a filter only by its hosts and paths.
+// Builds `except` of an HTTPFilter, by which requests skip it, for the routes and rules whose own Envoy Gateway policy
+// replaces the filter. An exception can name a route but no rule, so a rule is excepted by its hosts and paths.
 import type { Fields } from "../../../core/lib/index.ts";
 import { coversHostname } from "../../../gatewayapi/index.ts";
 import { createManifest } from "../convert/output.ts";

@@ -1,4 +1,4 @@
-// The filter for `convertExtAuth` of a SecurityPolicy.
+// Converts `extAuth` of Envoy Gateway's SecurityPolicy to an HTTPFilter with Envoy's ext_authz.
 import { convertServerRef } from "./backends.ts";
 import {
   createPolicyFilter,
@@ -11,7 +11,8 @@ import { isStrategic } from "./policies.ts";
 
 /**
  * Envoy reads `context_extensions` only from the per-route configuration under the name of the filter's entry in the
- * chain, and our slots already use that key. So the auth server can get these values only as metadata of the gRPC call.
+ * chain, and our shared filter chain already uses that key. So the auth server can get these values only as metadata of
+ * the gRPC call.
  */
 function contextOf({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   const why = "the auth server gets no context_extensions, although its decision may depend on them";

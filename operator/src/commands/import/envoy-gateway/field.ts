@@ -1,9 +1,10 @@
+// Reads the spec of an unvalidated Envoy Gateway object, and remembers each value's path for the import's report.
 import type { Path } from "@gatewright/crd-types/schema";
 import { type Fields, fieldOf, isFields, listOf } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 import type { NoteSubject } from "../report/notes.ts";
 
-/** A value in an unvalidated object, with its position. Reading a missing field never fails. */
+/** Reading a missing field never fails. */
 export class SpecField {
   readonly source: SourceObject;
   /** The path below `spec`. */
@@ -30,10 +31,7 @@ export class SpecField {
     return new SpecField(this.source, [...this.path, name], fieldOf(this.value, name), layers);
   }
 
-  /**
-   * The object that sets the value. A reference is resolved in that object's namespace, even if a route's policy
-   * inherits it.
-   */
+  /** The object that sets the value. A reference is resolved in its namespace, even if another policy inherits it. */
   get owner(): SourceObject {
     return this.layers.at(-1)?.source ?? this.source;
   }

@@ -1,3 +1,4 @@
+// Writes the GatewayClass and MeshConfig for the Gateways imported from Envoy Gateway, with the permissions they need.
 import { compareText, databaseKinds } from "../../../core/lib/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { describeMaxMind, maxMindDatabase } from "../convert/geoip.ts";

@@ -1,5 +1,4 @@
-// Each Gateway is converted to a new Gateway with its own MeshConfig, which is built from its EnvoyProxy and its
-// policies.
+// Converts each Gateway of Envoy Gateway to a new one, with a MeshConfig built from its EnvoyProxy and its policies.
 import { deepEqual, fieldOf, type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { configGroup, createManifest } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
@@ -33,7 +32,11 @@ const defaults = {
 const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
 
 /** While the old load balancer exists, the new one must not claim its DNS name or its address. */
-function withoutClaims({ notes, options }: AttachingConversion, source: SourceObject, annotations: unknown): unknown {
+function withoutLbIdentity(
+  { notes, options }: AttachingConversion,
+  source: SourceObject,
+  annotations: unknown,
+): unknown {
   if (options.isInPlace || annotations === undefined) return annotations;
   const { claims = [], others = [] } = Object.groupBy(Object.entries(fieldsOf(annotations)), ([name]) =>
     /external-dns|load-?balancer-?(ip|name)|eip-allocations|private-ipv4|pip-name|lbipam\.cilium\.io\/ips|lb-ipam-ips/i.test(
@@ -67,7 +70,7 @@ function proxySettingsOf(
       externalTrafficPolicy: "Local",
       ...service,
       ...(service["type"] === "ClusterIP" && { externalTrafficPolicy: undefined }),
-      annotations: withoutClaims(context, proxies.at(-1) ?? gateway, service["annotations"]),
+      annotations: withoutLbIdentity(context, proxies.at(-1) ?? gateway, service["annotations"]),
     },
   };
   const telemetry = withoutUndefined(
@@ -205,7 +208,7 @@ export function convertGateway(
     addresses: options.isInPlace ? spec.at("addresses").value : undefined,
     infrastructure: {
       labels: spec.at("infrastructure.labels").value,
-      annotations: withoutClaims(context, gateway, spec.at("infrastructure.annotations").value),
+      annotations: withoutLbIdentity(context, gateway, spec.at("infrastructure.annotations").value),
       parametersRef: { group: configGroup, kind: "MeshConfig", name },
     },
     tls: deepMerge(clientCertificateRef && { backend: { clientCertificateRef } }, spec.at("tls").value),
@@ -227,7 +230,7 @@ export function convertGateway(
   return proxies.map((proxy) => specFieldOf(proxy).at("routingType")).findLast(({ isSet }) => isSet);
 }
 
-const isOffered = (cipher: string): boolean =>
+const isSupportedCipher = (cipher: string): boolean =>
   findAdmissionError(
     createManifest("MeshConfig", { name: "imported" }, { clients: { tls: { ciphers: [cipher] } } }),
   ) === undefined;
@@ -264,7 +267,7 @@ function convertListenerTls(
     ciphers: tls
       .at("ciphers")
       .texts.flatMap((each) => each.match(/[\w-]+/g) ?? [])
-      .filter(isOffered)
+      .filter(isSupportedCipher)
       .join(","),
     alpn: tls
       .at("alpnProtocols")

@@ -1,4 +1,5 @@
-// The request headers that the features of policies read and set.
+// Lists the request headers that each feature of Envoy Gateway's policies reads and sets, so that the import can tell
+// where a different order of filters changes what an auth filter or a rate limit sees.
 import type { SourceObject } from "../input/objects.ts";
 import { type SpecField, specFieldOf } from "./field.ts";
 

@@ -1,3 +1,4 @@
+// Runs the import from Envoy Gateway: converts its Gateways, policies and routes to manifests and notes for a report.
 import { groupOf } from "@gatewright/crd-types";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
 import { compareText, deepEqual, fieldsOf, textOf } from "../../../core/lib/index.ts";
@@ -43,17 +44,17 @@ export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
   );
 
 /** The objects that the import reads, once each and in a fixed order. Their names are safe for files and commands. */
-function usable(objects: readonly SourceObject[], notes: ImportNotes): readonly SourceObject[] {
+function importableObjects(objects: readonly SourceObject[], notes: ImportNotes): readonly SourceObject[] {
   const byName = new Map<string, SourceObject>();
   const hasNamespaces = objects.some((each) => groupIn(each) === gatewayGroup && each.namespace !== "default");
-  for (const stated of objects) {
-    const source = groupIn(stated) === envoyGatewayGroup ? withCrdDefaults(stated) : stated;
+  for (const given of objects) {
+    const source = groupIn(given) === envoyGatewayGroup ? withCrdDefaults(given) : given;
     const group = groupIn(source);
     const isRead = catalogs.has(source.kind)
       ? group === envoyGatewayGroup
       : ["", gatewayGroup, envoyGatewayGroup].includes(group);
-    const isOfOthers = !isRead && group !== "config.aether.io" && readForeignPolicy(source.value) !== undefined;
-    if (isOfOthers)
+    const isForeignPolicy = !isRead && group !== "config.aether.io" && readForeignPolicy(source.value) !== undefined;
+    if (isForeignPolicy)
       notes.confirm(
         { source, topic: "kind" },
         `it is not imported: Gatewright does not read ${source.kind} ${group === "" ? "without a group in its apiVersion" : `of ${group}`}`,
@@ -83,10 +84,9 @@ function usable(objects: readonly SourceObject[], notes: ImportNotes): readonly 
   return [...byName].toSorted(([left], [right]) => compareText(left, right)).map(([, source]) => source);
 }
 
-/** Converts the objects of Envoy Gateway to files of manifests, and notes for the report. */
-export function importEnvoyGateway(stated: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
+export function importEnvoyGateway(given: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
   const notes = createImportNotes(options.decisions);
-  const objects = usable(stated, notes);
+  const objects = importableObjects(given, notes);
   const byKind = Map.groupBy(objects, ({ kind }) => kind);
   const verdicts = createFieldVerdicts(notes);
   const conversion: EnvoyGatewayConversion = {
@@ -157,7 +157,7 @@ export function importEnvoyGateway(stated: readonly SourceObject[], options: Env
 
 // Each filter is valid by itself. Only translation can tell whether the filters of a rule also work together.
 
-/** Blocks each route that would return 500 with the filters that it gets, and asks about one whose hash they defeat. */
+/** Reports each route that would return 500 with its filters, and asks about one whose hashing they defeat. */
 function noteConflicts(context: AttachingConversion, files: ReadonlyMap<string, string>): void {
   const { routes, options, notes, all } = context;
   const attached = ({ source, parentRefs }: SourceRoute) => {

@@ -1,4 +1,4 @@
-// Which rules of `rateLimit` apply, in one policy and after the merge of two.
+// Finds which `rateLimit` rules of Envoy Gateway's BackendTrafficPolicies apply, alone and after a merge of two.
 import type { SourceObject } from "../input/objects.ts";
 import { SpecField, specFieldOf } from "./field.ts";
 
@@ -22,12 +22,17 @@ export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boo
     const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
     return new SpecField(source, path, { local, global });
   };
-  const [above, below] = [rulesIn(parent, "local"), rulesIn(own, "local")];
-  const staysApart = below.length === 0 || (isStrategic && [...above, ...below].every(hasSelectors));
-  const inherited = staysApart || (!isStrategic && below.some(hasSelectors)) ? [] : above.filter(hasSelectors);
+  const [parentRules, routeRules] = [rulesIn(parent, "local"), rulesIn(own, "local")];
+  const staysApart = routeRules.length === 0 || (isStrategic && [...parentRules, ...routeRules].every(hasSelectors));
+  const inherited =
+    staysApart || (!isStrategic && routeRules.some(hasSelectors)) ? [] : parentRules.filter(hasSelectors);
   const global = rulesIn(own, "global");
   return [
-    withRules(parent, staysApart ? above : [], isStrategic || global.length === 0 ? rulesIn(parent, "global") : []),
-    withRules(own, [...below, ...inherited], global),
+    withRules(
+      parent,
+      staysApart ? parentRules : [],
+      isStrategic || global.length === 0 ? rulesIn(parent, "global") : [],
+    ),
+    withRules(own, [...routeRules, ...inherited], global),
   ];
 }

@@ -1,4 +1,5 @@
-// Which policy of a kind applies to which target, and the filters that a policy becomes.
+// Resolves which of Envoy Gateway's policies applies to each listener, route and rule, and converts it to filters. A
+// feature is a top-level field of a policy's spec.
 import { compareText, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";

@@ -1,5 +1,5 @@
-// Converts the rules of `convertRateLimit`. A rule for all requests, or for each client, becomes a typed limit. Other
-// rules become Envoy's rate limit descriptors.
+// Converts `rateLimit` of Envoy Gateway's BackendTrafficPolicy. A rule for all requests, or for each client, becomes a
+// typed limit (`localRateLimit` or `globalRateLimit`). Other rules become Envoy's rate limit descriptors.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
 import { checkExtensionOrder, cidrRange } from "./authorization.ts";
@@ -43,12 +43,12 @@ const needsRoute = (rule: SpecField): boolean =>
 /** The typed form of a rule, if it has one. */
 function typedLimit(rule: SpecField) {
   const ranges = selected(rule, "sourceCIDR");
-  const isOfAll = (range: SpecField) =>
+  const isPerClient = (range: SpecField) =>
     isDistinct(range) && range.at("value").text?.endsWith("/0") && !range.at("invert").isTrue;
   const hasCondition = ["headers", "methods", "path", "queryParams"].some((name) => selected(rule, name).length > 0);
   const seconds = secondsOf(rule);
   // A typed limit would also count the requests that lack a header.
-  if (hasCondition || !ranges.every(isOfAll) || seconds > day || needsRoute(rule) || rule.at("cost").isSet)
+  if (hasCondition || !ranges.every(isPerClient) || seconds > day || needsRoute(rule) || rule.at("cost").isSet)
     return undefined;
   return {
     requests: requestsOf(rule),
@@ -164,16 +164,19 @@ function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): reado
   if (only !== undefined && others.length === 0)
     return [createPolicyFilter(field, "local-limit", { localRateLimit: only })];
   // The rule without selectors counts only the requests that match no other rule.
-  const usual = rules.length > 1 || targetsOnlyRoutes(field) ? rules.find((rule) => !hasSelectors(rule)) : undefined;
-  if (usual && needsRoute(usual))
+  const defaultRule =
+    rules.length > 1 || targetsOnlyRoutes(field) ? rules.find((rule) => !hasSelectors(rule)) : undefined;
+  if (defaultRule && needsRoute(defaultRule))
     notes.confirm(
-      usual.at("limit.requests").subject,
+      defaultRule.at("limit.requests").subject,
       "the rule without selectors has one counter for all routes; in Envoy Gateway, each route had its own",
     );
-  const descriptors = rules.flatMap((rule) => (rule === usual ? [] : { rule, ...descriptorOf(rule) }));
+  const descriptors = rules.flatMap((rule) => (rule === defaultRule ? [] : { rule, ...descriptorOf(rule) }));
   const config = {
     statPrefix: "imported",
-    tokenBucket: usual ? bucketOf(usual) : { maxTokens: 2 ** 32 - 1, tokensPerFill: 2 ** 32 - 1, fillInterval: "1s" },
+    tokenBucket: defaultRule
+      ? bucketOf(defaultRule)
+      : { maxTokens: 2 ** 32 - 1, tokensPerFill: 2 ** 32 - 1, fillInterval: "1s" },
     filterEnabled: always,
     filterEnforced: always,
     enableXRatelimitHeaders: "DRAFT_VERSION_03",

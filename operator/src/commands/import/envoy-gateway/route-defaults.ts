@@ -1,4 +1,5 @@
-// Timeouts and retries are fields of a rule, or defaults of a Gateway. The import does not edit rules for them.
+// Converts the timeouts and retries of Envoy Gateway's BackendTrafficPolicies to `routeDefaults` of a Gateway's
+// MeshConfig. The import does not edit rules for them.
 import { type Fields, parseDurationMs } from "../../../core/lib/index.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { describeObject } from "./conversion.ts";
@@ -10,15 +11,15 @@ import { isHttpKind } from "./topology.ts";
 /** Envoy's default, which Envoy Gateway keeps. */
 const defaultTimeout = "15s";
 
-const lengthOf = (timeout: string): number => parseDurationMs(timeout) || Infinity;
+const durationMs = (timeout: string): number => parseDurationMs(timeout) || Infinity;
 
 function retryOf(field: SpecField): Fields {
-  const on = field.at("retryOn");
-  const triggers = on.at("triggers").texts;
+  const retryOn = field.at("retryOn");
+  const triggers = retryOn.at("triggers").texts;
   const has = (trigger: string) => triggers.includes(trigger);
   const codes = [
-    ...(on.isSet ? [] : [503]),
-    ...(triggers.length === 0 || has("retriable-status-codes") ? on.at("httpStatusCodes").texts.map(Number) : []),
+    ...(retryOn.isSet ? [] : [503]),
+    ...(triggers.length === 0 || has("retriable-status-codes") ? retryOn.at("httpStatusCodes").texts.map(Number) : []),
     ...(has("5xx") ? [500, 501] : []),
     ...(has("5xx") || has("gateway-error") ? [502, 503, 504] : []),
     ...(has("retriable-4xx") ? [409] : []),
@@ -39,7 +40,7 @@ export function convertRouteDefaults(
   const { notes, lookup } = context;
   const listeners = context.listeners.filter((listener) => listener.gateway === gateway && listener.isHttp);
   if (listeners.length === 0) return {};
-  const own = policies.of(toPolicyTarget(gateway));
+  const gatewayPolicy = policies.of(toPolicyTarget(gateway));
   const chains = [
     ...listeners.map((listener) => [policies.above(listener) ?? []].flat()),
     ...context.routes.flatMap((route) =>
@@ -66,8 +67,8 @@ export function convertRouteDefaults(
   const timeouts = all.map((features) => features("timeout").at("http.requestTimeout"));
   const request = timeouts
     .map(({ text }) => text ?? defaultTimeout)
-    .reduce((left, right) => (lengthOf(right) > lengthOf(left) ? right : left));
-  for (const field of timeouts.filter(({ text }) => lengthOf(text ?? defaultTimeout) !== lengthOf(request)))
+    .reduce((left, right) => (durationMs(right) > durationMs(left) ? right : left));
+  for (const field of timeouts.filter(({ text }) => durationMs(text ?? defaultTimeout) !== durationMs(request)))
     if (field.isSet)
       notes.confirm(
         field.subject,
@@ -82,14 +83,14 @@ export function convertRouteDefaults(
   const upgrades = all
     .flatMap((features) => features("httpUpgrade").items.map((each) => each.at("type")))
     .filter(({ text }) => text !== undefined && !/^(websocket|spdy\/3\.1|connect)$/i.test(text));
-  const longest = timeouts.filter(({ text }) => text === request && lengthOf(request) !== lengthOf(defaultTimeout));
+  const longest = timeouts.filter(({ text }) => text === request && durationMs(request) !== durationMs(defaultTimeout));
   for (const { source, subject, text } of [...longest, ...upgrades])
     if (source.namespace !== gateway.namespace)
       notes.confirm(subject, `${text} will apply to the routes of all namespaces on ${describeObject(gateway)}`);
-  const retry = own && specFieldOf(own).at("retry");
+  const retry = gatewayPolicy && specFieldOf(gatewayPolicy).at("retry");
   for (const field of all
     .map((features) => features("retry"))
-    .filter(({ source }) => source !== own && source !== gateway))
+    .filter(({ source }) => source !== gatewayPolicy && source !== gateway))
     if (field.isSet)
       notes.confirm(field.subject, "it is left out: only a whole Gateway has a default, so set retry in the rules");
     else if (retry?.isSet)
@@ -101,7 +102,7 @@ export function convertRouteDefaults(
   return {
     routeDefaults: { http: rules, grpc: rules },
     clients: {
-      streamIdleTimeout: own && specFieldOf(own).at("timeout.http.streamIdleTimeout").text,
+      streamIdleTimeout: gatewayPolicy && specFieldOf(gatewayPolicy).at("timeout.http.streamIdleTimeout").text,
       upgrades: unlessEmpty([...new Set(upgrades.map(({ text }) => text))]),
     },
   };

@@ -1,5 +1,5 @@
-// A route that names an HTTPRouteFilter or a Backend works only for Envoy Gateway, so the new Gateway gets a copy.
-// All other routes only need the new Gateway as a second parent.
+// Moves routes from Envoy Gateway to the imported Gateway. A route that names an HTTPRouteFilter or a Backend gets a
+// converted copy. All others only need the new Gateway as a second parent, which a script adds.
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";

@@ -1,4 +1,5 @@
-// The filters of a SecurityPolicy.
+// Converts Envoy Gateway's SecurityPolicy to HTTPFilters: in the typed form (a short field such as `jwt`) where that
+// does the same, and otherwise in the opaque form (Envoy's own configuration).
 import { escapeRegex, parseDurationMs } from "../../../core/lib/index.ts";
 import { claimsKey } from "../../../filters/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";
@@ -87,8 +88,7 @@ function apiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
       createPolicyFilter(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } }),
     ];
   }
-  // The opaque form names each entry, and the values stay in the Secrets. If several entries have the same name, the
-  // first is used.
+  // The opaque form names each entry; values stay in the Secrets. Of entries with one name, the first is used.
   const entries = secrets.flatMap((secret) => {
     const known = lookup("Secret", namespacedName(secret));
     if (known === undefined)
@@ -119,7 +119,7 @@ const claimsToHeadersOf = (provider: SpecField) =>
   }));
 
 /** Where the keys of a provider come from. */
-function keysOf(conversion: EnvoyGatewayConversion, provider: SpecField) {
+function jwksOf(conversion: EnvoyGatewayConversion, provider: SpecField) {
   const [remote, local] = [provider.at("remoteJWKS"), provider.at("localJWKS")];
   const { source } = provider;
   if (remote.isSet) {
@@ -177,7 +177,7 @@ function opaqueJwt(conversion: EnvoyGatewayConversion, field: SpecField) {
   };
   const valuesFrom = providers.map(({ provider, name }) => ({
     field: `providers.${name}.localJwks.inlineString`,
-    ...keysOf(conversion, provider).keysFrom,
+    ...jwksOf(conversion, provider).keysFrom,
   }));
   return { ...opaqueFilterSpec("jwt_authn", "JwtAuthentication", config), valuesFrom };
 }
@@ -210,7 +210,7 @@ function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: Fea
           ISSUER: "the claim iss of the tokens",
         }),
       audiences: unlessEmpty(provider.at("audiences").texts),
-      ...keysOf(conversion, provider),
+      ...jwksOf(conversion, provider),
       tokenFrom: Object.values(tokenFrom).some(Boolean) ? tokenFrom : undefined,
       claimsToHeaders: unlessEmpty(claimsToHeadersOf(provider)),
       forwardToken: true,

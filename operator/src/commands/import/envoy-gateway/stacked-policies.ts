@@ -1,12 +1,12 @@
-// In Envoy Gateway, a request passes a single list of filters. In Gatewright, it passes the filters of its Gateway, and
-// then those of its route.
+// Reports what changes where both a route and its Gateway have a policy. In Envoy Gateway, a request passes a single
+// list of filters. In Gatewright, it passes those of its Gateway, and then those of its route.
 import { describeObject, type PolicyFilter } from "./conversion.ts";
 import type { AttachingConversion } from "./attachment.ts";
 import type { PolicyIndex } from "./policies.ts";
 import { isGuardFeature } from "./verdicts.ts";
 
 /** The features that can refuse a request, in the order in which Envoy Gateway runs them. */
-const refusing = [
+const rejectingFeatures = [
   "faultInjection",
   "csrf",
   "extAuth",
@@ -19,7 +19,7 @@ const refusing = [
   "rateLimit",
 ];
 
-const positionOf = ({ field }: PolicyFilter): number => refusing.indexOf(field.feature);
+const positionOf = ({ field }: PolicyFilter): number => rejectingFeatures.indexOf(field.feature);
 
 const isGlobalLimit = ({ purpose }: PolicyFilter): boolean => purpose.startsWith("global-limit");
 
@@ -36,7 +36,6 @@ const headersOf = ({ field }: PolicyFilter): readonly string[] => [
     .flatMap((copy) => copy.at("header").text ?? []),
 ];
 
-/** Notes what differs for routes that have their own policy, and whose Gateway has one too. */
 export function noteStackedPolicies({ routes, notes }: AttachingConversion, kinds: readonly PolicyIndex[]): void {
   for (const route of routes)
     for (const listener of route.listeners.filter(({ isHttp }) => isHttp))

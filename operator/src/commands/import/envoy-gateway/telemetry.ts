@@ -1,4 +1,4 @@
-// The access log and the tracing of an EnvoyProxy, as `telemetry` of a Gateway's MeshConfig.
+// Converts the access log and tracing of Envoy Gateway's EnvoyProxy to `telemetry` of a Gateway's MeshConfig.
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
 import { type BackendService, resolveBackendService } from "./backends.ts";

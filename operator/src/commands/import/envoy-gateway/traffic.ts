@@ -1,4 +1,5 @@
-// The filters of a BackendTrafficPolicy, a ClientTrafficPolicy and an EnvoyExtensionPolicy.
+// Converts the fields of Envoy Gateway's BackendTrafficPolicy, ClientTrafficPolicy and EnvoyExtensionPolicy to
+// HTTPFilters and TrafficExtensions, for `gatewright import`.
 import { parseQuantity } from "../../../core/lib/index.ts";
 import { maxFixedBytes } from "../../../filters/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";
@@ -217,7 +218,7 @@ const bodyModes = new Map(
   Object.entries({ Streamed: "STREAMED", Buffered: "BUFFERED", FullDuplexStreamed: "FULL_DUPLEX_STREAMED" }),
 );
 
-function processor(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertExtProc(conversion: EnvoyGatewayConversion, field: SpecField) {
   const modesOf = (side: string) => {
     const stated = field.at(`processingMode.${side}`);
     const body = bodyModes.get(stated.at("body").text ?? "");
@@ -318,6 +319,8 @@ export const extensionConverters: Converters = {
       });
     }),
   extProc: (conversion, field) =>
-    field.items.map((each, index) => createPolicyFilter(field, `ext-proc-${index + 1}`, processor(conversion, each))),
+    field.items.map((each, index) =>
+      createPolicyFilter(field, `ext-proc-${index + 1}`, convertExtProc(conversion, each)),
+    ),
   wasm,
 };

@@ -1,4 +1,5 @@
-// Gives fields their verdicts, and remembers the features that are not converted.
+// Records for the import's report what becomes of each field of an Envoy Gateway object: its verdict. If a guard (a
+// feature that authenticates or refuses requests) cannot be converted, its routes return 403.
 import type { Fields } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 import { blockedChoices, type Choices, type ImportNotes } from "../report/notes.ts";
@@ -20,10 +21,7 @@ export function createFieldVerdicts(notes: ImportNotes) {
   const outcomes = new Map<SourceObject, Map<string, RefusalOutcome>>();
   const judge = (source: SourceObject) => catalogs.get(source.kind)?.judge(specFieldOf(source)) ?? [];
 
-  /**
-   * Refuses to convert the feature of a field: the targets of a guard fail closed, and any other feature is left out.
-   * If the user has picked one of `choices`, the feature is not refused, and this returns the answer.
-   */
+  /** Refuses to convert a field's feature, unless the user has picked one of `choices`: then it returns that. */
   function refuse(field: SpecField, why: string, choices: Choices = {}): string | undefined {
     const closes = isGuardFeature(field);
     const answer = closes

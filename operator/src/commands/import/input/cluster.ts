@@ -1,3 +1,4 @@
+// Reads the input of `gatewright import` from a cluster: the objects of ingress-nginx, or those of Envoy Gateway.
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { fieldsOf, isFields, listOf, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
@@ -7,7 +8,7 @@ import { dataOf, dig, type ImportInput, type SourceObject, stringMapOf, toSource
 
 type Requester = Pick<ApiServer, "request">;
 
-const listed = {
+const listPaths = {
   Ingress: "/apis/networking.k8s.io/v1/ingresses",
   IngressClass: "/apis/networking.k8s.io/v1/ingressclasses",
   Service: "/api/v1/services",
@@ -15,12 +16,9 @@ const listed = {
   DaemonSet: "/apis/apps/v1/daemonsets",
 };
 
-/**
- * Reads the objects to import, by GET requests only. The only Secrets that it reads are those with password hashes for
- * basic authentication, never those of certificates.
- */
+/** Sends only GET requests. Of Secrets, it reads only those for basic authentication, never certificates. */
 export async function readCluster(api: ApiServer): Promise<ImportInput> {
-  const objects = (await Promise.all(Object.entries(listed).map(([kind, path]) => list(api, kind, path)))).flat();
+  const objects = (await Promise.all(Object.entries(listPaths).map(([kind, path]) => list(api, kind, path)))).flat();
   const labelled = await list(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
   objects.push(...labelled.filter(isControllerConfig));
   const get = createGetter(api);
@@ -48,7 +46,7 @@ const gatewayKinds = [
   ],
 ] as const;
 
-/** Reads what an import from Envoy Gateway needs. Of Secrets, it reads only those with API keys, for the names of their entries. */
+/** Reads the objects for Envoy Gateway. Of Secrets, it reads only those with API keys, for their entry names. */
 export async function readGateways(api: Requester): Promise<ImportInput> {
   async function listServed(group: string, versions: string, kind: string): Promise<readonly SourceObject[]> {
     const plural = `${kind

@@ -1,3 +1,4 @@
+// Parses the YAML files given to `gatewright import` into Kubernetes objects that remember their file and line.
 import { groupOf } from "@gatewright/crd-types";
 import type { Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";
@@ -32,7 +33,7 @@ export const namespacedName = ({ namespace, name }: { readonly namespace: string
 
 export const dig = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
 
-/** The API server ignores the namespace of these kinds, and charts often write one. All their objects count as in `default`. */
+/** The API server ignores the namespace that charts often give these kinds, so all count as in `default`. */
 const clusterScoped = new Set(["GatewayClass", "IngressClass", "Namespace", "ClusterTrustBundle"]);
 
 export const toSourceObject = (value: Fields, kind = textOf(value["kind"])): SourceObject => ({
@@ -104,10 +105,7 @@ export function parseInputs(inputs: readonly Input[]): ImportInput {
   return { objects, unreadable };
 }
 
-/**
- * Whether an object's kind merely has the same name as one that we read. Knative and OpenShift have their own kinds
- * called Service or Ingress.
- */
+/** Whether the kind only shares its name with one that we read, as Knative's Service does. */
 const isNamesake = ({ apiVersion, kind }: Fields): boolean =>
   (kind === "Service" || kind === "Ingress") &&
   !["", "extensions", "networking.k8s.io"].includes(groupOf(textOf(apiVersion)));

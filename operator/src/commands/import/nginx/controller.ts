@@ -1,3 +1,4 @@
+// Finds the installations of ingress-nginx among the objects to import, with their flags and ConfigMaps.
 import { compareText, listOf, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import { dataOf, dig, namespacedName, type ObjectLookup, type SourceObject, stringMapOf } from "../input/objects.ts";
@@ -54,7 +55,7 @@ export function controllerArguments(workload: SourceObject): ControllerArguments
   return undefined;
 }
 
-/** Whether an object is the controller's ConfigMap, by the names that the chart and the static manifests give to it. */
+/** Whether an object has the name that the chart or the static manifests give the controller's ConfigMap. */
 export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
   kind === "ConfigMap" && /(?:ingress-nginx|nginx-ingress)(?:.*-controller)?$|^nginx-configuration$/.test(name);
 
@@ -76,23 +77,27 @@ export function findControllers(
     );
     return fitting.find(({ flags }) => flags.get("ingress-class") === name) ?? fitting[0];
   };
-  const ours = [...classes.keys()].filter((name) => controllerOf(name).includes("ingress-nginx") || runnerOf(name));
+  const nginxClasses = [...classes.keys()].filter(
+    (name) => controllerOf(name).includes("ingress-nginx") || runnerOf(name),
+  );
   const assumed = wanted ?? running[0]?.flags.get("ingress-class") ?? "nginx";
-  const names = wanted === undefined && ours.length > 0 ? ours.toSorted(compareText) : [assumed];
+  const names = wanted === undefined && nginxClasses.length > 0 ? nginxClasses.toSorted(compareText) : [assumed];
 
-  function guess(isIt: (object: SourceObject) => boolean): SourceObject | undefined {
-    const keys = [...new Set(objects.filter((each) => each.kind === "ConfigMap" && isIt(each)).map(namespacedName))];
+  function guess(isWanted: (object: SourceObject) => boolean): SourceObject | undefined {
+    const keys = [
+      ...new Set(objects.filter((each) => each.kind === "ConfigMap" && isWanted(each)).map(namespacedName)),
+    ];
     if (keys.length <= 1) return lookup("ConfigMap", keys[0] ?? "");
     throw new ImportError(`the controller's ConfigMap may be ${keys.join(" or ")}: add its Deployment to the input`);
   }
 
   return names.map((className) => {
     if (!className.split(".").every(isLabel)) throw new ImportError(`${className} is not the name of an IngressClass`);
-    if (classes.has(className) && !ours.includes(className))
+    if (classes.has(className) && !nginxClasses.includes(className))
       throw new ImportError(`IngressClass ${className} belongs to ${controllerOf(className)}, not to ingress-nginx`);
     const { workload, flags = new Map<string, string>(), minor = lastMinor } = runnerOf(className) ?? {};
-    const named = (flag: string, isIt: (object: SourceObject) => boolean) =>
-      workload === undefined ? guess(isIt) : lookup("ConfigMap", flags.get(flag) ?? "");
+    const named = (flag: string, isWanted: (object: SourceObject) => boolean) =>
+      workload === undefined ? guess(isWanted) : lookup("ConfigMap", flags.get(flag) ?? "");
     const streams = (protocol: string) =>
       named(
         `${protocol}-services-configmap`,

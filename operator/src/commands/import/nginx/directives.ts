@@ -58,10 +58,7 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
 
 const controls: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
-/**
- * Removes the quotes and escapes of a word. `\n`, `\r` and `\t` are resolved only with `hasControls`, which is for the
- * body of `return`. A regular expression understands them as they are.
- */
+/** Removes quotes and escapes. Only `hasControls` (for `return`) resolves `\n`, `\r` and `\t`; regexes keep them. */
 const unquote = (word: string, hasControls: boolean): string =>
   (/^["']/.test(word) ? word.slice(1, -1) : word).replaceAll(
     hasControls ? /\\(["'\\nrt])/g : /\\(["'\\])/g,

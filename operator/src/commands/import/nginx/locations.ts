@@ -1,4 +1,4 @@
-// How nginx selects a server and a location, and what applies there.
+// Models how nginx selects a server and a location for a request, and which directives apply there.
 // https://nginx.org/en/docs/http/ngx_http_core_module.html#location
 import type { NginxController } from "./controller.ts";
 import { anyHost } from "./ingress.ts";
@@ -69,10 +69,7 @@ export function statementsAt(server: NginxServer, { path, settings }: NginxLocat
   return [...server.statements, ...settings.statements, ...rewrite];
 }
 
-/**
- * The `allow` and `deny` rules of a location, of which the first match decides. A location with rules of its own
- * inherits none from its server.
- */
+/** A location's `allow` and `deny` rules; the first match decides. With any of its own, it inherits none. */
 export function addressRulesAt(server: NginxServer, { settings }: NginxLocation): readonly AddressRule[] {
   const own = statementsOfKind(settings.statements, "address");
   return own.length > 0 ? own : statementsOfKind(server.statements, "address");

@@ -1,3 +1,4 @@
+// Decides which Ingresses an ingress-nginx controller serves, and which of their annotations it ignores or rejects.
 import { compareText } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import type { ImportNotes, NoteSubject } from "../report/notes.ts";
@@ -42,7 +43,7 @@ function tlsModeOf(
   return "terminate";
 }
 
-/** The Ingresses that the controller accepts, in its order: the oldest first, and those of the same age by descending name. */
+/** The Ingresses that the controller accepts: the oldest first, and those of the same age by descending name. */
 export function servedIngresses(
   ingresses: readonly Ingress[],
   controller: NginxController,
@@ -53,15 +54,15 @@ export function servedIngresses(
   const words = parseList(config.get("annotation-value-word-blocklist"));
 
   function serve(ingress: Ingress): readonly IngressSettings[] {
-    const own = new Map(annotationsFor(ingress, controller));
+    const annotations = new Map(annotationsFor(ingress, controller));
     const about = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
-    if (parseFlag(own.get(passthrough))) {
+    if (parseFlag(annotations.get(passthrough))) {
       const mode = tlsModeOf(about(passthrough), controller, notes);
       if (mode === undefined) return [];
-      if (mode === "terminate") own.delete(passthrough);
+      if (mode === "terminate") annotations.delete(passthrough);
     }
-    for (const [name, value] of own) {
-      const isVouchedFor =
+    for (const [name, value] of annotations) {
+      const isUserApproved =
         isSnippet(name) &&
         configMap === undefined &&
         notes.ask(
@@ -72,7 +73,7 @@ export function servedIngresses(
             "not-served": "leave the Ingress out",
           },
         ) === "served";
-      if (isVouchedFor) continue;
+      if (isUserApproved) continue;
       const isRisky = level !== "critical" && (isSnippet(name) || (level !== "high" && highRisk.test(name)));
       if (isRisky || words.some((word) => value.includes(word))) {
         const key = isRisky ? "annotations-risk-level" : "annotation-value-word-blocklist";
@@ -81,9 +82,9 @@ export function servedIngresses(
       }
       if (!isSnippet(name) || isConfigEnabled(controller, "allow-snippet-annotations", minor < 9)) continue;
       notes.add(about(name), "no effect", "allow-snippet-annotations is off");
-      own.delete(name);
+      annotations.delete(name);
     }
-    return [parseSettings(ingress, own, controller)];
+    return [parseSettings(ingress, annotations, controller)];
   }
 
   return ingresses

@@ -1,4 +1,4 @@
-// Merges Ingresses into hosts, as the controller does before it writes nginx.conf.
+// Merges Ingresses into nginx's `server` and `location` blocks, as ingress-nginx does before it writes nginx.conf.
 import { compareText, listOf } from "../../../core/lib/index.ts";
 import { dig, namespacedName } from "../input/objects.ts";
 import type { ImportNotes } from "../report/notes.ts";
@@ -10,10 +10,7 @@ import { isHostname, isReference, type NamespacedName, parseList, parseNamespace
 
 export type NginxLocation = IngressPath & {
   readonly settings: IngressSettings;
-  /**
-   * Set for the location `/` that the controller adds if no Ingress has that path. It has the annotations of the host's
-   * oldest Ingress.
-   */
+  /** Set for the `/` that the controller adds if no Ingress has it, with the oldest Ingress's annotations. */
   readonly isFallback?: true;
   readonly canary?: { readonly settings: IngressSettings; readonly backend: IngressBackend };
 };
@@ -130,18 +127,19 @@ function mergePaths(
       const key = path.type === "Exact" ? `= ${path.path}` : path.path;
       const winner = locations.get(key);
       const backend = path.backend && resolvePort(path.backend, controller);
-      const lose = (why: string) =>
+      const noteUnserved = (why: string) =>
         notes.add(
           { source: settings.ingress, topic: "rules", hosts: [host] },
           "not served",
           `path ${path.path}: ${why}`,
         );
-      if (backend === undefined) lose("the controller supports only Services as backends");
+      if (backend === undefined) noteUnserved("the controller supports only Services as backends");
       else if (!settings.isOn("canary")) {
         if (winner === undefined) locations.set(key, { ...path, backend, settings });
-        else lose(`Ingress ${namespacedName(winner.settings.ingress)} has the same path, and takes precedence`);
-      } else if (winner === undefined) lose("a canary needs another Ingress with the same host and path");
-      else if (winner.canary) lose(`Ingress ${namespacedName(winner.canary.settings.ingress)} is its canary already`);
+        else noteUnserved(`Ingress ${namespacedName(winner.settings.ingress)} has the same path, and takes precedence`);
+      } else if (winner === undefined) noteUnserved("a canary needs another Ingress with the same host and path");
+      else if (winner.canary)
+        noteUnserved(`Ingress ${namespacedName(winner.canary.settings.ingress)} is its canary already`);
       else locations.set(key, { ...winner, canary: { settings, backend } });
     }
   const [oldest] = members;

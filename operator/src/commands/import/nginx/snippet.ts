@@ -1,12 +1,11 @@
-// Recognizes common statements of snippets. Snippets are never run or copied.
+// Parses the common directives of ingress-nginx's snippet annotations into statements that the import can convert.
+// Snippets are never run or copied. `mayGuard` marks an unknown directive that may restrict access.
 import { escapeRegex, isFramingHeader, isToken } from "../../../core/lib/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
 import { re2Groups } from "./patterns.ts";
 import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";
 
-/**
- * A test of an nginx variable: `uri`, `request_uri`, `request_method`, `host`, `scheme`, or `http_NAME` for a header.
- */
+/** A test of the nginx variable `uri`, `request_uri`, `request_method`, `host`, `scheme` or `http_NAME`. */
 export type NginxCondition = { readonly variable: string; readonly pattern: string; readonly isNegated?: boolean };
 
 export type NginxHeaderEdit = {
@@ -41,10 +40,7 @@ type ParsedDirective =
   | { readonly kind: "limit"; readonly zone: string; readonly burst: number }
   | { readonly kind: "unknown"; readonly text: string; readonly mayGuard: boolean; readonly advice: string };
 
-/**
- * One thing that nginx is configured to do. `topic` is the annotation or the ConfigMap key that the statement comes
- * from.
- */
+/** One thing that nginx is configured to do. `topic` is the annotation or ConfigMap key that it comes from. */
 export type NginxStatement = ParsedDirective & { readonly topic: string };
 
 export const statementsOfKind = <K extends NginxStatement["kind"]>(statements: readonly NginxStatement[], kind: K) =>
@@ -66,7 +62,7 @@ export function parseSnippet(topic: string, text: string | undefined): readonly 
 
 type ParsedDirectives = readonly ParsedDirective[] | undefined;
 
-const needless =
+const ignorable =
   /^(?:proxy_(?:http_version|(?:request_)?buffer\w*|busy\w+|max_temp\w+|cache_bypass)|client_\w+_buffer_size|server_tokens|log_not_found|access_log|chunked_transfer_encoding|keepalive_\w+|tcp_no\w+|limit_req_zone)$/;
 
 /**
@@ -80,7 +76,7 @@ const isAboutCache = ({ name, args }: Directive): boolean =>
 function recognize(directive: Directive): ParsedDirectives {
   const { name, args, block } = directive;
   if (block === undefined && isAboutCache(directive)) return [{ kind: "cache", name, args }];
-  if (block === undefined) return needless.test(name) ? [] : simple.get(name)?.(args);
+  if (block === undefined) return ignorable.test(name) ? [] : directiveParsers.get(name)?.(args);
   const when = name === "if" ? ifCondition(args) : name === "location" ? locationCondition(args) : undefined;
   const inner = all(block.map(recognize));
   if (when === undefined || re2Groups(when.pattern) === undefined) return undefined;
@@ -213,7 +209,7 @@ function parseFixedResponse(directives: readonly Directive[], path = ""): NginxR
   const status = parseCount(code) ?? 0;
   const stated = directives.find(({ name, args }) => name === "add_header" && /^content-type$/i.test(args[0] ?? ""));
   const fallback = directives.find(({ name }) => name === "default_type");
-  const isAll = directives.every((each) => [last, stated, fallback].includes(each) || needless.test(each.name));
+  const isAll = directives.every((each) => [last, stated, fallback].includes(each) || ignorable.test(each.name));
   if (status < 200 || status > 204 || second !== undefined || !isAll || body.includes("$")) return undefined;
   const ofPath = typesByExtension.get(/\.(\w+)\$?$/.exec(path)?.[1] ?? "");
   const contentType = stated?.args[1] ?? ofPath ?? fallback?.args[0] ?? "text/html";
@@ -243,7 +239,7 @@ function parseLimitReq(args: readonly string[]): ParsedDirectives {
   return [{ kind: "limit", zone: option("zone") ?? "", burst: parseCount(option("burst")) ?? 0 }];
 }
 
-const simple = new Map<string, (args: readonly string[]) => ParsedDirectives>([
+const directiveParsers = new Map<string, (args: readonly string[]) => ParsedDirectives>([
   ["more_set_headers", headerLines("response")],
   ["more_clear_headers", headerLines("response")],
   ["proxy_hide_header", headerLines("response")],
@@ -276,7 +272,7 @@ function mayGuard({ name, args, block = [] }: Directive, isInLocation = false): 
   if (["map", "geo", "upstream"].includes(name)) return false;
   if (isInLocation && (/^proxy_(?:pass|set_header)$/.test(name) || (name === "return" && args[0] === "200")))
     return false;
-  return !(harmless.test(name) || needless.test(name)) || block.some((inner) => mayGuard(inner, name === "location"));
+  return !(harmless.test(name) || ignorable.test(name)) || block.some((inner) => mayGuard(inner, name === "location"));
 }
 
 const advices: readonly (readonly [RegExp, string])[] = [

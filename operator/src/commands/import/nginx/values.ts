@@ -1,4 +1,4 @@
-// The syntax of values in annotations and in the controller's ConfigMap.
+// Parses the values of ingress-nginx's annotations and ConfigMap: names, booleans, sizes, lists and variables.
 import { isIP } from "node:net";
 import { isAddressOrCidr, parseCidr } from "../../../core/lib/index.ts";
 

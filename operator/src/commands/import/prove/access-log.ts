@@ -1,4 +1,5 @@
-// Turns access logs of the controller into probes. https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/log-format/
+// Turns ingress-nginx's access log into probes (test requests) for `gatewright import --prove --log`.
+// https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/log-format/
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { pipeline, Readable } from "node:stream";

@@ -1,3 +1,4 @@
+// Sends the probes (test requests) of `gatewright import --prove` to a proxy, and records each response.
 import { Agent, type IncomingMessage, request } from "node:http";
 import { connect, isIPv6 } from "node:net";
 import { connect as connectTls } from "node:tls";
@@ -33,8 +34,7 @@ export async function sendProbes(
     try {
       for (const [index, probe] of queue) {
         const port = target.portOf(probe);
-        // Probes with the same key share a connection. One with a body gets a new connection, because the server closes
-        // it after rejecting a body.
+        // Equal keys share a connection. A probe with a body gets its own, since a rejected body closes it.
         const key = [port, probe.host, probe.address, probe.hasCertificate, probe.bodyBytes && index].join();
         if (kept?.key !== key) {
           kept?.agent.destroy();
@@ -62,8 +62,7 @@ function createAgent(target: ProbeTarget, port: number, { scheme, host, address,
     socket.on("error", () => socket.destroy()).on("timeout", () => socket.destroy());
     socket.write(greeting, (error) => {
       if (error || scheme === "http") return done?.(error ?? null, socket);
-      // The server's certificate is not verified: probes have no real credentials, and certificates are not part of the
-      // comparison.
+      // Nothing verifies the server: probes have no real credentials, and certificates are not compared.
       done?.(
         null,
         connectTls({ socket, servername: host, rejectUnauthorized: false, ...(hasCertificate && target.credentials) }),

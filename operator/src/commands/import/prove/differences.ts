@@ -1,5 +1,5 @@
-// For each known difference from nginx, a test of whether it explains an unexpected result of `--prove`. The tests are
-// narrow, so that a known difference does not hide a mistake.
+// Decides whether a known difference between Envoy and nginx explains an unexpected response in `import --prove`. The
+// tests are narrow, so that none hides a mistake. `before` is nginx's value of an aspect, `after` is Envoy's.
 import { findLocation, isLocationGuarded, redirectsToHttps } from "../nginx/locations.ts";
 import { literalStart } from "../nginx/patterns.ts";
 import type { NginxConfig } from "../nginx/servers.ts";

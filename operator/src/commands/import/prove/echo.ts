@@ -1,4 +1,4 @@
-// The server that stands in for a Service. Headers of the probe tell it how to behave.
+// The echo servers that replace Services in `import --prove`. Headers of the test request tell them how to behave.
 import { once } from "node:events";
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from "node:http";
 import {
@@ -33,7 +33,7 @@ export async function listenOnLoopback(server: Server): Promise<number> {
   return typeof address === "object" && address !== null ? address.port : 0;
 }
 
-/** Creates the echo servers that stand in for Services. Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
+/** Each port accepts HTTP/1.1 and HTTP/2, with and without TLS. */
 export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
   const ports = new Map<string, Promise<number>>();
   const services = new Map<number | undefined, string>();

@@ -125,7 +125,7 @@ function respond(visit: RequestAtLocation, uri: string): Expectation {
     const path = location.settings.isOn("preserve-trailing-slash") ? probe.path : probe.path.replace(/\/$/, "");
     return redirect(redirectStatusOf(controller), `https://${probe.host}${path}`, visit);
   }
-  return deny(visit) ?? forward(visit, rewritten);
+  return predictDenial(visit) ?? forward(visit, rewritten);
 }
 
 const redirect = (status: number, url: string, { probe, variable }: RequestAtLocation): Expectation => ({
@@ -160,7 +160,7 @@ function rewrite(visit: RequestAtLocation, uri: string): Expectation | string {
 const encodePath = (path: string): string =>
   path.replaceAll(/[^!-~]|[#%?]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
-function deny(visit: RequestAtLocation): Expectation | undefined {
+function predictDenial(visit: RequestAtLocation): Expectation | undefined {
   const { probe, server, location, controller, variable } = visit;
   const { get } = location.settings;
   const rules = addressRulesAt(server, location);
@@ -202,7 +202,7 @@ function corsHeaders({ probe, location }: RequestAtLocation): Expectation {
 }
 
 /** The response if the Service fails, or the rate limit applies. */
-function fail({ probe, location: { settings }, controller }: RequestAtLocation): Expectation | undefined {
+function predictFailure({ probe, location: { settings }, controller }: RequestAtLocation): Expectation | undefined {
   if (probe.burst) return { status: controller.config.get("limit-req-status-code") ?? "503", burst: "limited" };
   if (probe.outage?.isTotal) return { status: "502" };
   if (Number(probe.headers["x-probe-silence-ms"]) > settings.idleSeconds * 1000) return { status: "504" };
@@ -219,7 +219,7 @@ function forward(visit: RequestAtLocation, path: string): Expectation {
   if (backend === undefined) return { status: "404" };
   const hsts = probe.scheme === "https" ? hstsOf(controller) : undefined;
   return (
-    fail(visit) ?? {
+    predictFailure(visit) ?? {
       status: "200",
       service: chooseBackends(visit, backend).map(formatBackend),
       path,
@@ -232,7 +232,7 @@ function forward(visit: RequestAtLocation, path: string): Expectation {
           : "",
       ...requestHeaders(visit),
       ...corsHeaders(visit),
-      ...edited(visit, "response", {
+      ...expectedHeaders(visit, "response", {
         "strict-transport-security": hsts ?? "",
         server: isConfigEnabled(controller, "allow-backend-server-header") ? "echo" : "",
       }),
@@ -276,7 +276,7 @@ function requestHeaders(visit: RequestAtLocation): Expectation {
   const isChained =
     isConfigEnabled(controller, "use-forwarded-headers") && isConfigEnabled(controller, "compute-full-forwarded-for");
   const fromServer = hasLogin && get("auth-url") ? identityHeaders(location.settings) : [];
-  return edited(visit, "request", {
+  return expectedHeaders(visit, "request", {
     host: get("upstream-vhost") ?? "$best_http_host",
     "x-real-ip": "$remote_addr",
     "x-forwarded-for": isChained ? [...parseList(headers["x-forwarded-for"]), address].join(",") : "$remote_addr",
@@ -294,7 +294,7 @@ function requestHeaders(visit: RequestAtLocation): Expectation {
 }
 
 /** Applies the header statements. Values with variables that the model lacks are not compared. */
-function edited(
+function expectedHeaders(
   { server, location, variable }: RequestAtLocation,
   of: NginxHeaderEdit["of"],
   usual: Readonly<Record<string, string | undefined>>,

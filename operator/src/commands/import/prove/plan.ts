@@ -1,4 +1,4 @@
-// Plans the test cases of `--prove`. A test case is a probe (a test request) together with its expected outcome.
+// Plans the test cases of `import --prove`: probes (test requests), each with the response that nginx would give.
 import { compareText, type Fields, fieldsOf, isFields, listOf, parseJson } from "../../../core/lib/index.ts";
 import { parseStreamServices } from "../convert/streams.ts";
 import { ImportError } from "../import-error.ts";
@@ -6,9 +6,8 @@ import { type ImportedController, type ImportedIngresses, streamsHost } from "..
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import { statementsAt } from "../nginx/locations.ts";
 import type { KnownDifference } from "../report/notes.ts";
-import { createLogReplay, parseNginxLogLine } from "./access-log.ts";
+import { createLogReplay, logLines, parseNginxLogLine } from "./access-log.ts";
 import { findKnownDifference } from "./differences.ts";
-import { logLines } from "./access-log.ts";
 import { formatBackend, type Prediction, predictNginx } from "./model.ts";
 import { deriveProbes, outageProbes, withinLimits } from "./probes.ts";
 import { defaultClientAddress, type Expectation, type Probe, type ProbeOutcome } from "./proof.ts";

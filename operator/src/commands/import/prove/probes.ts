@@ -1,4 +1,4 @@
-// Derives the probes (test requests) of `--prove` from the Ingresses, never from the result of the import.
+// Derives the probes (test requests) of `import --prove` from the Ingresses, never from the converted objects.
 import { isToken } from "../../../core/lib/index.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
@@ -21,7 +21,7 @@ const firstOf = (range: string): string => range.replace(/\/.*/, "");
 /** The headers of a load balancer that has terminated TLS. */
 const offloaded = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
 
-/** A request that passes the guards of its location. */
+/** A request that passes the authentication and the IP allowlist of its location. */
 export function admittedProbe(
   { controller }: NginxConfig,
   server: NginxServer,

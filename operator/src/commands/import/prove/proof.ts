@@ -1,3 +1,5 @@
+// The types of `gatewright import --prove`, which sends probes (test requests) through a real Envoy and compares the
+// responses with nginx's. A `Proof` is the result; `named` counts the differences that the report announces.
 import type { HttpScheme } from "../nginx/locations.ts";
 import type { KnownDifference } from "../report/notes.ts";
 
@@ -16,15 +18,9 @@ export type Probe = {
   readonly hasCertificate?: boolean;
   /** Repeats the request until a rate limit rejects it. */
   readonly burst?: { readonly size: number; readonly perSecond: number };
-  /**
-   * Tests a session: the Service named here gets a second pod, and the request is repeated with the cookie of the first
-   * response.
-   */
+  /** Tests session affinity: this Service gets a second pod, and the request is repeated with its cookie. */
   readonly session?: string;
-  /**
-   * Tests an outage: the Service gets an endpoint that refuses connections. With `isTotal`, it has no working one
-   * besides.
-   */
+  /** Tests an outage: the Service gets an endpoint that refuses connections, and with `isTotal` no other. */
   readonly outage?: { readonly service: string; readonly isTotal: boolean };
 };
 
@@ -71,10 +67,7 @@ export const testLogin = {
   cookie: "probe-login",
 };
 
-/**
- * The aspects in which an outcome differs from the expected one. If the status or the Service differs, the others are
- * left out.
- */
+/** The aspects that are not as expected. If the status or the Service differs, the others are left out. */
 export function differingAspects(expected: Expectation, got: ProbeOutcome): readonly string[] {
   const all = Object.keys(expected).filter((aspect) => ![expected[aspect]].flat().includes(got[aspect] ?? ""));
   const main = ["status", "service"].find((aspect) => all.includes(aspect));

@@ -1,3 +1,4 @@
+// Runs `gatewright import --prove`: sends probes (test requests) through an Envoy that serves the imported objects.
 import { ImportError } from "../import-error.ts";
 import type { SourceObject } from "../input/objects.ts";
 import { noResponse, sendProbes } from "./client.ts";
@@ -21,10 +22,7 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
 
 type ProbeResult = { readonly testCase: TestCase; readonly got: ProbeOutcome };
 
-/**
- * Sends the plan's probes through an Envoy, and compares the responses with the expected ones. `kept` are the test
- * cases to save for later runs: where the report names a difference from nginx, they expect Envoy's response.
- */
+/** `kept` are the test cases to save for later runs. For a reported difference, they expect Envoy's response. */
 export async function prove(
   objects: readonly SourceObject[],
   plan: ProofPlan,

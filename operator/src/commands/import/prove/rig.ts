@@ -1,3 +1,4 @@
+// The test rig of `import --prove`: runs the imported objects in a local Envoy, with echo servers as their backends.
 import { setTimeout as pause } from "node:timers/promises";
 import { callAdmin, createWatchdog } from "../../../serve/envoy/index.ts";
 import type { TranslationSettings } from "../../../gatewayapi/index.ts";
@@ -38,7 +39,6 @@ export type Rig = {
 
 const maxWaitMs = 120_000;
 
-/** Serves the objects in standalone mode while `use` runs. */
 export async function withRig<T>(
   objects: readonly SourceObject[],
   options: RigOptions,

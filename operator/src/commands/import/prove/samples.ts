@@ -1,3 +1,5 @@
+// Generates example strings from a regular expression, as paths and header values for `import --prove`.
+
 const maxSamples = 6;
 const part = /\(\?i\)|\(\?<?[!=]|\(\?P?<\w+>|\(\?:|\\.|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|[*+?]\??|./gs;
 

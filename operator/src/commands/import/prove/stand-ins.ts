@@ -1,4 +1,5 @@
-// Replaces everything outside of the imported objects: Services by echo servers on loopback, Secrets by new ones, ports by free ones.
+// Builds the stubs with which `import --prove` runs on this machine alone: echo servers on loopback for Services,
+// generated Secrets, and free ports for listeners.
 import { hash } from "node:crypto";
 import { createServer } from "node:net";
 import { createAuthority, issueCertificate, validityFrom } from "../../../cluster/identity/index.ts";
@@ -54,10 +55,7 @@ const referenceOf = (value: unknown, { namespace }: SourceObject): NamespacedNam
 /** `id` is `namespace/name:port`. */
 export type ServicePort = NamespacedName & { readonly id: string; readonly port: number; readonly fields: Fields };
 
-/**
- * The Service ports that the objects refer to. `known` returns the fields of the real port: its appProtocol, and its
- * name, which policies target.
- */
+/** The Service ports that the objects refer to. `known` returns the name and appProtocol of the real port. */
 export function servicePorts(
   objects: readonly SourceObject[],
   known: (id: string) => Fields | undefined,

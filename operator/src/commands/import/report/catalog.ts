@@ -1,4 +1,5 @@
-// The verdict for each annotation and key for which the conversion has made no more specific note.
+// Says in the import's report how Gatewright treats each annotation and ConfigMap key of ingress-nginx. These verdicts
+// are defaults, for the settings about which the conversion has made no more specific note.
 import type { NginxController } from "../nginx/controller.ts";
 import { ingressHosts, type NginxConfig } from "../nginx/servers.ts";
 import { hasGlobalDefault, type IngressSettings } from "../nginx/settings.ts";
@@ -270,7 +271,7 @@ function whyIgnored(name: string, settings: IngressSettings, { servers }: NginxC
     : undefined;
 }
 
-function rule(
+function noteSetting(
   notes: ImportNotes,
   subject: NoteSubject,
   value: string,
@@ -294,7 +295,7 @@ export function noteAnnotations(settings: IngressSettings, nginx: NginxConfig, n
   const hosts = ingressHosts(source);
   for (const [topic, value] of own)
     if (!notes.has(source, topic))
-      rule(
+      noteSetting(
         notes,
         { source, topic, hosts },
         value,
@@ -317,7 +318,7 @@ export function noteGlobalKeys({ config, configMap: source }: NginxController, n
     const isShared =
       hasGlobalDefault(topic) ||
       /^(?:global-auth-|ssl-ciphers|stream-snippet|modsecurity|client-body-buffer)|opentelemetry/.test(topic);
-    rule(
+    noteSetting(
       notes,
       { source, topic },
       value,

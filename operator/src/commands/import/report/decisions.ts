@@ -1,4 +1,4 @@
-// The file of decisions: a line `id: answer` for each, and comments.
+// Reads and extends `decisions.txt`, in which users answer the questions of `gatewright import` as `id: answer`.
 import { printable } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import type { Decisions, Note } from "./notes.ts";

@@ -1,3 +1,4 @@
+// Prints the report of `gatewright import` as text, JSON or Markdown.
 import { printable } from "../../../core/lib/index.ts";
 import type { Proof } from "../prove/proof.ts";
 import type { HostState, ImportReport, ReportEntry } from "./report.ts";
@@ -25,14 +26,14 @@ export function formatImportReport(report: ImportReport, format: ReportFormat, i
   const unitsOf = ({ object = "", hosts }: ReportEntry) => (objects ? [object] : hosts);
   const rest = notes.filter((note) => !unitsOf(note).some((each) => known.has(each)));
   // An object has a note for each field, and its row already has its name.
-  const ofUnits = objects
+  const rowNotes = objects
     ? notes.flatMap(({ object = "", ...note }) =>
         isVerbose || note.verdict !== "same" ? { ...note, hosts: [object] } : [],
       )
     : notes;
   const sections: readonly ReportSection[] = [
     ...[
-      stateSection(unit, states, ofUnits),
+      stateSection(unit, states, rowNotes),
       list(
         "Not read",
         report.unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`),

@@ -1,3 +1,5 @@
+// Collects the notes for the report of `gatewright import`. A note gives a verdict on one setting, and may ask a
+// question that the user answers in `decisions.txt`.
 import type { Path } from "@gatewright/crd-types/schema";
 import { textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
@@ -7,7 +9,7 @@ import { namespacedName, type SourceObject } from "../input/objects.ts";
 export const verdicts = ["blocked", "decide", "not served", "differs", "no effect", "decided", "same"] as const;
 export type NoteVerdict = (typeof verdicts)[number];
 
-/** A difference from nginx that a proof can observe. The proof accepts it only where a note names it. */
+/** A difference from nginx that `--prove` can observe. It accepts one only where a note names it. */
 export type KnownDifference =
   | "blocked"
   | "left-out"
@@ -43,14 +45,11 @@ export type NoteSubject = {
   readonly difference?: KnownDifference;
 };
 
-/**
- * The possible answers to a question, each with a description of its effect. An answer in capitals, such as `PORT`, is
- * a placeholder for a value.
- */
+/** The possible answers to a question, each with its effect. One in capitals, such as `PORT`, is a placeholder. */
 export type Choices = Readonly<Record<string, string>>;
 
 export const denial: Choices = { deny: "keep answering 403" };
-/** The answers for a guard that cannot be imported. */
+/** The answers for an authentication or access rule that cannot be imported. */
 export const blockedChoices: Choices = { ...denial, open: "serve the requests without it" };
 
 export type Note = NoteSubject & {
@@ -63,10 +62,7 @@ export type Note = NoteSubject & {
 
 export type ImportNotes = {
   readonly add: (subject: NoteSubject, verdict: NoteVerdict, message: string) => void;
-  /**
-   * Adds a question to the report, and returns the user's answer. While there is none, the note's verdict is the
-   * argument `open`, by default "decide".
-   */
+  /** Adds a question, and returns the user's answer. Until there is one, the verdict is `open` or "decide". */
   readonly ask: (
     subject: NoteSubject,
     message: string,

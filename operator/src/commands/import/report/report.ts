@@ -1,3 +1,4 @@
+// Builds the report of `gatewright import` from its notes: whether each host is ready, undecided or blocked.
 import { compareText } from "../../../core/lib/index.ts";
 import { dig, type FileLocation, namespacedName, stringMapOf, type UnreadableDocument } from "../input/objects.ts";
 import type { Proof } from "../prove/proof.ts";
@@ -79,10 +80,7 @@ const faithful = new Set(["except", "grant", "older", "apply"]);
 const differs = ({ verdict, answer }: ReportEntry): boolean =>
   verdict === "differs" || (answer !== undefined && !faithful.has(answer));
 
-/**
- * The state of each object that has notes. An object that still fails closed or behaves differently is not ready, even
- * if its questions are answered.
- */
+/** The state of each object with notes. One that fails closed or behaves differently is never ready. */
 export function objectStates(notes: readonly ReportEntry[]): NonNullable<ImportReport["objects"]> {
   const asHosts = notes.map((note) => ({ ...note, hosts: note.object === undefined ? [] : [note.object] }));
   const objects = asHosts.flatMap(({ hosts, verdict }) => (verdict === "not served" ? [] : hosts));

@@ -1,3 +1,5 @@
+// Reports two faults of a Gateway's or the mesh's Envoys, for statuses and metrics: Envoys that lack the current xDS
+// configuration (`behind`), and rollouts whose new pods do not start (`stuck`).
 import type { ObservedEnvoys } from "../../../cluster/writer/kubernetes/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { deepEqual, more } from "../../../core/lib/index.ts";
@@ -21,10 +23,6 @@ export type EnvoyHealthOptions = Omit<LagMonitorOptions, "envoys" | "storedSince
   readonly storedFaults: (proxy: string) => EnvoyFaults;
 };
 
-/**
- * Extends the state of each configuration's Envoys: which of them have an outdated configuration, and why new ones do
- * not start.
- */
 export type EnvoyHealth = Pick<LagMonitor, "start" | "behind" | "close"> & {
   /** Sets whether a configuration's Envoys serve. Undefined removes the configuration. */
   readonly setState: (proxy: string, state: ProxyState | undefined) => void;
@@ -61,10 +59,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
     },
   });
 
-  /**
-   * A fault that this replica cannot verify yet keeps its stored value, so that a restart neither clears a fault nor
-   * raises one.
-   */
+  /** A fault that this replica cannot verify yet keeps its stored value, so that a restart changes nothing. */
   function faultsOf(proxy: string, { envoys, watchRollout }: ConfigurationHealth): EnvoyFaults {
     const obstacles = [...envoys.obstacles, ...envoys.pods.flatMap(({ obstacle }) => obstacle ?? [])];
     const rollout = watchRollout(obstacles, now().getTime());

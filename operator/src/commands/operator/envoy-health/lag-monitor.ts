@@ -1,3 +1,4 @@
+// Finds the Envoys that lack the current xDS configuration, because they are disconnected, too old or do not ACK.
 import type { ExchangeReports } from "../../../cluster/lease/index.ts";
 import { type Clock, compareText, type Logger, messageOf, tooOldMessage } from "../../../core/lib/index.ts";
 import type { BehindReason } from "../../../gatewayapi/index.ts";
@@ -38,8 +39,8 @@ type LagCause = {
 export type LaggingEnvoy = LagCause & { readonly nodeId: string; readonly since: Date };
 
 /**
- * Finds the Envoys that lack the current configuration. Replicas report to each other which Envoys they serve, and each
- * one compares that with the pods. So a new leader already knows what the last one knew.
+ * In each round, replicas exchange reports of the Envoys that they serve, and each compares those with the pods. So a
+ * new leader already knows what the last one knew.
  */
 export type LagMonitor = {
   readonly start: () => void;
@@ -73,26 +74,23 @@ type PeerReport = {
 
 type LagFinding = LagCause & { readonly forSeconds: number };
 
-type SuspectedEnvoy = ExpectedEnvoy & {
+type LagCandidate = ExpectedEnvoy & {
   readonly cause: LagCause;
-  /**
-   * The cause in the last round. It replaces `cause` only if the next round finds it too, so that the status does not
-   * flap.
-   */
+  /** The last round's cause. It replaces `cause` once a second round finds it, so the status does not flap. */
   readonly latest: LagCause;
   readonly sinceSeconds: number;
   readonly rounds: number;
 };
 
 const isLive = ({ age, isConfirmed }: PeerReport): boolean => isConfirmed && age < silentRounds;
-const isReported = ({ rounds }: SuspectedEnvoy): boolean => rounds > graceRounds;
+const isReported = ({ rounds }: LagCandidate): boolean => rounds > graceRounds;
 
 export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
   const { replica, clock, now, logger } = options;
-  let heard: ReadonlyMap<string, PeerReport> = new Map();
-  let suspects: ReadonlyMap<string, SuspectedEnvoy> = new Map();
+  let peerReports: ReadonlyMap<string, PeerReport> = new Map();
+  let candidates: ReadonlyMap<string, LagCandidate> = new Map();
   let behind: ReadonlyMap<string, readonly LaggingEnvoy[]> = new Map();
-  let doubtful: ReadonlySet<string> = new Set();
+  let undecided: ReadonlySet<string> = new Set();
   let attempts = 0;
   let rounds = 0;
   let isFailing = false;
@@ -104,8 +102,8 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
   /** In a quick rollout, the earlier replicas end before this one has confirmed their reports. */
   const storedTimeOf = (envoy: ExpectedEnvoy) => (isStarting() ? options.storedSince(envoy) : undefined) ?? Infinity;
 
-  const timesOf = (isWanted: (suspect: SuspectedEnvoy) => boolean) =>
-    new Map([...suspects].flatMap(([id, each]) => (isWanted(each) ? [[id, each.sinceSeconds] as const] : [])));
+  const timesOf = (isWanted: (candidate: LagCandidate) => boolean) =>
+    new Map([...candidates].flatMap(([id, each]) => (isWanted(each) ? [[id, each.sinceSeconds] as const] : [])));
 
   const ownReport = (): EnvoyAckReport => ({
     beat: `${now().toISOString()} ${attempts++}`,
@@ -127,7 +125,7 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
     isFailing = texts === undefined;
     if (texts !== undefined) {
       receive(own, texts);
-      judge();
+      findLagging();
     }
     options.onRound();
   }
@@ -139,31 +137,31 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
   function receive(own: EnvoyAckReport, texts: ReadonlyMap<string, string>): void {
     const next = new Map<string, PeerReport>();
     for (const [name, text] of [...texts].toSorted(([left], [right]) => compareText(left, right))) {
-      const [report, before] = [name === replica ? undefined : parseAckReport(text), heard.get(name)];
+      const [report, before] = [name === replica ? undefined : parseAckReport(text), peerReports.get(name)];
       if (report === undefined) continue;
       if (before?.report.beat === report.beat) next.set(name, { ...before, age: before.age + 1 });
       else next.set(name, { report, age: 0, isConfirmed: before !== undefined || rounds > 0 });
     }
-    heard = next.set(replica, { report: own, age: 0, isConfirmed: true });
+    peerReports = next.set(replica, { report: own, age: 0, isConfirmed: true });
   }
 
-  function judge(): void {
+  function findLagging(): void {
     rounds++;
     const nowSeconds = Math.floor(now().getTime() / 1000);
     const serving = [...(options.replicas?.() ?? [])];
-    const knowsAll = serving.every((name) => heard.has(name));
+    const knowsAll = serving.every((name) => peerReports.has(name));
     // The last report of a terminated replica stays for as long as its pod exists, but no longer explains anything.
-    const reporting = [...heard].filter(
+    const reporting = [...peerReports].filter(
       ([name, each]) => isLive(each) || serving.length === 0 || serving.includes(name),
     );
-    const live = [...heard.values()].filter(isLive);
-    const next = new Map<string, SuspectedEnvoy>();
+    const live = [...peerReports.values()].filter(isLive);
+    const next = new Map<string, LagCandidate>();
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
-      const found = findingOn(id, reporting);
+      const found = lagOf(id, reporting);
       // An Envoy whose version is too old never becomes ready. Other Envoys get no requests until they are ready.
       if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
-      const before = suspects.get(id);
+      const before = candidates.get(id);
       if (found.reason === "Disconnected" && !knowsAll && before?.cause.reason !== "Disconnected") continue;
       // Taking over the verdicts of other replicas keeps a status the same when the leader changes.
       const isShared = live.some(({ report }) => report.behind.has(id));
@@ -176,18 +174,18 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
         rounds: Math.max(before?.rounds ?? 0, isShared ? graceRounds : 0) + 1,
       });
     }
-    suspects = next;
+    candidates = next;
     const all = [...next.values()].toSorted((left, right) => compareText(left.nodeId, right.nodeId));
     const byProxy = Map.groupBy(all.filter(isReported), ({ proxy }) => proxy);
     behind = new Map(byProxy.entries().map(([proxy, ofProxy]) => [proxy, ofProxy.map(laggingEnvoyOf)]));
-    doubtful = new Set(isStarting() ? all.flatMap((each) => (isReported(each) ? [] : each.proxy)) : []);
+    undecided = new Set(isStarting() ? all.flatMap((each) => (isReported(each) ? [] : each.proxy)) : []);
   }
 
   return {
     start,
     behind: () => behind,
     // In the first rounds, an Envoy that is too old may not have tried to connect yet.
-    isUndecided: (proxy) => rounds < silentRounds || doubtful.has(proxy),
+    isUndecided: (proxy) => rounds < silentRounds || undecided.has(proxy),
     close: () => {
       isClosed = true;
       cancel?.();
@@ -195,7 +193,7 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
   };
 }
 
-const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: SuspectedEnvoy): LaggingEnvoy => ({
+const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: LagCandidate): LaggingEnvoy => ({
   nodeId,
   reason,
   detail,
@@ -203,24 +201,24 @@ const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: Sus
 });
 
 /** Why an Envoy lacks the current configuration; undefined if it has it. While it moves, two replicas may list it. */
-function findingOn(id: string, heard: readonly (readonly [replica: string, PeerReport])[]): LagFinding | undefined {
+function lagOf(id: string, peerReports: readonly (readonly [replica: string, PeerReport])[]): LagFinding | undefined {
   let isCurrent = false;
-  let ofLive: LagFinding | undefined;
-  let ofSilent: LagFinding | undefined;
-  for (const [name, each] of heard) {
+  let liveFinding: LagFinding | undefined;
+  let silentFinding: LagFinding | undefined;
+  for (const [name, each] of peerReports) {
     const { isStale, current, waiting, tooOld } = each.report;
     const [version, forSeconds = 0] = [tooOld.get(id), waiting.get(id)];
     if (version === undefined && !current.has(id) && !waiting.has(id)) continue;
     const stale = (why: string) =>
       ({ reason: "ReplicaStale", detail: `was last served by the replica ${name}, which ${why}` }) as const;
     if (!isLive(each))
-      ofSilent = { ...stale("has stopped reporting to the API server"), forSeconds: (each.age * roundMs) / 1000 };
+      silentFinding = { ...stale("has stopped reporting to the API server"), forSeconds: (each.age * roundMs) / 1000 };
     else if (version !== undefined) return { reason: "EnvoyTooOld", detail: tooOldMessage(version), forSeconds };
-    else if (isStale) ofLive = { ...stale("has an outdated view of the API server"), forSeconds };
+    else if (isStale) liveFinding = { ...stale("has an outdated view of the API server"), forSeconds };
     else if (current.has(id)) isCurrent = true;
-    else ofLive = { reason: "NotAcknowledged", detail: forSeconds > 0 ? unacknowledged : unserved, forSeconds };
+    else liveFinding = { reason: "NotAcknowledged", detail: forSeconds > 0 ? unacknowledged : unserved, forSeconds };
   }
-  return isCurrent ? undefined : (ofLive ?? ofSilent ?? disconnected);
+  return isCurrent ? undefined : (liveFinding ?? silentFinding ?? disconnected);
 }
 
 const unacknowledged = "does not acknowledge what the operator sends";

@@ -1,23 +1,21 @@
+// The report in which an operator replica tells the others which of its Envoys have ACKed their configuration.
 import { hash } from "node:crypto";
 import { fieldOf, fieldsOf, listOf, parseJson } from "../../../core/lib/index.ts";
 import type { ConnectedEnvoy } from "../../../serve/ads/index.ts";
 
-/** What a replica reports to the others about its Envoys. Each Envoy appears by its `envoyId`. */
+/** Each Envoy appears by its `envoyId`. */
 export type EnvoyAckReport = {
   /** A heartbeat. It differs in each report, so that other replicas notice when this one stops reporting. */
   readonly beat: string;
   /** Whether the replica's view of the API server is out of date. */
   readonly isStale: boolean;
-  /**
-   * The Envoys that have their configuration, and have sent an ACK or NACK for each update that is older than
-   * `ackTimeoutMs`.
-   */
+  /** The configured Envoys that have sent an ACK or NACK for each update older than `ackTimeoutMs`. */
   readonly current: ReadonlySet<string>;
   /** The Envoys that have not sent an ACK or NACK yet, each with the seconds for which the replica has waited. */
   readonly waiting: ReadonlyMap<string, number>;
   /** The Envoys that the replica refuses, each with its version. */
   readonly tooOld: ReadonlyMap<string, string>;
-  /** The Envoys of any replica that this one considers outdated, each with the Unix time since which it is outdated. */
+  /** The Envoys of any replica that this one considers outdated, each with the Unix time since when. */
   readonly behind: ReadonlyMap<string, number>;
   /**
    * Like `behind`, for Envoys that no status reports yet. It lets replicas agree on the time before a status shows it.
@@ -38,14 +36,14 @@ export const envoyId = ({ proxy, nodeId }: Pick<ConnectedEnvoy, "proxy" | "nodeI
   hash("sha256", `${proxy} ${nodeId}`, "base64url").slice(0, 12);
 
 export function groupByAckState(
-  attendees: readonly ConnectedEnvoy[],
+  envoys: readonly ConnectedEnvoy[],
 ): Pick<EnvoyAckReport, "current" | "waiting" | "tooOld"> {
   const sorted = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
-  for (const attendee of attendees) {
-    const { tooOld, isSynced, waitingMs } = attendee;
-    if (tooOld !== undefined) sorted.tooOld.set(envoyId(attendee), tooOld);
-    else if (isSynced && waitingMs < ackTimeoutMs) sorted.current.add(envoyId(attendee));
-    else sorted.waiting.set(envoyId(attendee), Math.round(waitingMs / 1000));
+  for (const envoy of envoys) {
+    const { tooOld, isSynced, waitingMs } = envoy;
+    if (tooOld !== undefined) sorted.tooOld.set(envoyId(envoy), tooOld);
+    else if (isSynced && waitingMs < ackTimeoutMs) sorted.current.add(envoyId(envoy));
+    else sorted.waiting.set(envoyId(envoy), Math.round(waitingMs / 1000));
   }
   return sorted;
 }

@@ -1,3 +1,4 @@
+// Decides whether a Gateway's rollout is stuck. An obstacle is a reason why a new Envoy pod is not ready.
 import type { RolloutObstacle } from "../../../cluster/writer/kubernetes/index.ts";
 import { compareText, more } from "../../../core/lib/index.ts";
 import type { EnvoyFault } from "../../../gatewayapi/index.ts";
@@ -8,7 +9,7 @@ export type RolloutHealth =
   | { readonly kind: "undecided" }
   | { readonly kind: "stuck"; readonly fault: EnvoyFault };
 
-/** Returns a function that tells whether the obstacles to one Gateway's rollout have lasted longer than usual. */
+/** Returns a function that tells whether the obstacles have lasted longer than usual. */
 export function createRolloutWatch(): (obstacles: readonly RolloutObstacle[], nowMs: number) => RolloutHealth {
   /** When we first saw each obstacle for which Kubernetes records no time, by its message. */
   let seenMs: ReadonlyMap<string, number> = new Map();

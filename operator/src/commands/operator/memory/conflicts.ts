@@ -1,3 +1,5 @@
+// Reconciles a non-leader replica's last known good objects with the copies that the leader saves in ConfigMaps.
+// `shelves` has those copies, by topic. A guard is an authentication or authorization filter.
 import { type Clock, deepEqual } from "../../../core/lib/index.ts";
 import { lastKnownGoodKey, type LastKnownGoodName, supersedes } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
@@ -13,18 +15,14 @@ export type CopyConflictsOptions = {
 
 export type CopyConflicts = {
   /** Call it when an entry or its copy has changed, with the data of both. */
-  readonly note: (name: LastKnownGoodName, own: ConfigMapData | undefined, saved: ConfigMapData | undefined) => void;
+  readonly note: (name: LastKnownGoodName, local: ConfigMapData | undefined, saved: ConfigMapData | undefined) => void;
   readonly close: () => void;
 };
 
 /** The leader has at least this long to save an entry. */
 const leaderGraceMs = 5_000;
 
-/**
- * Resolves conflicts between the last known good entries of a non-leader replica and the saved copies. A new leader
- * lacks whatever was lost before it started, and any replica can miss the last good version. So the replica with the
- * later version passes it on.
- */
+/** Any replica, even the leader, can miss the last good version. So the one with the later version passes it on. */
 export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyConflictsOptions): CopyConflicts {
   const conflicting = new Map<string, LastKnownGoodName>();
   let isRunning = false;
@@ -50,18 +48,18 @@ export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyCo
   async function resolveConflict(name: LastKnownGoodName): Promise<boolean> {
     const { topic, id } = splitCopyName(name);
     const { stored, offer } = shelves[topic];
-    const [own, saved] = [memory?.get(lastKnownGoodKey(name)), stored.get(id)];
-    const [data, copy] = [own && formatCopy(own), saved && parseCopy(topic, saved)];
+    const [local, saved] = [memory?.get(lastKnownGoodKey(name)), stored.get(id)];
+    const [data, copy] = [local && formatCopy(local), saved && parseCopy(topic, saved)];
     // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
-    if (own && data && (copy === undefined || supersedes(own, copy))) return await offer(id, data);
+    if (local && data && (copy === undefined || supersedes(local, copy))) return await offer(id, data);
     // The source decides whether to keep a guard or spec, and it has already received the saved copy.
-    if (copy && (own ? supersedes(copy, own) : !("change" in copy))) memory?.restore(copy);
+    if (copy && (local ? supersedes(copy, local) : !("change" in copy))) memory?.restore(copy);
     return true;
   }
 
   return {
-    note: (name, own, saved) => {
-      if (isLeader() || deepEqual(own, saved)) return void conflicting.delete(lastKnownGoodKey(name));
+    note: (name, local, saved) => {
+      if (isLeader() || deepEqual(local, saved)) return void conflicting.delete(lastKnownGoodKey(name));
       // A new object tells `run` that the entry has changed during the delay, so the leader gets more time.
       conflicting.set(lastKnownGoodKey(name), { ...name });
       if (!isRunning) void run();

@@ -1,5 +1,5 @@
-// The format of the saved copies of the last known good inputs. Each release must read the copies that other releases
-// write.
+// Encodes last known good objects (settings, certificates, auth filters, pruned specs) for the ConfigMaps and Secrets
+// that keep them across restarts. Each release must read the copies that other releases write.
 import { hash } from "node:crypto";
 import { isDefaultsName } from "@gatewright/crd-types/internal";
 import { isRawObject } from "../../../cluster/kubernetes/index.ts";

@@ -1,3 +1,4 @@
+// Writes back a GatewayClass's `parametersRef` and defaults annotation when a tool applies the class without them:
 // docs/adr/0116-a-class-keeps-its-settings.md
 import { kinds } from "@gatewright/crd-types";
 import { defaultsAnnotation } from "@gatewright/crd-types/internal";
@@ -24,9 +25,8 @@ export type KeptReferences = {
 };
 
 /**
- * Restores a class's `parametersRef` and the name of its defaults when they are removed, as happens when a tool applies
- * the class without them. The settings stay in effect meanwhile. A reference can be removed only if its MeshConfig has
- * no settings, and the name only if it is `none`.
+ * The settings stay in effect meanwhile. A reference can be removed only if its MeshConfig has no settings, and the
+ * annotation only if it is `none`.
  */
 export function createKeptReferences(options: KeptReferencesOptions): KeptReferences {
   const { api, reconciler, events, isLeader, logger, clock } = options;
@@ -41,7 +41,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
       logger.error({ gatewayClass, err: error }, "failed to restore the parametersRef; this is a bug"),
   });
 
-  function lostBy(name: string) {
+  function removedFrom(name: string) {
     const [object, view] = [classes.get(name), reconciler.translation.classes.get(name)];
     if (object === undefined || view === undefined) return undefined;
     const parametersRef = object.spec.parametersRef ? undefined : lastGoodReference(reconciler, name);
@@ -51,9 +51,9 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   }
 
   async function writeBack(name: string): Promise<number | undefined> {
-    const lost = await reconciler.read(() => lostBy(name));
-    if (lost === undefined) return undefined;
-    const { object, parametersRef, defaults } = lost;
+    const removed = await reconciler.read(() => removedFrom(name));
+    if (removed === undefined) return undefined;
+    const { object, parametersRef, defaults } = removed;
     const { resourceVersion = "" } = object.metadata;
     const outcome = await classifyResponse(
       api.request({
@@ -95,7 +95,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   }
 
   reconciler.onRound(() => {
-    for (const name of changed.take()) if (lostBy(name)) queue.wake(name);
+    for (const name of changed.take()) if (removedFrom(name)) queue.wake(name);
   });
 
   return { update: queue.resume, close: queue.close };

@@ -1,3 +1,5 @@
+// Saves the last known good objects (the "memory") in ConfigMaps and Secrets, so that a new replica serves the same as
+// an old one. They include guards: auth filters, which stay in force if their CRD is deleted.
 // docs/adr/0116-a-class-keeps-its-settings.md
 import type { KubernetesSource } from "../../../cluster/source/kubernetes/index.ts";
 import type { EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
@@ -25,10 +27,7 @@ export type SavedMemory = {
   readonly close: () => void;
 };
 
-/**
- * Saves the last known good inputs in the cluster, so that a replica that has just started serves the same as an old
- * one. The leader keeps a copy of each entry, and each replica reads the copies before its first round.
- */
+/** The leader keeps a copy of each entry, and each replica reads the copies before it first reconciles. */
 export function createSavedMemory(options: SavedMemoryOptions): SavedMemory {
   const { reconciler, guards, events, isLeader, logger } = options;
   const { memory } = reconciler;

@@ -9,7 +9,7 @@ import type { OperatorOptions } from "../options.ts";
 import type { LateParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/** The part that gives the loop the state of all Envoys, also of those that are connected to other replicas. */
+/** Wires up the monitor that finds outdated Envoys and stuck rollouts, across all replicas of the operator. */
 export function createHealthPart(options: OperatorOptions, replica: Replica, later: LateParts): EnvoyHealth {
   const { api, namespace, ads, reconciler } = replica;
   const { controllerName, env, logger, leaderElection } = options;

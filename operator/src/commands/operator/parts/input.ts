@@ -1,3 +1,5 @@
+// Creates the operator's components that read the cluster: the watches, the tracking of optional CRDs, the saved last
+// known good objects, and the handover of Envoys to another replica while the watches are stale.
 import {
   createKubernetesSource,
   type Freshness,
@@ -15,10 +17,6 @@ import { createSavedMemory, type SavedMemory } from "../memory/saved-memory.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
-/**
- * The parts that read the cluster: they watch its objects, discover its optional kinds, and react when our view becomes
- * stale.
- */
 export type InputParts = {
   readonly availability: Availability;
   readonly source: KubernetesSource;

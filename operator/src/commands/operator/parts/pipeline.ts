@@ -1,3 +1,4 @@
+// Creates the operator's core: the reconciler, its xDS server, and the fetchers of modules and JWKS.
 import { runsTableLists } from "../../../core/ir/index.ts";
 import { findClusterDomain, findOutbound, systemClock } from "../../../core/lib/index.ts";
 import { createIssuedKeys, type IssuedKeys } from "../../../mesh/keys/index.ts";
@@ -28,7 +29,6 @@ import type { RuntimeOf } from "../proxy-crashes.ts";
 import { createSavedKeys, type SavedKeys } from "../saved-keys.ts";
 import { viewMethods } from "../peer-view.ts";
 
-/** The loop, the xDS server that it publishes to, and the parts that fetch modules and keys for it. */
 export type Pipeline = {
   readonly pods: EnvoyPods;
   readonly modules: Delivery;
@@ -42,7 +42,7 @@ export type Pipeline = {
   readonly reconciler: Reconciler;
 };
 
-/** What a part needs from parts that are created after it. It must not call these functions before all parts exist. */
+/** Calls into components that are created later. Nothing may use them before all components exist. */
 export type LateParts = {
   readonly isServing: () => boolean;
   readonly isLeader: () => boolean;

@@ -5,7 +5,7 @@ import { watchNamespacesFor } from "../namespaces.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { Pipeline } from "./pipeline.ts";
 
-/** What all further parts build on: the cluster, the pipeline, the watched namespaces and the election. */
+/** One operator process, as its other components see it: API client, reconciler, namespaces and leader election. */
 export type Replica = Prerequisites & Pipeline & ElectionParts & { readonly namespaces: WatchedNamespaces };
 
 export function createReplica(options: OperatorOptions, prerequisites: Prerequisites, pipeline: Pipeline): Replica {

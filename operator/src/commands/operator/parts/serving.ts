@@ -1,3 +1,4 @@
+// The last step of the operator's start: opens its ports once the configuration is complete, then joins the election.
 import { systemClock } from "../../../core/lib/index.ts";
 import { abortable } from "../abortable.ts";
 import { waitForEnvoysToSync } from "../envoys-first.ts";
@@ -12,7 +13,6 @@ export type Serving = {
   readonly opened: () => Promise<unknown>;
 };
 
-/** Opens the ports once the configuration is complete, and then joins the election. */
 export function startServing(
   options: OperatorOptions,
   parts: OperatorParts,
@@ -28,7 +28,7 @@ export function startServing(
     await dashboard?.listen();
   }
 
-  /** Starts to serve only after everything was read: Envoys must not get a partial configuration, and no status may describe one. */
+  /** Serves only after everything was read: no Envoy may get, and no status describe, a partial configuration. */
   async function serve(): Promise<void> {
     await abortable(Promise.all([translated, applier.synced, nodes?.synced(), meshAuthority?.synced()]), signal);
     await abortable(parts.firstClass.create(), signal);

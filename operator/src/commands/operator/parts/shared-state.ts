@@ -8,7 +8,10 @@ import { createSavedData, type SavedData } from "../saved-data.ts";
 import type { LateParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
-/** What replicas share through ConfigMaps: their Envoys' rejections, the results of module trials, and lost guards. */
+/**
+ * What operator replicas share through ConfigMaps: their Envoys' NACKs (`refusals`), the results of test loads of
+ * modules (`records`), and the routes that have lost their last auth filter (`losses`).
+ */
 export type SharedState = {
   readonly refusals: RejectionSharing;
   readonly records: ModuleRecords;

@@ -8,7 +8,7 @@ import { defineMetrics } from "../metrics.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { OperatorParts } from "./assembly.ts";
 
-/** Subscribes the parts to each other's events, and defines their metrics. Resolves after the loop's first round. */
+/** Subscribes the operator's components to each other, and defines metrics. Resolves after the first reconciliation. */
 export function connectParts(options: OperatorOptions, parts: OperatorParts, metrics: Metrics): Promise<void> {
   const { reconciler, ads, modules, providers, savedKeys, identity, discovery, namespaces, election, others } = parts;
   const { statuses, events, applier, finalizers, proxies, runtimes, refusals, records, authority } = parts;

@@ -10,7 +10,7 @@ import { createProxies, type Proxies } from "../proxies.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
-/** The parts that look after pods with an Envoy: those of trials, of Gateways and of the mesh's nodes. */
+/** The operator's components that manage Envoy pods: of Gateways, of mesh nodes, and for test loads of modules. */
 export type Workloads = {
   readonly tryInPod: TryModule;
   readonly runtimes: ReturnType<typeof createHeldRuntimes>;

@@ -1,5 +1,6 @@
-// Other code reads a kind's definition and never compares its name, or else a forgotten branch would treat a new kind
-// as a Service. The names of kinds and their selectors are in `core/store`, because `cluster/source` may not import
+// `BackendDefinition` is the interface of a kind of backend, such as Service, ServiceImport or InferencePool. Other
+// code reads a kind's definition and never compares its name, or else a forgotten branch would treat a new kind as a
+// Service. The names of kinds and their selectors are in `core/store`, because `cluster/source` may not import
 // translation. Policies are translated before backends, so they get their facts as `PolicyTargets`.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { BackendObjectReference, SecretObjectReference } from "@gatewright/crd-types/gateway/v1";
@@ -30,10 +31,7 @@ export type BackendDefinition<Stored> = {
   portOf(stated: number | undefined): number | undefined;
   /** Why no object of this kind may be used in this way, whatever ReferenceGrants exist; undefined if it may. */
   refusalOf(use: BackendUse): Pick<Problem, "reason" | "message"> | undefined;
-  /**
-   * The label by which EndpointSlices name such a backend. Undefined if its endpoints are the pods that `podSelectorOf`
-   * selects.
-   */
+  /** The label by which EndpointSlices name such a backend. Undefined if it selects pods itself. */
   readonly sliceLabel: string | undefined;
   /** Whether the backend has no endpoints unless there are EndpointSlices for it. */
   needsSlices(object: Stored): boolean;
@@ -46,7 +44,7 @@ export type BackendDefinition<Stored> = {
    * if this kind never has any.
    */
   readonly serversOf: Methods<Stored>["serversOf"] | undefined;
-  /** The field of the backend's status that lists an entry for each Gateway. Undefined if we write no status. */
+  /** The field of the backend's status with an entry for each Gateway. Undefined if we write no status. */
   readonly statusList: "ancestors" | "parents" | undefined;
   /** The features that a GatewayClass reports for it, while the cluster has the kind. */
   readonly features: readonly string[];

@@ -1,3 +1,4 @@
+// Lists and renames the Envoy clusters that a route uses: for backends, failover, mirrors and the calls of filters.
 import {
   type Cluster,
   filtersOfBackend,
@@ -54,7 +55,6 @@ const clustersOfBackend = ({
   ...serversCalledBy(filtersOfBackend(filters)),
 ];
 
-/** Names of the clusters that filters call. */
 export const serversCalledBy = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ servers = [] }) => servers.map(({ cluster }) => cluster));
 

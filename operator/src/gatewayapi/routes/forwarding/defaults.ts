@@ -1,4 +1,5 @@
-// Rules are translated without regard to Gateways. A rule gets a Gateway's default timeouts and retry when it is attached there.
+// Applies a Gateway's default timeouts, retry and buffer sizes to the rules that are attached to it. This is a separate
+// step, because rules are translated without regard to Gateways.
 import type * as api from "@gatewright/crd-types/config/v1";
 import {
   type ClientSettings,
@@ -46,13 +47,13 @@ export const createRouteDefaults = (
     keysOf: budgets ? [settings, budgets] : [settings],
     compute: (key) => {
       const { routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} } = settings.get(key) ?? {};
-      const ofAll: RuleDefaults = {
+      const bufferDefaults: RuleDefaults = {
         ...(connectionBytes > connectionBufferBytes && { connectionBytes }),
         ...(budgets?.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
       };
-      if (Object.keys(ofAll).length === 0) return routeDefaults;
+      if (Object.keys(bufferDefaults).length === 0) return routeDefaults;
       return Object.fromEntries(
-        ["HTTPRoute", "GRPCRoute"].map((kind) => [kind, { ...routeDefaults?.[kind], ...ofAll }]),
+        ["HTTPRoute", "GRPCRoute"].map((kind) => [kind, { ...routeDefaults?.[kind], ...bufferDefaults }]),
       );
     },
   });
@@ -61,7 +62,7 @@ export const createRouteDefaults = (
 export function withRouteDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
   const ofKind = defaults?.[route.origin.kind];
   if (ofKind === undefined) return route;
-  const own = withBufferFor(inheriting(route, ofKind), ofKind);
+  const own = withBufferFor(withInherited(route, ofKind), ofKind);
   return ofKind.countsBuffers ? withBufferClusters(own) : own;
 }
 
@@ -98,7 +99,7 @@ function withBufferFor(route: Route, { connectionBytes }: RuleDefaults): Route {
   return { ...route, bufferBytes: Math.min((usual / connectionBufferBytes) * connectionBytes, maxBufferBytes) };
 }
 
-function inheriting(route: Route, ofKind: RuleDefaults): Route {
+function withInherited(route: Route, ofKind: RuleDefaults): Route {
   const { action } = route;
   if (action.kind !== "forward") return route;
   // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can set.

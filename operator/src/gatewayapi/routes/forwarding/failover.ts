@@ -1,4 +1,4 @@
-// Which standbys may receive the requests of a backend.
+// Resolves a ServicePolicy's `failover`: the standby backends that get requests while the primary one is down.
 //
 // Filters run in the route, before Envoy chooses a member. So a standby is left out if it has a filter that the primary
 // lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
@@ -68,14 +68,14 @@ export function createFailover(
   }
 
   /** Whether mTLS to a backend carries requests or connections; undefined if the backend has no mTLS. */
-  function carriedTo(backend: BackendId, transport: BackendTransport): MtlsPayload | undefined {
+  function mtlsPayloadOf(backend: BackendId, transport: BackendTransport): MtlsPayload | undefined {
     const view = readBackend(formatBackendKey(backend, transport));
     return view.kind === "service" ? view.cluster.mtls?.carries : undefined;
   }
 
   /** The filters of a backend that run in the caller's Envoy, and not at the receiver of mTLS. */
   function filtersAtCaller(backend: BackendId, transport: BackendTransport): readonly ServiceFilter[] {
-    const isReceived = backend.kind === "Service" && carriedTo(backend, transport) === "requests";
+    const isReceived = backend.kind === "Service" && mtlsPayloadOf(backend, transport) === "requests";
     return isReceived ? [] : filtersAtPort(serviceFilters, backend);
   }
 
@@ -84,7 +84,7 @@ export function createFailover(
    * the standby's filters must include the guards of the primary. The primary's own ServiceImport is exempt: it leads
    * to the same Service in other clusters, where the same owner guards it.
    */
-  function receivedMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
+  function mtlsMismatch(primary: BackendId, standby: BackendId, title: string): string | undefined {
     if (primary.kind !== "Service" || (standby.kind === "ServiceImport" && standby.key === primary.key))
       return undefined;
     const ofPrimary = describeBackend(formatBackendName(primary));
@@ -137,14 +137,14 @@ export function createFailover(
       if (cluster.endpoints.kind === "none")
         return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
       const filters = filtersAtCaller(backend, transport);
-      if (cluster.mtls?.carries !== carriedTo(primary, transport)) {
+      if (cluster.mtls?.carries !== mtlsPayloadOf(primary, transport)) {
         const message = `mtls must be set for both or neither of ${describeBackend(formatBackendName(primary))} and ${title}`;
         return [{ reason: "IncompatibleFilters", field, message }];
       }
       const message =
         skippedExtension(primary, transport, target.extensions, title) ??
-        (cluster.mtls?.carries === "requests" ? receivedMismatch(primary, backend, title) : undefined) ??
-        mismatch(filtersAtCaller(primary, transport), filters, primary, title);
+        (cluster.mtls?.carries === "requests" ? mtlsMismatch(primary, backend, title) : undefined) ??
+        filterMismatch(filtersAtCaller(primary, transport), filters, primary, title);
       return [
         message === undefined
           ? { cluster, filters, ...(ref.host && { host: ref.host }) }
@@ -181,7 +181,7 @@ const isSame = (left: BackendId, right: BackendId): boolean =>
  * Says why a standby's filters do not fit those of its primary, or undefined if they do. They must fit because a
  * request has passed the primary's filters before Envoy picks a backend. Only credentials are added afterwards.
  */
-function mismatch(
+function filterMismatch(
   ofPrimary: readonly ServiceFilter[],
   ofStandby: readonly ServiceFilter[],
   primary: BackendId,

@@ -1,3 +1,5 @@
+// Translates a rule's backendRefs into the action that forwards by weight. A share is one backendRef with its weight, a
+// standby is a failover backend, and a guard is a filter that fails closed, such as authentication.
 import type { HTTPBackendRef, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
   type Cause,
@@ -23,7 +25,7 @@ import { lostAffinity, type RuleReport, weightOf } from "../report.ts";
 import { brokenGuard, bypassOfGuard, sessionOf, translateBackendFilters } from "../rule-filters/backend-filters.ts";
 import { type FilterContext, type TranslatedFilters, translateFilters } from "../rule-filters/filters.ts";
 import { clusterRefsOf } from "./clusters-of.ts";
-import { type SessionOwner, shareSessions } from "./session-backends.ts";
+import { mergeForSessions, type SessionOwner } from "./session-backends.ts";
 import { delaysFailover, missedStandby } from "./slow-failover.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
 
@@ -62,10 +64,7 @@ type WeightedShare = {
   readonly needs?: readonly RuleNeed[];
 };
 
-/**
- * Builds the action that forwards to a rule's backends by weight. If no valid backend has a weight above zero, requests
- * get 500, except those of existing sessions.
- */
+/** If no valid backend has a weight above zero, requests get 500, except those of existing sessions. */
 export function translateForward(rule: HTTPRouteRule, filters: TranslatedFilters, context: RuleContext): Forwarding {
   const { report, kind, sessionOwner } = context;
   const refs = rule.backendRefs ?? [];
@@ -77,18 +76,18 @@ export function translateForward(rule: HTTPRouteRule, filters: TranslatedFilters
   const retry = translateRetry(rule.retry, report);
 
   const used = shares.filter(({ weight }) => weight > 0);
-  const taken = sessionOwner === undefined ? used : shares;
-  const valid = taken.flatMap(({ backend }) => backend ?? []);
+  const reachable = sessionOwner === undefined ? used : shares;
+  const valid = reachable.flatMap(({ backend }) => backend ?? []);
   const path = mergePaths(filters, used, context);
   warnOfSharedSessions(valid, context);
   warnOfDelayedFailover(valid, filters, context);
-  const hidesGuard = taken.some((share) => share.hidesGuard);
+  const hidesGuard = reachable.some((share) => share.hidesGuard);
   const causes = used.length === 0 ? [noBackend(refs, report)] : used.flatMap((share) => share.causes ?? []);
   const closed = closedAction(kind, causes);
   if (valid.length === 0) return { action: closed, needs: [], hidesGuard };
   const kept =
     sessionOwner !== undefined && (valid.length > 1 || valid[0]?.weight === 0)
-      ? shareSessions(sessionOwner, valid, context)
+      ? mergeForSessions(sessionOwner, valid, context)
       : undefined;
   const total = sumOf(used, ({ weight }) => weight);
   const served = sumOf(valid, ({ weight }) => weight);
@@ -110,7 +109,7 @@ export function translateForward(rule: HTTPRouteRule, filters: TranslatedFilters
     ...timeouts,
     ...(retry !== undefined && { retry }),
   };
-  const needs = taken.flatMap((share) => share.needs ?? []);
+  const needs = reachable.flatMap((share) => share.needs ?? []);
   return { action, needs, hidesGuard, ...(kept && { weighted: kept.weighted }) };
 }
 
@@ -300,8 +299,6 @@ function mergePaths(
     report.refuse("backendRefs", "a path rewrite must be the same for all backends of a rule");
   return first;
 }
-
-// Whether a hash chooses among the weighted backends of a rule. The ServicePolicies of the backends say so.
 
 /** A backend with a weight above 0. `field` is its field path in the rule. */
 type HashCandidate = { readonly field: string; readonly cluster: string; readonly traffic: TrafficPolicy };

@@ -1,5 +1,5 @@
-// A backend's credentials and standbys apply to the traffic that rules forward, but not to mirrors or the calls of
-// filters. So that traffic has its own clusters, which this file builds.
+// Builds the variants of a backend's cluster that add its credentials and its standbys (failover backends). Only
+// traffic that rules forward uses them; mirrors and the calls of filters use the plain cluster.
 import type { Cluster } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
 import {

@@ -1,5 +1,5 @@
-// An endpoint picker gets a request as the model server will get it. Envoy's router makes a rule's changes only after
-// all filters, so `guards/owned-headers.ts` turns header modifiers into filters, and this file passes rewrites to pickers.
+// Passes a rule's URL rewrite to the endpoint picker of an InferencePool, which must see a request as the model server
+// will. Envoy's router rewrites only after all filters. `guards/owned-headers.ts` handles header modifiers.
 import {
   filtersOfBackend,
   listsOfBackend,

@@ -1,3 +1,4 @@
+// Implements `sessionPersistence` for a rule with several backends, by merging their endpoints into one cluster.
 import { createHash } from "node:crypto";
 import {
   type Cluster,
@@ -22,11 +23,10 @@ export type MergedBackends = {
 };
 
 /**
- * Merges the endpoints of a rule's backends into one cluster, or returns undefined if they cannot share one. A session
- * must stay with its endpoint when weights change, but Envoy keeps sessions only within a cluster.
- * https://gateway-api.sigs.k8s.io/geps/gep-1619/
+ * Undefined if the backends cannot share a cluster. A session must stay with its endpoint when weights change, but
+ * Envoy keeps sessions only within a cluster. https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
-export function shareSessions(
+export function mergeForSessions(
   { origin, rule }: SessionOwner,
   backends: readonly WeightedBackend[],
   { references, report }: { readonly references: References; readonly report: RuleReport },

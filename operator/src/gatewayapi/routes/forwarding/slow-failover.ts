@@ -1,4 +1,4 @@
-// Says when a large upload misses the standby: xds/failover.ts
+// Detects when a large upload cannot be retried on a standby (a failover backend), for a warning: xds/failover.ts
 import type { RequestFilter, WeightedBackend } from "../../../core/ir/index.ts";
 import { failoverBufferBytes, needs, traitsOf } from "../../../filters/index.ts";
 

@@ -1,5 +1,5 @@
-// Backends trust the header in which a Gateway names a client's certificate. So it is protected like a header that an
-// authentication filter sets, wherever a request can reach another namespace: docs/adr/0075.
+// Protects `x-forwarded-client-cert` (XFCC), which backends trust, from being forged across namespaces. A tenant is the
+// owner of a ListenerSet in another namespace than its Gateway, and may have its own client CA: docs/adr/0075.
 import {
   type ClientSettings,
   type FilterList,
@@ -28,14 +28,14 @@ export const createCertificateForwarders = (graph: Graph, settings: Table<Client
   });
 
 /** Whether a backend, mirror or server of the route is in another namespace. */
-export const reachesOthers = (route: Route): boolean =>
+export const crossesNamespaces = (route: Route): boolean =>
   clusterNamesOf(route).some(
     (cluster) => backendOfCluster(cluster)?.key.startsWith(`${route.origin.namespace}/`) === false,
   );
 
 /** Whether the route's author tries to change the header where it is protected. */
 export const changesCertificateHeader = (route: Route): boolean =>
-  changedByAuthor(route).includes(certificateHeader) && reachesOthers(route);
+  changedByAuthor(route).includes(certificateHeader) && crossesNamespaces(route);
 
 /**
  * Finds, by its route table, the namespace of a ListenerSet that configures a CA and belongs to another team than its

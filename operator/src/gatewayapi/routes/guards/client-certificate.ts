@@ -12,9 +12,8 @@ import type { GatewaySide, RulesView } from "../../views.ts";
 import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
 import { needsBufferClusters, withRouteDefaults } from "../forwarding/defaults.ts";
 
-// A Gateway may present a client certificate to backends, which needs a separate cluster. Rules are translated without
-// regard to Gateways, so they name the plain cluster. This file replaces that name when a rule is attached to a
-// Gateway.
+// Switches routes to the variants of their clusters that present a Gateway's client certificate to backends, and lists
+// the clusters that each route then needs. Rules are translated without Gateways, and name the plain cluster.
 
 /** A backend or mirror, with the clusters that present this certificate. */
 export const targetWithCertificate = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(

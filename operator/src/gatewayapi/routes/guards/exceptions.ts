@@ -1,4 +1,5 @@
-// Adapts the exceptions of filters to a host and its rules: docs/adr/0120-exceptions.md
+// Narrows each filter's `except`, the requests that skip it, to what can match on one virtual host and rule. A gate is
+// a filter that only marks the requests that match such exceptions: docs/adr/0120-exceptions.md
 import {
   createExceptionLimits,
   matchesAllRequests,
@@ -30,14 +31,14 @@ export function withHostExceptions(host: VirtualHost, isNew?: (filter: RequestFi
   const { filters, routes } = host;
   const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
   if (!filters?.some(hasExceptions) && !routes.some(isConcerned)) return host;
-  const fit = createExceptionNarrower(host);
-  const fitted = <F extends RequestFilter>(filter: F, route?: Route): F =>
-    isNew?.(filter) === false ? filter : fit(filter, route);
+  const narrow = createExceptionNarrower(host);
+  const narrowed = <F extends RequestFilter>(filter: F, route?: Route): F =>
+    isNew?.(filter) === false ? filter : narrow(filter, route);
   const copiesOf = (route: Route) => (isNew ? [route] : withCorsCopies(route));
-  const inRoute = (route: Route) => mapRouteFilters(route, (list) => list.map((filter) => fitted(filter, route)));
+  const inRoute = (route: Route) => mapRouteFilters(route, (list) => list.map((filter) => narrowed(filter, route)));
   return withNarrowedExceptions({
     ...host,
-    ...(filters && { filters: filters.map((filter) => fitted(filter)) }),
+    ...(filters && { filters: filters.map((filter) => narrowed(filter)) }),
     routes: routes.flatMap((route) => (isConcerned(route) ? copiesOf(route).map(inRoute) : route)),
   });
 }
@@ -48,11 +49,11 @@ export function withHostExceptions(host: VirtualHost, isNew?: (filter: RequestFi
  */
 export function withGates(host: VirtualHost): VirtualHost {
   if (!host.routes.some(({ skips }) => skips)) return host;
-  const fitted = createExceptionNarrower(host);
-  const routes = host.routes.filter((route) => route.skips?.every((gate) => fitted(gate, route).except) ?? true);
+  const narrowed = createExceptionNarrower(host);
+  const routes = host.routes.filter((route) => route.skips?.every((gate) => narrowed(gate, route).except) ?? true);
   const stated = routes.flatMap(({ skips = [] }) => skips);
   const hostWide = routes.some(pathChangeOf) ? stated.flatMap((gate) => hostWideGateOf(gate) ?? []) : [];
-  const gates = new Map([...hostWide, ...stated].map((gate) => [skipMarkOfFilter(gate), fitted(gate)]));
+  const gates = new Map([...hostWide, ...stated].map((gate) => [skipMarkOfFilter(gate), narrowed(gate)]));
   const { filters = [] } = host;
   // The listener's CORS filter applies the policy of the request's route, so the gates of such policies must come before it.
   const hasCors = filters.some((filter) => traitsOf(filter).isCors);
@@ -71,8 +72,8 @@ function createExceptionNarrower(host: VirtualHost) {
   return <F extends RequestFilter>(filter: F, route?: Route): F => {
     if (filter.except === undefined) return filter;
     const except = filter.except.flatMap((entry): readonly FilterException[] => {
-      const named = route ? atRoute(entry, route) : amongRoutes(entry, host);
-      const onHost = named && atHost(named, host);
+      const named = route ? narrowToRoute(entry, route) : narrowToRoutes(entry, host);
+      const onHost = named && narrowToHost(named, host);
       if (onHost === undefined || (route && !pathsOverlap(entry.path, route.match.path))) return [];
       const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
       const unless = rules
@@ -88,14 +89,14 @@ function createExceptionNarrower(host: VirtualHost) {
 }
 
 /** Removes an exception's `routes`, since the route is known here. Undefined if they do not include this route. */
-const atRoute = ({ routes, ...rest }: FilterException, { origin }: Route): FilterException | undefined =>
+const narrowToRoute = ({ routes, ...rest }: FilterException, { origin }: Route): FilterException | undefined =>
   routes === undefined || routes.includes(exceptedRouteKey(origin)) ? rest : undefined;
 
 /**
  * Narrows an exception's `routes` to those of the host, and removes the field if they cover all its requests. Undefined
  * if the host has none of them.
  */
-function amongRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
+function narrowToRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
   const { routes: stated, ...rest } = entry;
   if (stated === undefined) return entry;
   const named = host.routes.filter(({ origin }) => appliesToRule(entry, origin));
@@ -112,7 +113,7 @@ function amongRoutes(entry: FilterException, host: VirtualHost): FilterException
  * Removes the hostnames from an exception if the virtual host already implies them. Undefined if the exception matches
  * none of the host's requests.
  */
-function atHost(entry: FilterException, { host, proxy }: VirtualHost): FilterException | undefined {
+function narrowToHost(entry: FilterException, { host, proxy }: VirtualHost): FilterException | undefined {
   const { hostnames, ...rest } = entry;
   if (hostnames === undefined) return entry;
   // In the mesh, the address that was dialled selects the routes, so a client can claim any host.

@@ -1,6 +1,6 @@
-// With mTLS, a Service's guards run at the receiver, after the filters of routes. These guards may rely on the headers
-// in which Envoy says who the client is. So if a rule leads to another namespace's receiver, its changes of these
-// headers are undone, as for the headers that authentication sets: docs/adr/0075.
+// Finds a rule's changes of `x-forwarded-for` and similar headers that must be undone. With mTLS, a Service's access
+// checks (guards) run on its pod's node, after the route's filters, and may rely on these headers. So a route of
+// another namespace must not change them: docs/adr/0075.
 import { isGuardedLater, type Route, routeBackendsOf } from "../../../core/ir/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
 import { changedByAuthor } from "../added-headers.ts";

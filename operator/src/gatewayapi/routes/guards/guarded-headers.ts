@@ -1,4 +1,5 @@
-// Keeps filters from changing the headers that the guards of the same request have verified.
+// Keeps later filters from changing the identity headers and JWT claims that guards (authentication and authorization
+// filters) set or rely on. A tenant owns a ListenerSet in another namespace than its Gateway.
 import {
   filterPathOf,
   filtersOfRoute,
@@ -23,7 +24,7 @@ import {
 } from "../../../filters/index.ts";
 import { describeFilter, filtersForeignTo, loginsIn } from "../added-headers.ts";
 import { causeAt, closedAction } from "../close.ts";
-import { certificateHeader, reachesOthers } from "./certificate-header.ts";
+import { certificateHeader, crossesNamespaces } from "./certificate-header.ts";
 import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
 import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
 import { lateReadsOf, withoutPrivateReads } from "./service-privacy.ts";
@@ -57,7 +58,7 @@ const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).ch
 const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
   loginsIn(filters).flatMap((filter) => headerUseOf(filter)?.writes ?? []);
 
-function guarding(headers: readonly string[]) {
+function headerProtector(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();
   return <F extends RequestFilter>(filters: readonly F[]): readonly F[] =>
     filters.map((filter) => (headers.length > 0 && changesAnyHeader(filter) ? { ...filter, guardedHeaders } : filter));
@@ -84,9 +85,9 @@ const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly st
 export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;
   const ofLogins = loginHeadersOf(filters);
-  const ownedOn = (route: Route) => [
+  const protectedOn = (route: Route) => [
     ...ofLogins,
-    ...(forwardsCertificates && reachesOthers(route) ? [certificateHeader] : []),
+    ...(forwardsCertificates && crossesNamespaces(route) ? [certificateHeader] : []),
     ...(reachesGuardsOfOthers(route, route.origin.namespace) ? forwardingHeaders : []),
   ];
   const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
@@ -96,30 +97,40 @@ export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: bool
     );
     return causes.length > 0
       ? { ...route, action: closedAction(route.origin.kind, causes, route.action) }
-      : withOwnedHeaders(inRoute(route, filters), ownedOn(route), loginsIn(filterPathOf(host, route).listener));
+      : withOwnedHeaders(
+          protectInRoute(route, filters),
+          protectedOn(route),
+          loginsIn(filterPathOf(host, route).listener),
+        );
   });
   const blind = (filter: RequestFilter) =>
     ofSet.includes(filter)
       ? withoutPrivateReads(filter, routes.flatMap(routeBackendsOf), filter.origin?.namespace ?? "")
       : filter;
-  return { ...host, routes, ...(filters && { filters: guarding(identityHeadersOf(filters))(filters.map(blind)) }) };
+  return {
+    ...host,
+    routes,
+    ...(filters && { filters: headerProtector(identityHeadersOf(filters))(filters.map(blind)) }),
+  };
 }
 
-function inRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
+function protectInRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
   const all = filtersOfRoute(route);
   const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (!all.some((filter) => changesAnyHeader(filter) && !checks.includes(filter))) return route;
   // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
   // are added to the rule after that check, so `:path` is protected here.
   const path = checks.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
-  const guard = guarding([...identityHeadersOf([...ofListener, ...all]), ...path]);
+  const guard = headerProtector([...identityHeadersOf([...ofListener, ...all]), ...path]);
   return mapBackends(mapRuleFilters(route, guard), (backend) => {
     const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
     // If the Service is in another namespace than the route, the route's authentication filter must not keep the
     // Service's filters from setting a header. So only the headers of the listener's and the Service's own
     // authentication filters are protected from them.
     const isForeign = filtersForeignTo(route.origin.namespace, serviceChanges).length > 0;
-    const ofService = isForeign ? guarding([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path]) : guard;
+    const ofService = isForeign
+      ? headerProtector([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path])
+      : guard;
     return withLists(backend, {
       serviceChecks: guard(serviceChecks),
       backendRef: guard(backendRef),

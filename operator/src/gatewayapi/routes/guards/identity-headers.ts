@@ -1,5 +1,5 @@
-// The headers in which a rule's authentication tells the backend who the client is, and how other rules keep clients
-// from sending them.
+// Finds the headers in which a rule's authentication tells the backend who the client is. If another rule removes such
+// a header, this also removes its other spellings, such as `x_user` for `x-user`.
 import {
   filterPathOf,
   filtersInOrder,
@@ -14,7 +14,7 @@ import { headerModifier, identityHeadersOf, isFilterOf, normalName, traitsOf } f
 import { writesOf } from "../added-headers.ts";
 
 /** Clients send their own credentials in these, so no backend takes them on trust. */
-const ofClients = new Set(["authorization", "cookie"]);
+const credentialHeaders = new Set(["authorization", "cookie"]);
 
 export const identitiesOf = (route: Route): readonly string[] =>
   [
@@ -24,7 +24,7 @@ export const identitiesOf = (route: Route): readonly string[] =>
         .flatMap(identityHeadersOf)
         .map((name) => name.toLowerCase()),
     ),
-  ].filter((name) => !ofClients.has(name));
+  ].filter((name) => !credentialHeaders.has(name));
 
 const replacedBy = (change: HeaderChange | undefined): readonly string[] =>
   change ? [...change.set.map(({ name }) => name), ...change.remove].map(normalName) : [];

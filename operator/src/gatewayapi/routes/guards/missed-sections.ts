@@ -1,5 +1,5 @@
-// Finds the guards whose `sectionName` matches no listener or port of their target, as after a rename. The guard may
-// have been meant for any of the target's sections.
+// Finds the guards (fail-closed HTTPFilters, such as authentication) whose `sectionName` matches no listener or port of
+// their target, as after a rename. Such a guard may have been meant for any section.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { routeBackendsOf } from "../../../core/ir/index.ts";
 import type { Graph } from "../../../core/lib/index.ts";
@@ -14,7 +14,7 @@ import type { RuleView } from "../../views.ts";
 export type MissedSection = (parent: string, rule?: RuleView) => string | undefined;
 
 export function createMissedSections(graph: Graph, store: Store): MissedSection {
-  const missedBy = (filter: HTTPFilter): readonly string[] => [
+  const unmatchedTargetsOf = (filter: HTTPFilter): readonly string[] => [
     ...parentTargetsOf(filter).flatMap(({ parent, listener }) => {
       const { kind, key } = parseParentKey(parent);
       const listeners = listener === undefined ? undefined : store.objects[kind].get(key)?.spec.listeners;
@@ -31,7 +31,7 @@ export function createMissedSections(graph: Graph, store: Store): MissedSection 
     from: naming,
     compute: (_, key): readonly string[] | undefined => {
       const filter = store.objects.HTTPFilter.get(key);
-      return filter && missedBy(filter);
+      return filter && unmatchedTargetsOf(filter);
     },
   });
   const byTarget = graph.index("guardsOfMissingSections", missed, (targets) => targets);

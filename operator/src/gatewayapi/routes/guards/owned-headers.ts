@@ -1,6 +1,5 @@
-// The headers of a Service's filters and of a listener's authentication filters stay as these filters have set them,
-// whatever a route does. This works on a virtual host, because only there are the filters of listener, rule and
-// Services known together. docs/adr/0075.
+// Keeps a route's filters from changing the headers that a Service's filters or a listener's authentication filters
+// ("logins") have set. It adds a pair of filters that save these headers and restore them: docs/adr/0075.
 import {
   filtersOfRule,
   type HeaderChange,
@@ -80,8 +79,8 @@ function withSaveAndRestore(
   if (kept.names.length === 0 || ofAuthor.length === 0) return backend;
   const hidden = [...addedHeadersOf(filtersForeignTo(namespace, serviceChecks)).named.keys()].toSorted();
   if (hidden.length === 0 && ofAuthor.every(keepsHeaders)) return backend;
-  const [note, restore] = saveAndRestore({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
-  return withLists(backend, { serviceChecks: [...serviceChecks, note], backendRef: [...backendRef, restore] });
+  const [save, restore] = saveAndRestore({ place: "route", ...kept, ...(hidden.length > 0 && { hidden }) });
+  return withLists(backend, { serviceChecks: [...serviceChecks, save], backendRef: [...backendRef, restore] });
 }
 
 /**
@@ -96,8 +95,8 @@ function restoreBeforeAuthorization(route: Route, names: readonly string[], logi
   if (![...ofRule.slice(1), ...routeBackendsOf(route).flatMap(ofRef)].some(isLoginServer)) return route;
   const kept = keptAmong(names, logins, [...ofRule, ...routeBackendsOf(route).flatMap(ofRef)], route, true);
   if (kept.names.length === 0) return route;
-  const [note, restore] = saveAndRestore({ place: "authorization", ...kept });
-  return mapBackends(withRuleFilters(route, [note, ...beforeServers(restore, ofRule, 1)]), (backend) =>
+  const [save, restore] = saveAndRestore({ place: "authorization", ...kept });
+  return mapBackends(withRuleFilters(route, [save, ...beforeServers(restore, ofRule, 1)]), (backend) =>
     withLists(backend, { backendRef: beforeServers(restore, ofRef(backend), 0) }),
   );
 }
@@ -154,6 +153,6 @@ export function keepingGatewayHeaders(
   if (start === -1 || filters.slice(start).every(keepsHeaders)) return filters;
   const names = [...loginHeadersOf(filters.slice(0, start)), ...(forwardsCertificates ? [certificateHeader] : [])];
   if (names.length === 0) return filters;
-  const [note, restore] = saveAndRestore({ place: "listener", names: names.toSorted() });
-  return [...beforeServers(restore, filters, start + 1).toSpliced(start, 0, note), restore];
+  const [save, restore] = saveAndRestore({ place: "listener", names: names.toSorted() });
+  return [...beforeServers(restore, filters, start + 1).toSpliced(start, 0, save), restore];
 }

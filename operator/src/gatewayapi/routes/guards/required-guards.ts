@@ -1,4 +1,5 @@
-// Makes the rules that lack a guard fail closed, at the Gateways that require one: docs/reference/require-guards.md
+// Enforces `requireGuards`: a rule fails closed unless it is declared public, or has a guard, which is a filter that
+// refuses unauthenticated clients. A closure is one such failing rule: docs/reference/require-guards.md
 import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
@@ -71,11 +72,11 @@ export function createRequiredGuards(
       const { className } = requirements.get(gateway) ?? {};
       const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
       const view = sources.rules.get(route);
-      const astray = missedSection(parent, view?.rules[rule]);
+      const mistargeted = missedSection(parent, view?.rules[rule]);
       const remedy = view?.missesGuard
         ? "a guard's sectionName matches no rule of this route: correct the sectionName, or add that rule"
-        : astray
-          ? `correct the sectionName in HTTPFilter ${astray}, which names no listener or port`
+        : mistargeted
+          ? `correct the sectionName in HTTPFilter ${mistargeted}, which names no listener or port`
           : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
         `no guard refuses unauthenticated clients at ${where}${warnings && ` (${warnings})`}, and ${owner} has requireGuards, ` +
@@ -98,9 +99,9 @@ export function createRequiredGuards(
   function warningsOf(route: string, all: readonly RuleAccess[]): readonly RouteWarning[] {
     if (!all.some(({ kind }) => kind === "declared")) return [];
     if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
-    const open = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
+    const publicRules = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
     const atRisk = all.filter(
-      ({ kind, rule, passages = [] }) => kind === "guarded" && !open.has(rule) && passages.some(isOnlyTargeted),
+      ({ kind, rule, passages = [] }) => kind === "guarded" && !publicRules.has(rule) && passages.some(isOnlyTargeted),
     );
     const message = `the label ${publicLabel} also makes this rule public if its guard is deleted or no longer targets it; replace the label with the annotation ${publicRulesAnnotation}, which lists the public rules by name`;
     return [...new Set(atRisk.map(({ rule }) => `spec.rules[${rule}]`))].map((field) => ({

@@ -1,5 +1,5 @@
-// Whether unauthenticated clients reach the backends of a route's rules at its listeners, and whether its author has
-// declared that as intended.
+// Classifies each rule at each listener as guarded, declared public or unguarded, for `requireGuards` and warnings.
+// Here a guard is a filter or check that keeps unauthenticated clients from the backends.
 import {
   type ClientSettings,
   filtersOfRoute,
@@ -85,17 +85,19 @@ export const createListenerGuards = (
   groups: Table<ListenerGroup>,
 ): Table<ReadonlyMap<string, ListenerGuards>> =>
   graph.join("listenerGuards", {
-    keysOf: [graph.index("parentsWithGuards", groups, ({ listeners }, key) => (listeners.some(hasAny) ? [key] : []))],
+    keysOf: [
+      graph.index("parentsWithGuards", groups, ({ listeners }, key) => (listeners.some(hasChecks) ? [key] : [])),
+    ],
     compute: (key) =>
       new Map(
         groups
           .get(key)
-          ?.listeners.filter(hasAny)
+          ?.listeners.filter(hasChecks)
           .map((each) => [each.name, guardsOfListener(each)]),
       ),
   });
 
-const hasAny = ({ filters, clients, addressLists }: ListenerView): boolean =>
+const hasChecks = ({ filters, clients, addressLists }: ListenerView): boolean =>
   (filters ?? clients ?? addressLists) !== undefined;
 
 const guardsOfListener = ({ filters = [], addressLists, clients, passthrough }: ListenerView): ListenerGuards => ({
@@ -155,7 +157,7 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
       const own = sources.listenerGuards.get(parent)?.get(listener);
       const code = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
       if (view.tcp ?? view.udp)
-        return [{ rule: 0, listener, routeTable, ...accessOf(ofConnections(view, own, code, network), isPublic) }];
+        return [{ rule: 0, listener, routeTable, ...accessOf(connectionVerdicts(view, own, code, network), isPublic) }];
       const context = contextOf(own, code, network);
       return view.rules.map((stated, index) => {
         const rule = withServiceGates(stated, code);
@@ -164,13 +166,13 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
         const isOpen = (isPublic && isIntact) || isDeclared(rule);
         // The requests of an invalid match fall through to other rules, where only the listener's guards are certain to
         // apply.
-        const handedOn = isRequired
+        const fallThrough = isRequired
           ? rule.reserves?.flatMap(({ route }) => backendVerdictsOf(route, context))
           : undefined;
         const mayBeExcepted = isWhole && isIntact;
-        const access = handedOn
-          ? accessOf(handedOn, isOpen, mayBeExcepted)
-          : ofRule(rule, context, isOpen, mayBeExcepted);
+        const access = fallThrough
+          ? accessOf(fallThrough, isOpen, mayBeExcepted)
+          : accessOfRule(rule, context, isOpen, mayBeExcepted);
         return { rule: index, listener, routeTable, ...access };
       });
     });
@@ -198,7 +200,7 @@ const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
 /**
  * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
  */
-function ofRule(rule: RuleView, context: VerdictContext, isDeclared: boolean, mayBeExcepted: boolean) {
+function accessOfRule(rule: RuleView, context: VerdictContext, isDeclared: boolean, mayBeExcepted: boolean) {
   const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
     forwardingOf(rule).flatMap((route) => {
       const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
@@ -219,7 +221,7 @@ function ofRule(rule: RuleView, context: VerdictContext, isDeclared: boolean, ma
 
 const exceptsOnlyClients = ({ except = [] }: RequestFilter): boolean => except.every(({ clients }) => clients);
 
-function ofConnections(
+function connectionVerdicts(
   { tcp, reencrypted, udp }: RulesView,
   listener: ListenerGuards | undefined,
   code: readonly ExtensionGuard[],

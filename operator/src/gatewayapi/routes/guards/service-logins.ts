@@ -1,6 +1,6 @@
-// A Service's authentication filter may replace the user that the Gateway's has identified, but only for the Service's
-// own namespace. The authorization servers, standbys and extensions of other namespaces must see the Gateway's user:
-// docs/adr/0075.
+// Saves and restores the user headers of the Gateway's authentication around a Service's own authentication filter
+// ("login"). That filter may replace the user only for its own namespace: the authorization servers, failover backends
+// and extensions of other namespaces must see the Gateway's user. docs/adr/0075.
 import {
   type FilterList,
   filtersOfRule,
@@ -43,8 +43,8 @@ export function withUsersOfListener(route: Route, names: readonly string[]): Rou
       const replaced = replacedFor(servers, checksBefore(at), names);
       if (replaced.length === 0) return filter;
       const ofService = replaced.filter((name) => !writesOf(filter).includes(name));
-      const [note, restore] = saveAndRestore({ place: `server${pairs++}`, names: ofService });
-      return [note, restoring(replaced), filter, restore];
+      const [save, restore] = saveAndRestore({ place: `server${pairs++}`, names: ofService });
+      return [save, restoring(replaced), filter, restore];
     });
   const ofRule = aroundServers(filtersOfRule(route), () => all);
   // The rule's list serves all backends, so each of them must save the headers that this list restores.
@@ -80,7 +80,7 @@ export function withUsersForExtensions(marked: FilterList, ofListener: FilterLis
   const replaced = [...addedHeadersOf(logins).named.keys()].filter((name) => addedHeadersOf(early).named.has(name));
   const kept = keptAmong(replaced, logins, early, route);
   if (kept.names.length === 0) return checks;
-  const [note, restore] = saveAndRestore({ place: "early", ...kept });
-  const [noteOwn, restoreOwn] = saveAndRestore({ place: "extensions", ...kept });
-  return [asEarly(note), ...early, asEarly(noteOwn), asEarly(restore), restoreOwn, ...late];
+  const [save, restore] = saveAndRestore({ place: "early", ...kept });
+  const [saveOwn, restoreOwn] = saveAndRestore({ place: "extensions", ...kept });
+  return [asEarly(save), ...early, asEarly(saveOwn), asEarly(restore), restoreOwn, ...late];
 }

@@ -1,6 +1,6 @@
-// What a Service's filters add to a request is meant for that Service alone. `owned-headers.ts` hides such headers from
-// the routes of other namespaces. Where hiding is not enough, this file rejects the rule, or removes the parts that
-// could read them. It also tells the route's author which changes have no effect. See docs/adr/0075.
+// Keeps routes from reading the headers that a Service's filters add, such as credentials. Where hiding them
+// (`owned-headers.ts`) is not enough, this rejects the rule, or removes the mirrors and response headers that could
+// leak them. It also warns of changes that have no effect: docs/adr/0075.
 import {
   listsOfBackend,
   mapRuleFilters,
@@ -47,20 +47,20 @@ export function withPrivateServices<T extends RuleBehaviour>(rule: T, context: P
     ...overtakenChanges(rule, backend),
     ...hiddenReads(rule, backend, addedHeadersOf(filtersForeignTo(namespace, serviceChecksOf(backend)))),
   ]);
-  const blind = <F extends RequestFilter>(filter: F, backends: readonly WeightedBackend[]): F => {
+  const withoutLeaks = <F extends RequestFilter>(filter: F, backends: readonly WeightedBackend[]): F => {
     const own = withoutPrivateReads(filter, backends, namespace);
     if (own !== filter) warnings.push(lostResponseHeaders(filter));
     return own;
   };
-  const blindRule = mapRuleFilters(rule, (list) => list.map((filter) => blind(filter, action.backends)));
+  const safeRule = mapRuleFilters(rule, (list) => list.map((filter) => withoutLeaks(filter, action.backends)));
   const backends = action.backends.map((backend) =>
     withLists(backend, {
-      backendRef: listsOfBackend(backend.filters).backendRef.map((each) => blind(each, [backend])),
+      backendRef: listsOfBackend(backend.filters).backendRef.map((each) => withoutLeaks(each, [backend])),
     }),
   );
   for (const message of new Set(warnings)) report.warn("", message);
-  const mirrors = action.mirrors.filter((mirror) => mayCopy(mirror, action.backends, context));
-  return { ...blindRule, action: { ...action, backends, mirrors } };
+  const mirrors = action.mirrors.filter((mirror) => mayMirror(mirror, action.backends, context));
+  return { ...safeRule, action: { ...action, backends, mirrors } };
 }
 
 /**
@@ -83,7 +83,7 @@ export const lostResponseHeaders = (filter: RequestFilter): string =>
 export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, namespace: string): string | undefined {
   const { named, unnamed } = addedHeadersOf(hiddenFrom(namespace, filtersOfService(backend)));
   const writer = unnamed ?? [...named.values()][0];
-  return writer && (traitsOf(filter).readsLate ?? readsNotes(filter))
+  return writer && (traitsOf(filter).readsLate ?? readsSavedHeaders(filter))
     ? `${describeFilter(filter)} could read what ${describeFilter(writer)} adds to requests for its Service`
     : undefined;
 }
@@ -92,7 +92,7 @@ export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, name
  * Whether a filter's configuration reads the filter state in which hidden headers are saved. It would have to contain
  * that state's key.
  */
-const readsNotes = (filter: RequestFilter): boolean =>
+const readsSavedHeaders = (filter: RequestFilter): boolean =>
   isEnvoyFilter(filter) && Buffer.from(filter.config.value).includes(notesKey);
 
 function refusalOf(rule: RuleBehaviour, backend: WeightedBackend, namespace: string): string | undefined {
@@ -162,7 +162,7 @@ const hiddenReads = (rule: RuleBehaviour, backend: WeightedBackend, { named }: A
  * filter such as a script can add headers that we do not know, and then only a mirror in that filter's namespace gets
  * copies.
  */
-function mayCopy(
+function mayMirror(
   { cluster }: Mirror,
   backends: readonly WeightedBackend[],
   { references, report }: PrivacyContext,

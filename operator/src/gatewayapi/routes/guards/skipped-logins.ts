@@ -1,5 +1,5 @@
-// An authentication filter owns the headers that it sets. If a request skips it, a later authentication filter may put
-// its own user into them: docs/reference/filter-laws.md
+// Decides when a later authentication filter ("login") may set the identity headers of an earlier one: only for the
+// requests that skip the earlier filter by its `except`. docs/reference/filter-laws.md
 import { ownsFilterOrBackends } from "../../../access/index.ts";
 import {
   type FilterList,
@@ -29,7 +29,7 @@ const isLogin = (filter: RequestFilter): boolean => vouchesForHeaders(traitsOf(f
  * The authentication filters of a rule that call a server in another namespace. That server may rely on the headers of
  * earlier authentication filters.
  */
-const askingOthers = (rule: NamespacedRule): FilterList =>
+const foreignAuthCalls = (rule: NamespacedRule): FilterList =>
   routeBackendsOf(rule)
     .flatMap((backend) => filtersOfAuthor(rule, backend))
     .filter(isLoginServer)
@@ -53,7 +53,7 @@ export const takesOver = (
   isLogin(later) &&
   ownsFilterOrBackends(rule.namespace, owner, rule) &&
   (rule.namespace === owner.origin?.namespace ||
-    askingOthers(rule).every((each) => !isForServers && deepEqual(each, later)));
+    foreignAuthCalls(rule).every((each) => !isForServers && deepEqual(each, later)));
 
 /**
  * Of the headers `names`, those that must be kept while the `later` filters run. `yields` has the marks of the `owners`

@@ -1,6 +1,6 @@
-// Browsers send a password to all paths of a host, even to those that skip `basicAuth`. `forwardPassword: false`
-// applies there too. The removal runs last, so that other authentication filters can read the header, and is omitted if
-// a later filter owns the header.
+// Removes the `Authorization` header from requests that skip `basicAuth` by an exception, since browsers send the
+// password to all paths of a host and `forwardPassword: false` applies there too. The removal runs last, so that other
+// authentication filters can read the header, and is omitted if a later filter owns it.
 import { matchesAllRequests, pathsOverlap } from "../../../access/index.ts";
 import {
   type FilterList,

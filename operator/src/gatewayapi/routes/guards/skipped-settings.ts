@@ -1,5 +1,6 @@
-// Envoy applies a direct response, a timeout, a rewrite or a CORS policy to a whole route. So a rule gets a copy of its routes for the
-// requests that skip such a setting: docs/adr/0120-exceptions.md
+// Copies a rule's routes for the requests that are excepted from a direct response, timeout, rewrite or CORS policy,
+// since Envoy applies these to a whole route. A gate is the filter that marks such requests:
+// docs/adr/0120-exceptions.md
 import {
   defaultIdleMs,
   type FilterList,

@@ -1,3 +1,4 @@
+// Applies a GatewayClass's allow-list and order of filters to a route's rules, which may then fail closed.
 import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
 import { withProblems } from "../../conditions.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
@@ -12,10 +13,10 @@ import { misordersIn, misordersOf, swapsOf, withMisorders, withModifierAt } from
  * The problems of a route's rules at a Gateway whose class has the settings `filters`: one for each HTTPFilter that the
  * class does not allow.
  */
-export const disallowancesOf = ({ rules }: RulesView, filters: ClassFilters | undefined): readonly Problem[] =>
-  rules.flatMap(({ needs = [] }) => unmet(needs, filters));
+export const disallowedFilters = ({ rules }: RulesView, filters: ClassFilters | undefined): readonly Problem[] =>
+  rules.flatMap(({ needs = [] }) => problemsOfNeeds(needs, filters));
 
-const unmet = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): readonly Problem[] =>
+const problemsOfNeeds = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): readonly Problem[] =>
   needs.flatMap((need) => {
     // Such a filter is only left out, and the rule still works. The HTTPFilter's own status reports that.
     if (need.costs === "filter") return [];
@@ -23,15 +24,12 @@ const unmet = (needs: readonly RuleNeed[], filters: ClassFilters | undefined): r
     return problem === undefined ? [] : [{ ...problem, field: need.at }];
   });
 
-/**
- * Returns the rules as they apply at a Gateway of one class: with added problems where that class does not allow their
- * filters or their order, and with warnings where it changes that order.
- */
+/** The rules with the errors and warnings that the settings of one class add. */
 export function rulesForClass(filters: ClassFilters | undefined, stated: RulesView): RulesView {
   const swaps = swapsOf(stated, filters).map((swap) => ({ ...swap, rule: "filter-order" as const }));
   const warned = swaps.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...swaps] };
   const rules = withMisorders(warned, misordersOf(stated, filters));
-  const problems = disallowancesOf(rules, filters);
+  const problems = disallowedFilters(rules, filters);
   const [first] = problems;
   if (first === undefined) return rules;
   const { resolvedRefs } = rules;
@@ -60,7 +58,7 @@ export function routeForClass(
   const route = modifierAt === undefined ? stated : withModifierAt(modifierAt, stated);
   const missing = needs.filter((need) => whyNotAllowed(need, filters) !== undefined);
   if (missing.length === 0) return route;
-  const causes = unmet(missing, filters);
+  const causes = problemsOfNeeds(missing, filters);
   if (missing.some(({ costs }) => costs === undefined)) return closeRoute(route, causes);
   const { action } = route;
   return {

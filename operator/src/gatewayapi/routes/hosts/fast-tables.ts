@@ -1,6 +1,6 @@
-// Decides which route tables get the fast path, and which limit their filter chain holds. Neither may depend on routes
-// or ListenerSets: the first drains connections, and the second refills the limit.
-// docs/adr/0019-limits-stand-in-the-route-table.md
+// Decides which route tables get `clients.fastPath`, which saves CPU, and which local rate limit then runs in their
+// filter chain. Neither may depend on routes or ListenerSets: changing the first drains connections, and the second
+// refills the limit. docs/adr/0019-limits-stand-in-the-route-table.md
 import {
   type ChainLimit,
   gatewayOf,
@@ -26,7 +26,7 @@ export function createFastTables(
   sources: FastTableSources,
 ): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
   const { proxies, listenerGroups, shares } = sources;
-  const asking = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });
+  const enabled = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });
   const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
   const ownListenersOf = (table: string) =>
     listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
@@ -41,7 +41,7 @@ export function createFastTables(
     from: sources.routeTables,
     compute: (table, key): RouteTable => {
       // The parts of a split table have the same names for every chain, so they cannot rely on entries that some lack.
-      if (!asking.get(gatewayAt(key)) || table.keyModuleFolder !== undefined) return table;
+      if (!enabled.get(gatewayAt(key)) || table.keyModuleFolder !== undefined) return table;
       // ListenerSets can bring thousands of HTTPS listeners, and the entries take memory in each chain.
       if (parseRouteTableKey(key).httpsListener !== undefined && ownListenersOf(key).length === 0) return table;
       return { ...table, name: routeTableName(key, table.discovery, true) };

@@ -1,3 +1,5 @@
+// Finds the listener filters of each virtual host. Listeners can share a route table, and a host belongs to the one
+// with the most specific hostname.
 import { type RequestFilter, virtualHostKey } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../../attach/index.ts";
@@ -10,10 +12,6 @@ import { keepingGatewayHeaders } from "../guards/owned-headers.ts";
 /** Returns the listener filters that run before route selection for a host of a route table; undefined if there are none. */
 export type HostFilters = (routeTable: string, host: string) => readonly RequestFilter[] | undefined;
 
-/**
- * Finds the listener's filters for each host. Listeners can share a route table, and a host belongs to the one with the
- * most specific hostname.
- */
 export function createHostFilters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,

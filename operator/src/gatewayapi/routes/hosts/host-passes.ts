@@ -1,5 +1,5 @@
-// What happens to a virtual host once its routes are known. Only here are the filters of listener, rules and Services known
-// together.
+// Finishes a virtual host by a fixed sequence of passes, such as applying defaults and ordering filters. Only here are
+// the filters of listener, rules and Services known together.
 import { withAskedRewrites } from "../../../access/index.ts";
 import type { Route, RouteDefaults, VirtualHost } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";

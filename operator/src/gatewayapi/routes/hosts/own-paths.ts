@@ -1,5 +1,5 @@
-// An OIDC filter handles some paths itself, such as its callback. Requests for these paths must reach the filter even
-// if its rule does not match them.
+// Adds routes for the paths that an OIDC filter handles itself, such as its callback, so that they reach the filter
+// even if its rule does not match them. It also reports the paths that still do not reach it.
 import {
   bareRoute,
   filtersOfRoute,
@@ -25,10 +25,10 @@ const sharedPrefix = "/oauth2/";
 const asksFor = (route: Route, filter: RequestFilter, path: string): boolean =>
   path.startsWith(sharedPrefix) || filtersOfRule(route).includes(filter);
 
-const takesExactly = (route: Route, path: string): boolean =>
+const matchesExactly = (route: Route, path: string): boolean =>
   matchesByPathAlone(route.match) && route.match.path.kind === "exact" && route.match.path.value === path;
 
-const takes = ({ match }: Route, value: string): boolean =>
+const matchesPath = ({ match }: Route, value: string): boolean =>
   matchesByPathAlone(match) && coversPaths(match.path, { kind: "exact", value });
 
 /**
@@ -54,7 +54,7 @@ const byAge = (left: ContendingRoute, right: ContendingRoute): number =>
  * claim is as old as the younger of its route and its HTTPFilter, whose creation time `createdAtOf` returns.
  * `mayClaim` is false for a path outside the prefixes of a guest of the host.
  */
-export function withOwnPaths(
+export function withFilterPaths(
   contenders: readonly ContendingRoute[],
   createdAtOf: (filter: string) => string,
   mayClaim: (route: Route, path: string) => boolean = () => true,
@@ -79,7 +79,7 @@ export function withOwnPaths(
   // A rule that matches the path exactly wins over the filter if the rule is older. A rule of the same namespace wins
   // regardless of its age, since its author presumably intends that.
   const outranks = (rule: ContendingRoute, claim: ContendingRoute, path: string) =>
-    takesExactly(rule.route, path) &&
+    matchesExactly(rule.route, path) &&
     rule.statedHost === claim.statedHost &&
     (rule.route.origin.namespace === claim.route.origin.namespace || byAge(rule, claim) < 0);
   const kept = [...claims].filter(([path, claim]) => !contenders.some((rule) => outranks(rule, claim, path)));
@@ -93,7 +93,7 @@ function routeTo(filter: RequestFilter, path: string, { origin }: Route): Route 
 }
 
 /** A path that an HTTPFilter should handle, but that does not reach it. `filter` is the HTTPFilter's key. */
-export type LostPath = {
+export type UnreachedPath = {
   readonly filter: string;
   readonly field: string;
   readonly message: string;
@@ -101,30 +101,30 @@ export type LostPath = {
 };
 
 /** The paths of a host that do not reach the filters that should handle them. */
-export function lostPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly LostPath[] {
+export function unreachedPathsOf({ host, routes, filters: ofListener = [] }: VirtualHost): readonly UnreachedPath[] {
   const owners = [...ofListener, ...routes.flatMap(filtersOfRoute)].filter(
     (each) => filterPathsHandledBy(each).length > 0,
   );
   return [...new Map(owners.map((owner) => [keyOfOrigin(owner.origin), owner]))].flatMap(([filter, owner]) =>
     filterPathsHandledBy(owner).flatMap(({ field, path, isVital = false }) => {
-      const route = routes.find((each) => takes(each, path));
+      const route = routes.find((each) => matchesPath(each, path));
       const first = [...ofListener, ...(route ? filtersOfRoute(route) : [])].find((each) =>
         filterPathsHandledBy(each).some((own) => own.path === path),
       );
       if (first !== undefined && keyOfOrigin(first.origin) === filter) return [];
       const why = first
         ? `HTTPFilter ${keyOfOrigin(first.origin)} already handles that path; choose another path`
-        : whyTaken(route, path, routes, owner);
+        : whyUnreached(route, path, routes, owner);
       return [{ filter, field, isVital, message: `${path} of host ${host} does not reach the filter: ${why}` }];
     }),
   );
 }
 
-function whyTaken(route: Route | undefined, path: string, routes: readonly Route[], filter: RequestFilter): string {
-  if (route === undefined || !routes.some((each) => takesExactly(each, path)))
+function whyUnreached(route: Route | undefined, path: string, routes: readonly Route[], filter: RequestFilter): string {
+  if (route === undefined || !routes.some((each) => matchesExactly(each, path)))
     return routes.some((each) => filtersOfRoute(each).includes(filter) && asksFor(each, filter, path))
       ? "hostOwners gives the route's namespace only some paths of that host; choose a path below its prefixes"
       : `no rule with the filter matches it; choose a path below ${sharedPrefix}`;
-  const how = takesExactly(route, path) ? "exactly" : "with a more specific hostname";
+  const how = matchesExactly(route, path) ? "exactly" : "with a more specific hostname";
   return `${route.origin.kind} ${keyOfOrigin(route.origin)} matches it ${how}; choose another path`;
 }

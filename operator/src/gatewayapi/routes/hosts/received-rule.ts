@@ -11,13 +11,10 @@ import { brokenGuard, translateBackendFilters } from "../rule-filters/backend-fi
 import { everyRequest, rankOf } from "../matches/match.ts";
 import { closedAction } from "../close.ts";
 
-/** What the node of a pod does with each request that it gets over mTLS. */
+/** Builds the inbound rule with which a node's Envoy handles the mTLS requests for one Service port of its pods. */
 export type ReceivedRule = RuleView & { readonly callers: AdmittedCallers };
 
-/**
- * The rule for requests that arrive over mTLS. It runs the filters of the Service, and forwards to the pod. Timeouts
- * are left to the caller's route.
- */
+/** The rule runs the Service's filters, and forwards to the pod. Timeouts are left to the caller's route. */
 export function receivedRule(
   { service, port }: CapturedPort,
   cluster: string,

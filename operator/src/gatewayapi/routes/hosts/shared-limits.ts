@@ -1,5 +1,6 @@
-// Each part of a split table would have its own bucket for a limit that spans hosts. So the limit's backstop, which is
-// in the filter chain, must count alone. This file decides whether it can: docs/adr/0129-split-route-tables.md
+// Finds the local rate limits that span several hosts, and says whether their route table can still be split. Each part
+// would have its own bucket, so the limit's backstop, a second counter in the filter chain, must be able to count
+// alone: docs/adr/0129-split-route-tables.md
 import {
   filtersOfHost,
   filtersOfRoute,

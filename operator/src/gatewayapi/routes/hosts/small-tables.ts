@@ -1,6 +1,6 @@
-// A limit by client has a table of its own, and also counts in a pool of its backstop, which all limits share. Tables
-// never shrink, so clients can fill each of them. This file finds the limits whose backstop refuses exactly what their
-// table would, and which therefore need only a small one: docs/adr/0019-limits-stand-in-the-route-table.md
+// Saves Envoy's memory by finding the per-client rate limits that need only a small table of token buckets. Each limit
+// also counts in a backstop: a second, shared counter in the filter chain. If that refuses exactly what the limit
+// would, a small table is enough: docs/adr/0019-limits-stand-in-the-route-table.md
 import {
   filterPathsOf,
   filtersInOrder,

@@ -1,4 +1,5 @@
-// Decides which route tables are served in parts: docs/adr/0129-split-route-tables.md
+// Decides which large route tables are split by hostname into several parts (`splitRouteTables`), and says why others
+// must stay whole: docs/adr/0129-split-route-tables.md
 import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import {
   gatewayOf,
@@ -57,7 +58,7 @@ export function createHttpsTables(graph: Graph, listenerGroups: GatewaySide["lis
   };
 }
 
-/** Why several filter chains may serve a table. Each has its own backstops. */
+/** Why several filter chains may serve a table. Each would count rate limits on its own. */
 export function secondChainOf(table: string, { proxies, http3, httpsTables }: ChainSources): string | undefined {
   if (http3.get(table)) return "its listener has HTTP/3 enabled";
   if (httpsTables?.hasCopy(table)) return "its listener keeps an owned host from another namespace's wildcard listener";
@@ -110,7 +111,7 @@ export function createSplitTables(
   }
 
   // This is separate from the views, so that a new host does not repeat this search.
-  const obstacles = graph.map("obstaclesToSplitting", {
+  const blockers = graph.map("obstaclesToSplitting", {
     from: routeTables,
     compute: (_, table) => {
       if (minHostsOf(table) === undefined) return undefined;
@@ -130,7 +131,7 @@ export function createSplitTables(
     compute: (_, table): SplitView | undefined => {
       const least = minHostsOf(table);
       if (least === undefined || (virtualHostsOf.get(table)?.size ?? 0) < least) return undefined;
-      return obstacles.get(table) ?? { kind: "split" };
+      return blockers.get(table) ?? { kind: "split" };
     },
   });
   return {

@@ -1,3 +1,4 @@
+// Builds the route tables (Envoy's RouteConfigurations), and decides whether each gets its virtual hosts by VHDS.
 import {
   configurationTraits,
   filtersOfHost,
@@ -40,10 +41,7 @@ export type TranslatedRouteTables = {
   readonly clusterUses: Table<ReadonlySet<string>>;
 };
 
-/**
- * Builds the route tables, and indexes their virtual hosts and the clusters that these use. The cost of an edit does
- * not depend on the number of hosts.
- */
+/** Also indexes their hosts and the clusters in use. The cost of an edit does not depend on the number of hosts. */
 export function createRouteTables(
   graph: Graph,
   { classes, gateways }: Pick<GatewaySide, "classes" | "gateways">,

@@ -1,7 +1,7 @@
-// Envoy selects one virtual host and never tries another, so a host also gets the rules of wider hostnames, up to its
-// first rule that matches everything. Most hosts have such a rule, so an edit of a wildcard seldom touches them. With
-// one virtual host for all hostnames, Envoy would try every rule in turn. With a filter that selects another host, it
-// would route each request twice.
+// Builds each virtual host from the rules of all routes that attach to it. Envoy selects one virtual host and never
+// tries another, so a host also gets the rules of wider hostnames, up to its first rule that matches everything. Most
+// hosts have such a rule, so an edit of a wildcard seldom touches them. With one virtual host for all hostnames, Envoy
+// would try every rule in turn. With a filter that selects another host, it would route each request twice.
 import { matchesAllRequests } from "../../../access/index.ts";
 import {
   bareRoute,
@@ -37,7 +37,7 @@ import { dependsOnClass, routeForClass } from "./allowance.ts";
 import { createCertificateForwarders, createTenantAuthorities } from "../guards/certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { everyRequest } from "../matches/match.ts";
-import { withOwnPaths } from "./own-paths.ts";
+import { withFilterPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "../rule-filters/parent-filters.ts";
 import { type ContendingRoute, type PrecedenceKey, sortByPrecedence } from "../matches/precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
@@ -193,7 +193,7 @@ export function createVirtualHosts(
           borders?.shareOf(keyOfRoute("HTTPRoute", `${namespace}/${name}`), routeTable, host) ?? "all",
           path,
         );
-      const routes = sortByPrecedence(withOwnPaths(contenders, filterCreatedAt, mayClaim));
+      const routes = sortByPrecedence(withFilterPaths(contenders, filterCreatedAt, mayClaim));
       const own = { ...location, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
       return applyHostPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
         listener: configurationTraits(proxy).hasForwardingClients

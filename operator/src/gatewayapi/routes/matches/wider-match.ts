@@ -1,5 +1,5 @@
-// If the invalid match of a guarded rule matched nothing, a wider rule would serve its requests without the guard. So the
-// rule refuses the requests that the match may have been meant for, unless they go to another team.
+// Replaces an invalid match of a rule that has a guard (such as authentication) by a wider, valid one, whose requests
+// are then refused unless they go to another team. If it matched nothing, another rule would serve them unguarded.
 import type { PathMatch, RouteMatch } from "../../../core/ir/index.ts";
 import { literalPrefix } from "../../../core/lib/index.ts";
 import type { RequestMatch } from "./grpc.ts";

@@ -1,3 +1,5 @@
+// Combines the filters of a backendRef with those that target its Service. If a guard (a fail-closed filter, such as
+// authentication) is invalid or not allowed, the backend's requests fail.
 import {
   type BackendFilters,
   filtersOfBackend,
@@ -18,13 +20,12 @@ import type { TranslatedFilters } from "./filters.ts";
 import { type ClosedAction, closedShare } from "../close.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
-/** The filters for a backend: those of its reference, and those that the Service's owner applies to all requests. */
 export type TranslatedBackendFilters = {
   readonly filters?: BackendFilters;
   readonly needs: readonly RuleNeed[];
 };
 
-/** Combines the filters of a backendRef with those of its Service. `field` is the path of the backendRef. */
+/** `field` is the path of the backendRef, and `owners` are the Service's filters. */
 export function translateBackendFilters(
   { extensions, needs }: Pick<TranslatedFilters, "needs"> & { readonly extensions: readonly RequestFilter[] },
   owners: readonly ServiceFilter[],
@@ -102,11 +103,11 @@ export function withoutFilters(
   missing: readonly RuleNeed[],
   closed: ClosedAction,
 ): ForwardAction | ClosedAction {
-  const missed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
+  const isDisallowed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
     filter.origin?.kind === "HTTPFilter" &&
     missing.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
   const served = action.backends.filter(
-    ({ filters }) => !filtersOfBackend(filters).some((filter) => missed(filter, "backend")),
+    ({ filters }) => !filtersOfBackend(filters).some((filter) => isDisallowed(filter, "backend")),
   );
   if (served.length === 0) return closed;
   const weightOf = (backends: ForwardAction["backends"]) => sumOf(backends, ({ weight }) => weight);
@@ -124,7 +125,7 @@ export function withoutFilters(
       ...backend,
       ...(filters &&
         mapBackendFilters(filters, (list) =>
-          list.flatMap((filter) => (missed(filter, "filter") ? allowedFormOf(filter, missing) : [filter])),
+          list.flatMap((filter) => (isDisallowed(filter, "filter") ? allowedFormOf(filter, missing) : [filter])),
         )),
     })),
     ...closedShare(closed, weight, total, order),

@@ -1,3 +1,4 @@
+// Translates the `filters` of a route rule or backendRef, with the HTTPFilters that target the rule.
 import type { HTTPRouteFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import {
   type CorsPolicy,
@@ -27,7 +28,6 @@ import { mostSpecificOf } from "./specific-settings.ts";
 
 type FoundResponse = FoundSetting & { readonly form: "answer" };
 
-/** The translated filters of a rule or backend. */
 export type TranslatedFilters = {
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;
@@ -53,7 +53,6 @@ export type TranslatedFilters = {
 type FilterType = HTTPRouteFilter["type"];
 type Payload = Exclude<keyof HTTPRouteFilter, "type">;
 
-/** The properties of a type of filter. */
 type TypeRow = {
   readonly payload: Payload;
   readonly isRepeatable?: true;

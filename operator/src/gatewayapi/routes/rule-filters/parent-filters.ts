@@ -1,3 +1,4 @@
+// In the mesh, applies the HTTPFilters of a route's parent Service to all backends of that route.
 import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../../core/ir/index.ts";
 import { deepEqual, type Table } from "../../../core/lib/index.ts";
 import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
@@ -6,9 +7,8 @@ import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
 import { causeAt, closedAction } from "../close.ts";
 
 /**
- * The filters of the parent Service, for a route table with the routes of that Service's own namespace (producer
- * routes). Tables with routes of other namespaces (consumer routes) get none: these routes choose their own backends,
- * which must not receive what the Service's filters add to requests.
+ * Only route tables of the Service's own namespace (producer routes) get filters. Consumer routes choose their own
+ * backends, which must not receive what the Service's filters add to requests.
  */
 export function parentFiltersOf(routeTable: string, serviceFilters: Table<ServiceFilters>): readonly ServiceFilter[] {
   const parent = producerPortOf(routeTable);
@@ -22,16 +22,16 @@ export function parentFiltersOf(routeTable: string, serviceFilters: Table<Servic
  * Adds the filters of the parent Service to each backend of a rule, so that they still apply when a route splits the
  * traffic among other Services.
  */
-export function withParentFilters(rule: RuleView, owners: readonly ServiceFilter[]): RuleView {
-  if (owners.length === 0) return rule;
+export function withParentFilters(rule: RuleView, parentFilters: readonly ServiceFilter[]): RuleView {
+  if (parentFilters.length === 0) return rule;
   const translate = (own: readonly ServiceFilter[]) =>
     translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
-  const { filters: all, needs } = translate(owners);
-  const broken = brokenGuard(owners);
+  const { filters: all, needs } = translate(parentFilters);
+  const broken = brokenGuard(parentFilters);
 
   function filtered(backend: WeightedBackend): WeightedBackend {
     const received = backend.receiver?.filters?.map(({ key }) => key);
-    const filters = received ? translate(owners.filter(({ key }) => !received.includes(key))).filters : all;
+    const filters = received ? translate(parentFilters.filter(({ key }) => !received.includes(key))).filters : all;
     if (filters === undefined) return backend;
     const [own, ofParent] = [listsOfBackend(backend.filters), listsOfBackend(filters)];
     return withLists(backend, {

@@ -1,5 +1,6 @@
-// Of the settings that a request can have only once, the most specific wins: the one that the rule lists, then one that
-// targets the rule, and then one that targets the whole route. docs/reference/filter-laws.md
+// Picks the most specific of the settings that a request can have only once, such as a CORS policy: the one that the
+// rule lists, then one that targets the rule, then one that targets the route. A gate is the filter that marks the
+// requests which are excepted from a setting. docs/reference/filter-laws.md
 import type { HTTPRouteFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RequestFilter } from "../../../core/ir/index.ts";
 import { traitsOf } from "../../../filters/index.ts";

@@ -1,3 +1,4 @@
+// Translates the L4 routes: TCPRoute, TLSRoute and UDPRoute. Their only guards are lists of client addresses.
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
 import type { Cluster, TcpProxy } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
@@ -11,11 +12,10 @@ import { clusterRefsOf } from "../forwarding/clusters-of.ts";
 import type { References } from "../references.ts";
 import { createRuleReport, lostAffinity, type RuleReport, weightOf } from "../report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
-import { hasTargetedRule, missedRules, targetedBy } from "./targeting.ts";
+import { hasTargetedRule, targetedBy, unknownRuleWarnings } from "./targeting.ts";
 import type { HttpRouteKind } from "../close.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
 
-/** A route that forwards connections rather than requests. */
 export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
 
 /**
@@ -30,14 +30,14 @@ export function translateConnections(
 ): RulesView {
   const report = createRuleReport(0, unreadFieldsOf(object));
   if (object.spec.rules.length > 1) report.refuse("", "a TCPRoute, TLSRoute or UDPRoute can have only one rule");
-  const { tcp, clusters } = shareOut(object, references, report);
+  const { tcp, clusters } = translateBackends(object, references, report);
   const reencrypted =
-    reencrypting && shareOut(object, reencrypting, { ...createRuleReport(0), invalid: report.invalid });
+    reencrypting && translateBackends(object, reencrypting, { ...createRuleReport(0), invalid: report.invalid });
   return {
     createdAt: createdAt(object),
     rules: [],
     ...(kind === "UDPRoute"
-      ? datagrams(object, tcp, clusters)
+      ? translateUdp(object, tcp, clusters)
       : {
           tcp,
           ...(reencrypted && { reencrypted: reencrypted.tcp }),
@@ -47,7 +47,7 @@ export function translateConnections(
   };
 }
 
-function shareOut(
+function translateBackends(
   { spec }: ConnectionRoute["object"],
   references: References,
   report: RuleReport,
@@ -79,7 +79,7 @@ function shareOut(
  * Translates the backends of a UDPRoute. Envoy's UDP proxy takes one cluster only, so weighted backends become one
  * cluster with weighted endpoints.
  */
-function datagrams(
+function translateUdp(
   { metadata }: ConnectionRoute["object"],
   { backends, failingWeight }: TcpProxy,
   clusters: readonly Cluster[],
@@ -115,7 +115,7 @@ export function withConnectionGuards(
   const own = guards.length > 0 && { addressLists: guards.map(({ list }) => list) };
   const problems = guards.flatMap(({ problem }) => (problem ? { ...problem, field: "spec.rules[0]" } : []));
   const [first] = problems;
-  const remarks = [...(view.remarks ?? []), ...missedRules(spec.rules, targeting)];
+  const remarks = [...(view.remarks ?? []), ...unknownRuleWarnings(spec.rules, targeting)];
   const { tcp, reencrypted, udp } = view;
   return {
     ...view,

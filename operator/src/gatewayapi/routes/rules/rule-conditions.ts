@@ -2,7 +2,7 @@ import { describeProblems } from "../../problem.ts";
 import type { RulesOutcome, RulesView } from "../../views.ts";
 import type { TranslatedRule } from "./rule.ts";
 
-/** The conditions that result from the rules. */
+/** Derives a route's Accepted, PartiallyInvalid and ResolvedRefs outcomes from the problems of its rules. */
 export function conditionsOfRules(
   rules: readonly TranslatedRule[],
 ): Pick<RulesView, "resolvedRefs" | "accepted" | "problems" | "remarks"> {
@@ -39,7 +39,7 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   if (dropped.length === rules.length) return { kind: "problem", reason, message };
   // The API requires a PartiallyInvalid message to start with these words.
   const which = `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.map(([index]) => index).join(", ")}`;
-  const instead = insteadOf(dropped.map(([, rule]) => rule));
+  const instead = describeFallback(dropped.map(([, rule]) => rule));
   return { kind: "partial", reason, message: `${which}, ${instead}: ${message}` };
 }
 
@@ -47,7 +47,7 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
  * Says what becomes of the requests of dropped rules. An invalid match of a rule without guards matches nothing, so its
  * requests fall through to the remaining rules.
  */
-function insteadOf(dropped: readonly TranslatedRule[]): string {
+function describeFallback(dropped: readonly TranslatedRule[]): string {
   const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
   if (answer?.kind !== "respond") return "so its requests go to other rules, unless they need a guard";
   const responding = `answering ${answer.status} instead`;

@@ -1,3 +1,5 @@
+// Translates one rule of an HTTPRoute or GRPCRoute into a route for each match. A guard is a fail-closed filter, such
+// as authentication. A gate is a filter that marks the requests which are excepted from a setting.
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
   type Cause,
@@ -31,7 +33,6 @@ import { writtenOrderOf } from "../written-order.ts";
 import { parseSession } from "../../policies/index.ts";
 import type { UnreadField } from "../../../core/store/index.ts";
 
-/** Identifies a rule by its route and its index. */
 export type RuleLocation = {
   readonly kind: HttpRouteKind;
   readonly namespace: string;
@@ -135,7 +136,7 @@ function translateWithout(
       matches.flatMap((stated, index) =>
         translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, location, closed()),
       ),
-      (route) => filters.blockers.length > 0 || forward.hidesGuard || keepsOut({ ...route, ...served }),
+      (route) => filters.blockers.length > 0 || forward.hidesGuard || refusesClients({ ...route, ...served }),
     ),
     gates: (!fails && filters.gates) || [],
     ...(needs.length > 0 && { needs }),
@@ -144,7 +145,7 @@ function translateWithout(
   };
 }
 
-const keepsOut = (route: Route): boolean =>
+const refusesClients = (route: Route): boolean =>
   (isClosed(route.action) && !isSubstituteResponse(route.action)) ||
   filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
 
@@ -257,7 +258,7 @@ export function failRule(
 }
 
 /** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
-export const refuseRule = (
+export const failLargeRule = (
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,

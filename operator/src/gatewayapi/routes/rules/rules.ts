@@ -1,3 +1,4 @@
+// Translates all rules of an HTTPRoute or GRPCRoute, or makes them fail closed if Envoy has NACKed the route.
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import { expressionsProblem, trimmed } from "../../../core/lib/index.ts";
 import { createdAt } from "../../created-at.ts";
@@ -10,25 +11,25 @@ import { httpRulesOf } from "../matches/grpc.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
 import { expressionsOf } from "./stand-ins.ts";
 import { closedStatus, type HttpRouteKind } from "../close.ts";
-import { failRule, refuseRule, translateRule } from "./rule.ts";
-import { missedRules, targetedBy } from "./targeting.ts";
+import { failLargeRule, failRule, translateRule } from "./rule.ts";
+import { targetedBy, unknownRuleWarnings } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
 
 /** The API server's default for a route without rules. */
 const defaultRules: readonly HTTPRouteRule[] = [{}];
 
-type RuledRoute = Extract<RouteObject, { kind: HttpRouteKind }>;
+type HttpOrGrpcRoute = Extract<RouteObject, { kind: HttpRouteKind }>;
 
-export const isRuled = (route: RouteObject): route is RuledRoute =>
+export const isHttpOrGrpc = (route: RouteObject): route is HttpOrGrpcRoute =>
   route.kind === "HTTPRoute" || route.kind === "GRPCRoute";
 
 /** The rules of an HTTPRoute or GRPCRoute, in HTTP form. */
-const rulesOf = (route: RuledRoute): readonly HTTPRouteRule[] =>
+const rulesOf = (route: HttpOrGrpcRoute): readonly HTTPRouteRule[] =>
   (route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules) ?? defaultRules;
 
 export function translateRules(
-  route: RuledRoute,
+  route: HttpOrGrpcRoute,
   references: References,
   targeting: readonly TargetingFilter[] = [],
 ): RulesView {
@@ -39,7 +40,7 @@ export function translateRules(
   if (tooLarge !== undefined) {
     const message = `all their requests get ${closedStatus(kind)}: ${tooLarge}`;
     const problem = { reason: "TooLarge", field: "spec.rules", message };
-    return { ...closedRules(route, problem, references, targeting, refuseRule), problems: [problem] };
+    return { ...closedRules(route, problem, references, targeting, failLargeRule), problems: [problem] };
   }
   const translated = rules.map((rule, index) =>
     translateRule(
@@ -55,7 +56,7 @@ export function translateRules(
   const weighted = translated.flatMap((rule) => rule.weighted ?? []);
   const ownCluster = (of: string) => weighted.flatMap(({ cluster }) => clusterVariant(cluster, of) ?? []).at(0);
   const conditions = conditionsOfRules(translated);
-  const remarks = [...(conditions.remarks ?? []), ...missedRules(rules, targeting)];
+  const remarks = [...(conditions.remarks ?? []), ...unknownRuleWarnings(rules, targeting)];
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) => ruleView(rule, translated[index] ?? { routes: [] })),
@@ -69,7 +70,7 @@ export function translateRules(
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
 export function failRules(
-  route: RuledRoute,
+  route: HttpOrGrpcRoute,
   rejection: string,
   references: References,
   targeting: readonly TargetingFilter[] = [],
@@ -79,7 +80,7 @@ export function failRules(
 }
 
 function closedRules(
-  route: RuledRoute,
+  route: HttpOrGrpcRoute,
   problem: Problem,
   references: References,
   targeting: readonly TargetingFilter[],

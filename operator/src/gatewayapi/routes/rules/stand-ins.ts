@@ -1,5 +1,5 @@
-// A route that is rejected for its size must cost little, and yet no other rule may get its requests. So cheap routes
-// that return 500, its stand-ins, replace it: docs/reference/budgets.md#refused-routes
+// Builds stand-ins: cheap routes that return 500 in place of a route that is rejected for its size, so that no other
+// rule gets its requests. docs/reference/budgets.md#refused-routes
 import { type Cause, destinationsOf, type PathMatch, type ValueMatch } from "../../../core/ir/index.ts";
 import { literalPrefix, regexSteps, withoutCounts } from "../../../core/lib/index.ts";
 import type { RankedRoute, RulesView } from "../../views.ts";
@@ -12,7 +12,7 @@ import { samePrefixPattern } from "../matches/wider-match.ts";
 const maxSteps = { path: 200, value: 30 };
 
 /** A small regex that matches everything that this one does, and little else. */
-function smaller(expression: string, of: keyof typeof maxSteps): string {
+function simplifyRegex(expression: string, of: keyof typeof maxSteps): string {
   if (regexSteps(expression) <= maxSteps[of]) return expression;
   const looser = withoutCounts(expression);
   return regexSteps(looser) <= maxSteps[of] ? looser : of === "path" ? samePrefixPattern(expression) : ".*";
@@ -38,12 +38,12 @@ export function withSmallExpressions(match: RequestMatch): RequestMatch {
   const { path, grpcMethod, headers = [], queryParams = [] } = match;
   const { service = "", method = "" } = grpcMethod ?? {};
   const small = <Part extends { readonly type?: string; readonly value: string }>(part: Part): Part =>
-    isExpression(part) ? { ...part, value: smaller(part.value, "value") } : part;
+    isExpression(part) ? { ...part, value: simplifyRegex(part.value, "value") } : part;
   return {
     ...match,
-    ...(isExpression(path) && { path: { ...path, value: smaller(path?.value ?? "/", "path") } }),
+    ...(isExpression(path) && { path: { ...path, value: simplifyRegex(path?.value ?? "/", "path") } }),
     ...(isExpression(grpcMethod) && {
-      grpcMethod: { ...grpcMethod, service: smaller(service, "path"), method: smaller(method, "value") },
+      grpcMethod: { ...grpcMethod, service: simplifyRegex(service, "path"), method: simplifyRegex(method, "value") },
     }),
     headers: headers.map(small),
     queryParams: queryParams.map(small),
@@ -51,7 +51,7 @@ export function withSmallExpressions(match: RequestMatch): RequestMatch {
 }
 
 const smallPart = <Part extends PathMatch | ValueMatch>(part: Part): Part =>
-  part.kind === "regex" ? { ...part, value: smaller(part.value, "name" in part ? "value" : "path") } : part;
+  part.kind === "regex" ? { ...part, value: simplifyRegex(part.value, "name" in part ? "value" : "path") } : part;
 
 /** A stand-in for each match of a route. */
 export const standInsOf = ({ rules }: RulesView, causes: readonly Cause[]): readonly RankedRoute[] =>

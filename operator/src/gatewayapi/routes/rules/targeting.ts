@@ -1,4 +1,4 @@
-// The HTTPFilters that target a route, and whether it has the rules that they name.
+// Matches the HTTPFilters that target a route against its rule names. A guard is a fail-closed filter.
 import type { RulesView, TargetingFilter } from "../../views.ts";
 
 type NamedRule = { readonly name?: string };
@@ -10,13 +10,13 @@ export function targetedBy(
   rules: readonly NamedRule[],
   targeting: readonly TargetingFilter[],
 ): Pick<RulesView, "targetedBy" | "missesGuard"> {
-  const met = targeting.filter((each) => hasTargetedRule(each, rules));
-  const missesGuard = missedRules(rules, targeting).length > 0;
-  return { ...(met.length > 0 && { targetedBy: met }), ...(missesGuard && { missesGuard }) };
+  const matching = targeting.filter((each) => hasTargetedRule(each, rules));
+  const missesGuard = unknownRuleWarnings(rules, targeting).length > 0;
+  return { ...(matching.length > 0 && { targetedBy: matching }), ...(missesGuard && { missesGuard }) };
 }
 
 /** Warns a route's author about guards whose `sectionName` matches no rule of the route, as after a rename. */
-export const missedRules = (rules: readonly NamedRule[], targeting: readonly TargetingFilter[]) =>
+export const unknownRuleWarnings = (rules: readonly NamedRule[], targeting: readonly TargetingFilter[]) =>
   targeting
     .filter((each) => each.isGuard && !hasTargetedRule(each, rules))
     .map(({ filter, rule }) => ({

@@ -1,3 +1,5 @@
+// Builds the table with each route's translated rules, by calling the translator for HTTP or for L4 routes. A route in
+// `quarantine`, which holds the objects that Envoy has NACKed, gets rules that fail closed.
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { BackendTransport, BackendView } from "../../backends/index.ts";
 import type { ServiceFilters } from "../../filters/index.ts";
@@ -7,7 +9,7 @@ import type { RouteObject, RouteObjects } from "../../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
 import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
 import { createReferences } from "../references.ts";
-import { failRules, isRuled, translateRules } from "./rules.ts";
+import { failRules, isHttpOrGrpc, translateRules } from "./rules.ts";
 
 export type RuleSources = {
   /** Keys of the routes that refer to a Gateway of ours. */
@@ -22,15 +24,15 @@ export type RuleSources = {
   readonly serviceFilters: Table<ServiceFilters>;
 };
 
-/** The translated rules of each route, independent of its parents. By `routeKey`. */
+/** Keyed by `routeKey`. The rules do not depend on a route's parents. */
 export const createRules = (
   graph: Graph,
   { quarantine }: TranslationInputs,
-  { own, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
+  { own: ourRoutes, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
 ): Table<RulesView> =>
   graph.join<RulesView>("rules", {
     sharesParts: true,
-    keysOf: [own],
+    keysOf: [ourRoutes],
     compute: (key) => {
       const route = routeObjects.get(key);
       if (route === undefined) return undefined;
@@ -40,7 +42,7 @@ export const createRules = (
       const referencesOf = (transport?: BackendTransport) =>
         createReferences(object.metadata.namespace ?? "", { ...tables, grants }, kind, transport);
       const references = referencesOf();
-      if (isRuled(route))
+      if (isHttpOrGrpc(route))
         return rejection === undefined
           ? translateRules(route, references, filtersAt?.(key))
           : failRules(route, rejection, references, filtersAt?.(key));

@@ -1,3 +1,5 @@
+// Builds the dashboard's items for Envoys and for traffic from the reports of the operator's replicas. An object is
+// quarantined, and left out of the configuration, if Envoy has NACKed it.
 import { parseQuarantineKey, parseRouteKey, type Problem, type Translation } from "../../../gatewayapi/index.ts";
 import { configurationKey, nodesConfiguration, parseConfigurationKey } from "../../../core/ir/index.ts";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
@@ -19,12 +21,12 @@ export function* envoyItems(
   behind: readonly EnvoyLag[],
 ): Generator<EnvoyItem> {
   const { quarantined, ir } = reconciler;
-  const leftOut = [...quarantined.keys()].map((suspect) => {
-    const { kind, key, proxy } = parseQuarantineKey(suspect);
+  const leftOut = [...quarantined.keys()].map((entry) => {
+    const { kind, key, proxy } = parseQuarantineKey(entry);
     const what = `${kind} ${key}`;
     return {
       gateways: new Set(proxy === undefined ? gatewaysUsing(what, reconciler) : [proxy]),
-      rejection: { what, object: parseObjectName(what), message: quarantined.get(suspect)?.message ?? "" },
+      rejection: { what, object: parseObjectName(what), message: quarantined.get(entry)?.message ?? "" },
     };
   });
   const withoutEnvoy = new Set(ir.proxies.keys());
@@ -64,7 +66,7 @@ export function* envoyItems(
     };
 }
 
-/** The Gateways that would use this object, which is left out of their configuration because Envoy rejected it. */
+/** The Gateways that would use this quarantined object. */
 function* gatewaysUsing(object: string, { translation, store }: Reconciler): Generator<string> {
   const { rules, attachments, listenerGroups, statuses } = translation;
   const { kind, key } = parseQuarantineKey(object);

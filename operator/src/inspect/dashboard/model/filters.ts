@@ -1,3 +1,4 @@
+// Describes the filters of rules and listeners for the dashboard, each with a name and a role.
 import {
   type BackendReceiver,
   filtersOfRoute,

@@ -1,30 +1,34 @@
+// Builds the dashboard's items for Gateways and their listeners, from their statuses. A Gateway's `costs` say how much
+// of its configuration quota each namespace uses, and how many routes exceed it.
 import type { Translation } from "../../../gatewayapi/index.ts";
 import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
 import type { GatewayItem, ListenerItem } from "../items.ts";
 import { uncoveredHosts } from "./certificates.ts";
 import { listenerId, parseObjectName, toObjectName } from "./names.ts";
 
-/** Gateways and their listeners, in the states that their statuses report. */
 export function* gatewayItems(translation: Translation): Generator<GatewayItem | ListenerItem> {
   const { listenerGroups, statuses, budgets } = translation;
-  const accounts = [...(budgets?.costs.keys() ?? [])].flatMap((key) => budgets?.costs.get(key) ?? []);
-  const accountsAt = Map.groupBy(accounts, ({ gateway }) => gateway);
+  const namespaceCosts = [...(budgets?.costs.keys() ?? [])].flatMap((key) => budgets?.costs.get(key) ?? []);
+  const costsByGateway = Map.groupBy(namespaceCosts, ({ gateway }) => gateway);
   for (const parent of listenerGroups.keys()) {
     const { gateway = "", listeners = [] } = listenerGroups.get(parent) ?? {};
     const object = parseObjectName(parent);
     const status = statuses.get(parent)?.status;
     if (object.kind === "Gateway") {
       const addresses = listOf(status?.["addresses"]).map((address) => textOf(fieldOf(address, "value")));
-      const costs = accountsAt
-        .get(gateway)
-        ?.map(({ namespace, bytes, budget, excesses }) => ({ namespace, bytes, budget, excessRoutes: excesses.size }));
+      const costs = costsByGateway.get(gateway)?.map(({ namespace, bytes, budget, excesses: overBudget }) => ({
+        namespace,
+        bytes,
+        budget,
+        excessRoutes: overBudget.size,
+      }));
       yield { type: "gateway", id: gateway, object, addresses, ...(costs && { costs }), ...failureOf(status) };
     }
     for (const { name, protocol, port, hostname, attached, certificates } of listeners.filter(
       ({ isCopy }) => !isCopy,
     )) {
       const exact = hostname === undefined || hostname.startsWith("*") ? [] : [hostname];
-      const own = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
+      const listenerStatus = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
       yield {
         type: "listener",
         id: listenerId(parent, name),
@@ -34,12 +38,12 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
         protocol,
         port,
         ...(hostname !== undefined && { hostname }),
-        attachedRoutes: Number(fieldOf(own, "attachedRoutes") ?? 0),
+        attachedRoutes: Number(fieldOf(listenerStatus, "attachedRoutes") ?? 0),
         ...(attached && {
           filters: attached.flatMap(({ key, problem }) => (problem ? [] : toObjectName("HTTPFilter", key))),
         }),
         ...(uncoveredHosts(exact, certificates, translation).length > 0 && { isUncovered: true }),
-        ...failureOf(own),
+        ...failureOf(listenerStatus),
       };
     }
   }

@@ -1,3 +1,4 @@
+// Keeps the failed and slow requests that Envoys log, for the dashboard. A "cut" response broke off midway.
 import { parseRouteTableKey, virtualHostKey } from "../../../core/ir/index.ts";
 import { fieldsOf, parseJson } from "../../../core/lib/index.ts";
 import {
@@ -91,7 +92,7 @@ function readLine(fields: Readonly<Record<string, unknown>>) {
 const isCut = (line: LoggedFields): boolean =>
   classifyError(line.status, line.grpcStatus) === undefined && findReason(line)?.isCut === true;
 
-function describeEnding(line: LoggedFields, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
+function describeOutcome(line: LoggedFields, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
   const fault = classifyError(line.status, line.grpcStatus);
   const states = ({ name }: FilterUse) =>
     line.details === "direct_response" ? respondsForRule(name) : refusesWith(name, line.details);
@@ -129,7 +130,7 @@ function requestItem(id: string, line: LoggedFields, translation: Translation | 
     durationMs,
     client,
     details,
-    ...describeEnding(line, filters),
+    ...describeOutcome(line, filters),
     ...(grpcStatus !== "" && { grpcStatus }),
     ...(owner && { owner }),
     ...(backend && { backend: backendId(formatBackendName(backend), backend.port), endpoint }),

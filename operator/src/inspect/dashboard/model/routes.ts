@@ -1,3 +1,4 @@
+// Builds the dashboard's items for routes, with their rules and listeners, and for backends.
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
 import {
   backendOfCluster,
@@ -69,7 +70,7 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
         }
         if (hosts.length === 0 || attached.some((each) => each.listener === listener)) continue;
         const running = extensions.get(`${group === undefined ? parent : `Gateway ${gateway}`} ${port}`);
-        attached.push({ listener, protocol, port, hosts, ...effectsOf(found, running, hosts, translation) });
+        attached.push({ listener, protocol, port, hosts, ...listenerEffects(found, running, hosts, translation) });
       }
     }
     const stated: readonly StatedRule[] = route.spec.rules ?? [];
@@ -96,7 +97,7 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
  * The route's hosts that the listener's certificates do not cover, and the filters and extensions that the listener
  * applies to the route. `listener` is undefined in the mesh.
  */
-function effectsOf(
+function listenerEffects(
   listener: ListenerView | undefined,
   extensions: RouteAttachment["filters"],
   hosts: readonly string[],

@@ -8,7 +8,7 @@ const advice =
 export const budgetMessageOf = ({ status }: Gateway) =>
   status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
 
-/** Repeats what the statuses of Gateways say about the namespaces whose routes cost Envoy the most. */
+/** A check of `doctor`: repeats what Gateways' statuses say of each namespace's quota of Envoy configuration. */
 export const checkBudgets: DoctorCheck = async ({ served }) =>
   ((await served())?.gateways ?? []).flatMap((gateway) => {
     const { namespace, name } = gateway.metadata;

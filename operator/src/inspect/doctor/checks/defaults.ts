@@ -6,22 +6,22 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { ok, warning } from "../result.ts";
 import { budgetMessageOf } from "./budgets.ts";
 
-/** Says what the latest defaults would change for an older class. Keeping older defaults is not an error. */
+/** A check of `doctor`: what the latest named set of default settings would change for an older GatewayClass. */
 export const checkDefaults: DoctorCheck = async (cluster) => {
   const { classes = [], gateways = [] } = (await cluster.served()) ?? {};
   const older = classes.filter(({ metadata }) => metadata.annotations?.[defaultsAnnotation] !== latestDefaults);
   return await Promise.all(
     older.map(async (each) => {
-      const [now, next] = [
+      const [current, next] = [
         await readClassSettings(each, cluster),
         await readClassSettings(each, cluster, latestDefaults),
       ];
-      const added = removedFields(next, now).map(
+      const added = removedFields(next, current).map(
         (path) => `${path.join(".")}: ${JSON.stringify(fieldAt(next, ...path))}`,
       );
       const effect = added.length === 0 ? "would change nothing" : `would add ${added.join(", ")}`;
       const { name } = each.metadata;
-      const lack = `GatewayClass ${name} does not have the defaults ${latestDefaults}`;
+      const headline = `GatewayClass ${name} does not have the defaults ${latestDefaults}`;
       const command = `kubectl annotate gatewayclass ${name} ${defaultsAnnotation}=${latestDefaults} --overwrite`;
       const overBudget = gateways
         .filter(
@@ -29,9 +29,9 @@ export const checkDefaults: DoctorCheck = async (cluster) => {
         )
         .map(({ metadata }) => `Gateway ${metadata.namespace}/${metadata.name}`);
       if (overBudget.length === 0 || budgetOf(next, "configuration") === undefined)
-        return { ...ok(`${lack}, which ${effect}`), advice: `to get them, run ${command}` };
+        return { ...ok(`${headline}, which ${effect}`), advice: `to get them, run ${command}` };
       return warning(
-        `${lack}, which would refuse all routes that are past their budget at ${overBudget.join(", ")}; otherwise they ${effect}`,
+        `${headline}, which would refuse all routes that are past their budget at ${overBudget.join(", ")}; otherwise they ${effect}`,
         `first raise spec.namespaceBudget.configuration in the class's MeshConfig until this warning ends, and then run ${command}`,
       );
     }),

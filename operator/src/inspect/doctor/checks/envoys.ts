@@ -6,7 +6,7 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk } from "../result.ts";
 
-/** Repeats what the statuses of Gateways and of the XMesh say about Envoys that are behind or do not start. */
+/** A check of `doctor`: reports the Envoys that statuses show to have stale configuration, or to fail to start. */
 export const checkEnvoys: DoctorCheck = async ({ served, installedMesh, reader }) => {
   const { gateways = [], controller } = (await served()) ?? {};
   const mesh = await installedMesh();

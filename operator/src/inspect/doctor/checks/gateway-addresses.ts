@@ -11,18 +11,18 @@ const loadBalancerAdvice =
   "install a controller for load balancers, or set spec.proxy.service.type to NodePort in the MeshConfig";
 
 const namespacedName = ({ metadata }: Gateway | Service) => objectKey(metadata?.namespace ?? "", metadata?.name ?? "");
-const isWaiting = ({ status }: Service) => !status?.loadBalancer?.ingress?.length;
+const lacksAddress = ({ status }: Service) => !status?.loadBalancer?.ingress?.length;
 
 export const checkGatewayAddresses: DoctorCheck = async ({ reader, served }) => {
   const { controller, classes, gateways } = (await served()) ?? {};
   if (classes === undefined || gateways === undefined) return await checkLoadBalancers(reader);
   if (classes.length === 0) return [warning(`no GatewayClass has the controllerName ${controller}`, "create one")];
-  const without = gateways.filter(({ status }) => !status?.addresses?.length);
-  const waiting = without.length === 0 ? [] : (await loadBalancers(reader)).filter(isWaiting);
+  const addressless = gateways.filter(({ status }) => !status?.addresses?.length);
+  const waiting = addressless.length === 0 ? [] : (await loadBalancers(reader)).filter(lacksAddress);
   const message =
     gateways.length === 0 ? "Gatewright has no Gateways yet" : `each Gateway has an address (${gateways.length})`;
   return orOk(
-    without.map((gateway) => diagnoseMissingAddress(gateway, waiting)),
+    addressless.map((gateway) => diagnoseMissingAddress(gateway, waiting)),
     message,
   );
 };
@@ -43,19 +43,14 @@ function diagnoseMissingAddress(gateway: Gateway, waiting: readonly Service[]): 
   );
 }
 
-/**
- * Lists the Services of type LoadBalancer. We filter them here, because API servers before 1.31 cannot select by type.
- */
+/** Lists the Services of type LoadBalancer. API servers before 1.31 cannot select by type. */
 const loadBalancers = async (reader: ClusterReader) =>
   (await reader.list<Service>(resourcePathOf(kinds.Service))).filter(({ spec }) => spec?.type === "LoadBalancer");
 
-/**
- * Checks whether other Services have got load balancers. Before the installation, that shows whether Gateways will get
- * an address.
- */
+/** Before the installation, other LoadBalancer Services show whether Gateways will get an address. */
 async function checkLoadBalancers(reader: ClusterReader): Promise<readonly DoctorResult[]> {
   const services = await loadBalancers(reader);
-  if (services.length === 0 || !services.every(isWaiting)) return [];
+  if (services.length === 0 || !services.every(lacksAddress)) return [];
   return [
     warning(
       `no Service of type LoadBalancer has an address, so Gateways may get none: ${formatList(services.map(namespacedName))}`,

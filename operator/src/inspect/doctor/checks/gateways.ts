@@ -2,9 +2,7 @@ import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
-/**
- * Checks that Gateways and their listeners are programmed. Gateways without an address are left to `gateway-addresses`.
- */
+/** Checks that Gateways and their listeners are programmed. `gateway-addresses` checks those without an address. */
 export const checkGateways: DoctorCheck = async ({ served }) => {
   const gateways = ((await served())?.gateways ?? []).filter(({ status }) => status?.addresses?.length);
   if (gateways.length === 0) return [];
@@ -19,12 +17,14 @@ function diagnoseGateway({ metadata: { namespace, name }, status }: Gateway): re
   if (cause !== undefined) return [error(`${gateway} is not ${cause.type.toLowerCase()}: ${cause.message}`, describe)];
   return (status?.listeners ?? []).flatMap(({ name: listener, conditions }) =>
     conditions
-      .filter(({ type, status: isSo }) => type in lacks && isSo === "False")
-      .map(({ type, message }) => warning(`listener ${listener} of ${gateway} ${lacks[type]}: ${message}`, describe)),
+      .filter(({ type, status: value }) => type in failureTexts && value === "False")
+      .map(({ type, message }) =>
+        warning(`listener ${listener} of ${gateway} ${failureTexts[type]}: ${message}`, describe),
+      ),
   );
 }
 
-const lacks: Readonly<Record<string, string>> = {
+const failureTexts: Readonly<Record<string, string>> = {
   Programmed: "is not programmed",
   HTTP3: "serves no HTTP/3",
   SplitRouteTable: "is slow to change",

@@ -8,8 +8,8 @@ import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, orOk } from "../result.ts";
 
 /**
- * Finds routes that have lost their guards, and guards that stay in force although their object is gone. Only the
- * operator's saved state shows these.
+ * A check of `doctor` on guards (authentication and other fail-closed filters). The operator's saved state shows the
+ * routes that lost their last guard, and the guards that stay in force although their object is gone.
  */
 export const checkGuards: DoctorCheck = async ({ reader, served, namespace }) => {
   const { controller } = (await served()) ?? {};

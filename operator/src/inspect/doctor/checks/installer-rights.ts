@@ -16,8 +16,7 @@ const writeVerbs = ["create", "patch"];
 /** Checks that the user may create the objects of a default installation. */
 export const checkInstallerRights: DoctorCheck = async ({ reader, namespace, mesh, installation }) => {
   const { Namespace, GatewayClass, ServiceAccount, Service, Deployment, PodDisruptionBudget, DaemonSet } = kinds;
-  // A user who may not read the operator's Deployment should still learn which rights they lack, so we go on as if it
-  // were not installed.
+  // If the user may not read the operator's Deployment, go on as if it were not installed.
   const installed = await installation().catch((cause: unknown) => {
     if (!(cause instanceof UnreadableError)) throw cause;
     return undefined;

@@ -1,3 +1,4 @@
+// A check of `doctor`: tests each OIDC HTTPFilter against its identity provider, and warns of refresh token races.
 import { kinds } from "@gatewright/crd-types";
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { HTTPFilter, MeshConfig, OIDC } from "@gatewright/crd-types/config/v1";
@@ -55,7 +56,6 @@ async function readRouting(reader: ClusterReader): Promise<RoutesAndParents> {
   return { routes, parents: [...gateways, ...sets] };
 }
 
-/** Counts the Envoys, by the key of their Gateway. */
 async function countEnvoys(reader: ClusterReader): Promise<ReadonlyMap<string, number>> {
   const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright,app.kubernetes.io/component=proxy" };
   const deployments = await reader.list<Deployment>(resourcePathOf(kinds.Deployment), { query });
@@ -73,8 +73,8 @@ async function tryLogin(
   filter: HTTPFilter,
   login: Pick<LoginSettings, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly DoctorResult[]> {
-  const stated: Partial<OIDC> = login.oidc;
-  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = stated;
+  const partial: Partial<OIDC> = login.oidc;
+  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = partial;
   const { namespace: own = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
@@ -127,9 +127,8 @@ const acknowledgement = "gatewright.dev/refresh-tokens";
 const issuersWithReusableTokens = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
 
 /**
- * Warns if several Envoys may redeem the same refresh token. Parallel requests to one Envoy share a single refresh, but
- * two Envoys each make their own. Providers do not publish whether a token can be used twice, so we warn unless the
- * issuer is known to allow it, or the filter's annotation says so.
+ * Warns if several Envoys may redeem the same refresh token: only requests to one Envoy share a refresh. Providers do
+ * not publish whether they allow reuse, so only a known issuer or the annotation ends the warning.
  */
 function diagnoseDoubleRefresh(
   { metadata }: HTTPFilter,

@@ -1,3 +1,4 @@
+// A check of `doctor`: each node must run the mesh, and pass the test that its pods' connections reach Envoy.
 import { kinds } from "@gatewright/crd-types";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Node } from "@gatewright/crd-types/core/v1";
@@ -10,7 +11,7 @@ import { type DoctorResult, error, orOk, warning } from "../result.ts";
 
 export const checkMeshNodes: DoctorCheck = async (cluster) => {
   const mesh = await cluster.installedMesh();
-  if (mesh === undefined) return await checkUnused(cluster);
+  if (mesh === undefined) return await checkNotRunning(cluster);
   const query = { labelSelector: "kubernetes.io/os=linux" };
   const all = (await cluster.reader.list<Node>(resourcePathOf(kinds.Node), { query })).map(
     ({ metadata }) => metadata?.name ?? "",
@@ -51,10 +52,8 @@ async function failureOn(
   );
 }
 
-/**
- * Reports a mesh that is enabled but runs on no node, as the operator says in the status of its MeshConfig or XMesh.
- */
-async function checkUnused({ reader, namespace, installation }: ClusterFacts): Promise<readonly DoctorResult[]> {
+/** Reports a mesh that is enabled but runs on no node, by the status of its MeshConfig or XMesh. */
+async function checkNotRunning({ reader, namespace, installation }: ClusterFacts): Promise<readonly DoctorResult[]> {
   const installed = await installation();
   if (installed === undefined) return [];
   const meshes = await reader.list<XMesh>(resourcePathOf(kinds.XMesh));

@@ -1,3 +1,4 @@
+// A check of `doctor`: the mesh's nodes must enforce each ServicePolicy that asks for mTLS.
 import { kinds } from "@gatewright/crd-types";
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { storeKeyOf } from "../../../core/store/index.ts";

@@ -1,3 +1,4 @@
+// A check of `doctor`: finds CNI plugins that load-balance Services before the mesh can intercept connections.
 import { kinds } from "@gatewright/crd-types";
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
@@ -9,7 +10,7 @@ type CniPlugin = {
   readonly name: string;
   /** The name of its DaemonSet. */
   readonly agent: string;
-  /** Whether the plugin translates the addresses of Services before netfilter sees them. By default it always does. */
+  /** Whether the plugin translates Service addresses before netfilter sees them. Default: always. */
   readonly translates?: (reader: ClusterReader, agent: DaemonSet) => Promise<boolean>;
   /** How to make the plugin leave Services to kube-proxy. */
   readonly remedy?: string;

@@ -11,10 +11,7 @@ type NetworkPolicy = {
 export const networkPoliciesIn = (reader: ClusterReader, namespace?: string): Promise<readonly NetworkPolicy[]> =>
   reader.list(resourcePathOf({ group: "networking.k8s.io", version: "v1", plural: "networkpolicies" }, namespace));
 
-/**
- * Checks the effect of the mesh on NetworkPolicies. A captured connection ends at the client's node, and Envoy's
- * connection to the backend begins there.
- */
+/** A check of `doctor`: warns that NetworkPolicies see the mesh's connections end and begin at the client's node. */
 export const checkNetworkPolicies: DoctorCheck = async ({ reader, namespace, mesh, installedMesh }) => {
   const installed = await installedMesh();
   if (!mesh && installed === undefined) return [];

@@ -1,3 +1,4 @@
+// A check of `doctor`: each mesh node should get its own xDS client certificate, instead of the shared one.
 import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
@@ -19,13 +20,13 @@ export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, instal
     ...rightsTo(["get"], [{ group: "", plural: "pods" }], mesh.namespace),
   ];
   const lacking = own.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
-  const shares = `a pod on ${formatList(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
+  const sharedWarning = `a pod on ${formatList(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
   return orOk(
     [
       ...(lacking.length > 0
         ? [error(`nodes get no certificates: the operator may not ${describeRights(lacking)}`, reinstall)]
         : []),
-      ...(sharing.length > 0 ? [warning(shares, `wait for the DaemonSet's rollout, or ${reinstall}`)] : []),
+      ...(sharing.length > 0 ? [warning(sharedWarning, `wait for the DaemonSet's rollout, or ${reinstall}`)] : []),
     ],
     "each node has a token for a certificate of its own, and the operator may check it",
   );

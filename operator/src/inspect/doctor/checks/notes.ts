@@ -7,8 +7,8 @@ import { resourcePathOf } from "../reader.ts";
 import { orOk, warning } from "../result.ts";
 
 /**
- * Reports filters and policies that are not accepted, such as a guard whose target is gone. Also reports the filters,
- * policies and Gateways whose Accepted condition is true but has a message: that is a warning, and easy to miss.
+ * A check of `doctor`: reports the HTTPFilters and ServicePolicies that are not accepted, and the warnings in the true
+ * Accepted conditions of these and of Gateways.
  */
 export const checkNotes: DoctorCheck = async ({ reader, installation, served }) => {
   if ((await installation()) === undefined) return [];

@@ -23,19 +23,19 @@ const admitsSeveral = ({
       ({ key, operator, values }) => key === nameLabel && operator === "In" && values?.length === 1,
     ));
 
-/** Warns where several namespaces may use any host of a Gateway. `entries` are those of its class and its own. */
+/** Warns of listeners where any of several namespaces may claim a hostname. `hostOwners` is from the MeshConfigs. */
 export function diagnoseUnownedHosts(
   { metadata, spec }: Gateway,
   sets: readonly ListenerSet[],
-  entries: readonly HostOwner[],
+  hostOwners: readonly HostOwner[],
 ): readonly DoctorResult[] {
-  const owned = entries.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
-  const isOpen = (host = "*") =>
+  const owned = hostOwners.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
+  const isUnowned = (host = "*") =>
     !owned.some(({ hostname }) => coversHostname(hostname, host) || coversHostname(host, hostname));
-  const openAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
+  const unownedAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
     listeners
       .filter(({ protocol }) => ["HTTP", "HTTPS", "TLS"].includes(protocol))
-      .filter(({ hostname, allowedRoutes }) => admitsSeveral(allowedRoutes?.namespaces) && isOpen(hostname))
+      .filter(({ hostname, allowedRoutes }) => admitsSeveral(allowedRoutes?.namespaces) && isUnowned(hostname))
       .map(({ name }) => `listener ${name}`);
   const isAttached = ({ metadata: { namespace }, spec: { parentRef }, status }: ListenerSet) =>
     parentRef.name === metadata.name &&
@@ -44,10 +44,10 @@ export function diagnoseUnownedHosts(
   const ofSets = sets
     .filter(isAttached)
     .flatMap(({ metadata: { namespace, name }, spec: { listeners } }) =>
-      openAmong(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
+      unownedAmong(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
     );
-  const listenerNames = openAmong(spec.listeners);
-  if (admitsSeveral(spec.allowedListeners?.namespaces) && isOpen()) listenerNames.push("allowedListeners");
+  const listenerNames = unownedAmong(spec.listeners);
+  if (admitsSeveral(spec.allowedListeners?.namespaces) && isUnowned()) listenerNames.push("allowedListeners");
   listenerNames.push(...ofSets.slice(0, maxNamed));
   if (ofSets.length > maxNamed) listenerNames.push(`and ${ofSets.length - maxNamed} more`);
   if (listenerNames.length === 0) return [];

@@ -1,10 +1,11 @@
+// A check of `doctor`: the operator's ServiceAccount must have the RBAC permissions that the operator needs.
 import { kinds } from "@gatewright/crd-types";
 import type { Namespace } from "@gatewright/crd-types/core/v1";
 import { storedKinds } from "../../../core/store/index.ts";
 import { type ClusterFacts, crdKind, type DoctorCheck, type OperatorInstallation } from "../cluster-facts.ts";
 import { resourcePathOf, type Right } from "../reader.ts";
 import { error, ok } from "../result.ts";
-import { describeRights, operatorSubject, rightsTo, serviceAccountOf } from "../rights.ts";
+import { describeRights, operatorAccountOf, operatorSubject, rightsTo } from "../rights.ts";
 
 const {
   ConfigMap,
@@ -48,7 +49,7 @@ export const checkOperatorRights: DoctorCheck = async (cluster) => {
   const { reader, namespace } = cluster;
   const installation = await cluster.installation();
   if (installation === undefined) return [];
-  const account = serviceAccountOf(installation);
+  const account = operatorAccountOf(installation);
   const watched = await watchedNamespaces(cluster, installation);
   const rights = [
     ...rightsOfScope("Cluster"),
@@ -56,7 +57,7 @@ export const checkOperatorRights: DoctorCheck = async (cluster) => {
     ...rightsTo(["create", "get", "update"], [kinds.Lease], namespace),
     ...rightsTo(["update"], [Secret], namespace),
     ...namespacedRights(watched && namespace),
-    // One binding grants all of the operator's rights in a watched namespace, so testing one right there is enough.
+    // One binding grants all rights in a watched namespace, so testing one right there is enough.
     ...(watched ?? []).flatMap((each) => rightsTo(["list"], [Secret], each)),
   ];
   const lacking = await reader.lacking(rights, operatorSubject(namespace, installation));

@@ -8,7 +8,7 @@ import { type DoctorResult, error, ok, warning } from "../result.ts";
 export const checkOperator: DoctorCheck = async (cluster) => {
   const { installation, namespace } = cluster;
   const { deployment } = (await installation()) ?? {};
-  if (deployment === undefined) return [await withoutOperator(cluster)];
+  if (deployment === undefined) return [await diagnoseAbsence(cluster)];
   const { readyReplicas: ready = 0, conditions = [] } = deployment.status ?? {};
   const wanted = deployment.spec?.replicas ?? 1;
   const count = `${ready} of ${wanted} replicas are ready`;
@@ -22,9 +22,7 @@ export const checkOperator: DoctorCheck = async (cluster) => {
   return [(ready === 0 ? error : warning)(rejection === undefined ? count : `${count}: ${rejection}`, advice)];
 };
 
-/**
- * The age at which the Lease counts as stale. An operator renews it every few seconds; the rest allows for clock skew.
- */
+/** The age of a stale Lease. An operator renews it every few seconds; the rest allows for clock skew. */
 const leaseAgeMs = 60_000;
 
 /** Only the leader writes statuses. Without a leader, as when etcd is full, statuses keep their last content. */
@@ -43,7 +41,7 @@ export const checkLeader: DoctorCheck = async ({ reader, installation, namespace
 };
 
 /** A missing operator is normal before the installation, but not while Gateways depend on it. */
-async function withoutOperator({ reader, namespace, controllerName, nowMs }: ClusterFacts): Promise<DoctorResult> {
+async function diagnoseAbsence({ reader, namespace, controllerName, nowMs }: ClusterFacts): Promise<DoctorResult> {
   const absent = `Gatewright is not installed in namespace ${namespace}`;
   const { gateways } = await readServedGateways(reader, controllerName);
   if (gateways.length === 0) return ok(`${absent}; --namespace names another`);

@@ -1,3 +1,4 @@
+// A check of `doctor`: Gatewright's CRDs in the cluster must have all fields of this release.
 import { kinds } from "@gatewright/crd-types";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";

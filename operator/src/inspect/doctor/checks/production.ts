@@ -1,4 +1,4 @@
-// The points of docs/guides/production.md that a cluster's objects show.
+// A check of `doctor`: compares the cluster with the production checklist (docs/guides/production.md).
 import { kinds } from "@gatewright/crd-types";
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";

@@ -8,7 +8,7 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
-/** Finds the guards that a GitOps tool may prune while it keeps their targets. */
+/** A check of `doctor`: finds auth filters (guards) that Argo CD or Flux may prune while keeping their targets. */
 export const checkPruning: DoctorCheck = async ({ reader, served }) => {
   if ((await served()) === undefined) return [];
   const guards = [

@@ -5,7 +5,7 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { ok, warning } from "../result.ts";
 
-/** A rate limit service that does not know our domain allows every request, and Envoy counts no error. */
+/** Checks that the global rate limit service knows our domain. If not, it silently allows every request. */
 export const checkRateLimitService: DoctorCheck = async ({ reader, namespace, installation }) => {
   if ((await installation()) === undefined) return [];
   const own = (await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace)))

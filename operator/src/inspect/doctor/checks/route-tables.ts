@@ -5,10 +5,7 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { warning } from "../result.ts";
 
-/**
- * With at least this many hostnames, Envoy takes several times as long to rebuild a route table as the operator takes
- * to send the change.
- */
+/** From this many hostnames on, Envoy's rebuild of a route table dominates the time that a change takes. */
 const manyHosts = 1_000;
 
 /** Suggests split route tables for listeners with many hostnames. Many routes of one hostname would stay in one part. */

@@ -6,7 +6,7 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { error, ok, orOk } from "../result.ts";
 
-/** Envoys keep their open connections to the operator, so a broken Service shows only when they connect again. */
+/** Checks that the operator's Service selects its pods. Envoys notice a broken one only when they reconnect. */
 export const checkOperatorService: DoctorCheck = async ({ reader, installation, namespace }) => {
   const { deployment } = (await installation()) ?? {};
   if (deployment === undefined) return [];
@@ -26,10 +26,7 @@ const envoySelector = {
   query: { labelSelector: `${ownLabels.managedBy}=gatewright,${ownLabels.component}=proxy` },
 };
 
-/**
- * The operator does not revert fields that others add to its objects, and one extra label in a selector cuts off all
- * requests.
- */
+/** Checks that each Gateway's Service selects its Envoys: the operator keeps labels that others add to a selector. */
 export const checkGatewayServices: DoctorCheck = async ({ reader, served }) => {
   const gateways = new Set((await served())?.gateways.map(storeKeyOf));
   if (gateways.size === 0) return [];

@@ -1,3 +1,4 @@
+// A check of `doctor`: reports invalid cosign policies, and extension modules that are refused for their signature.
 import { kinds } from "@gatewright/crd-types";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
@@ -10,7 +11,7 @@ import { error, orOk } from "../result.ts";
 export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
   const configs = await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace));
   if (!configs.some(({ spec }) => spec?.modules?.signatures)) return [];
-  const ofSigners = configs.flatMap((config) =>
+  const policyErrors = configs.flatMap((config) =>
     signaturePolicyProblems(config.spec?.modules?.signatures ?? {}).map(({ field, message }) =>
       error(
         `MeshConfig ${storeKeyOf(config)}: spec.modules.signatures.${field}: ${message}`,
@@ -19,10 +20,10 @@ export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
     ),
   );
   const extensions = await reader.list<TrafficExtension>(resourcePathOf(kinds.TrafficExtension));
-  const ofModules = extensions.flatMap((extension) => {
+  const moduleErrors = extensions.flatMap((extension) => {
     const refusal = extension.status?.conditions?.find(({ reason }) => isSignatureReason(reason));
     const advice = "sign the build, or add its signer to spec.modules.signatures of the MeshConfig";
     return refusal ? [error(`TrafficExtension ${storeKeyOf(extension)}: ${refusal.message}`, advice)] : [];
   });
-  return orOk([...ofSigners, ...ofModules], "no module is refused for its signature");
+  return orOk([...policyErrors, ...moduleErrors], "no module is refused for its signature");
 };

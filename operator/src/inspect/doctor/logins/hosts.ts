@@ -84,10 +84,7 @@ const gatewayOf = (parent: Gateway | ListenerSet): string =>
     ? storeKeyOf(parent)
     : objectKey(parent.spec.parentRef.namespace ?? parent.metadata.namespace ?? "", parent.spec.parentRef.name);
 
-/**
- * For each host without a wildcard, the origins that browsers may use. A host with only HTTP listeners also gets an
- * https origin, since a proxy in front of them may terminate TLS.
- */
+/** The origins that browsers may use for each exact host. HTTP-only hosts also get https: a proxy may end TLS. */
 export function browserOrigins(loginHosts: readonly LoginHost[]): readonly (readonly string[])[] {
   const exact = loginHosts.filter(({ host }) => !host.startsWith("*"));
   return [...Map.groupBy(exact, ({ host }) => host)].map(([host, own]) => {

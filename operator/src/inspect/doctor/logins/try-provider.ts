@@ -48,10 +48,10 @@ export async function tryProvider(login: LoginSettings): Promise<readonly Doctor
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)
     throw new Error("the discovery document has no valid authorization_endpoint and token_endpoint");
   const isBasic = oidc.clientAuthentication ? oidc.clientAuthentication === "Basic" : provider.needsBasicAuth === true;
-  const ofClient = await tryClient(client, tokenEndpoint, login, isBasic);
+  const clientProblem = await tryClient(client, tokenEndpoint, login, isBasic);
   const outcomes: RedirectResult[] = [];
   for (const uris of callbacks) outcomes.push(await tryHost(client, authorizationEndpoint, oidc, uris));
-  const problems = [ofClient, ...outcomes.map(({ problem }) => problem)].flatMap((each) => each ?? []);
+  const problems = [clientProblem, ...outcomes.map(({ problem }) => problem)].flatMap((each) => each ?? []);
   if (problems.length > 0) return problems;
   const [known = [], unsure = []] = [true, false].map((wanted) =>
     outcomes.flatMap(({ uri, isKnown }) => (isKnown === wanted ? uri : [])),
@@ -67,10 +67,7 @@ export async function tryProvider(login: LoginSettings): Promise<readonly Doctor
   return [ok(parts.join("; "))];
 }
 
-/**
- * The error's code, if the text looks like one. We show nothing else, because the provider's own words may repeat the
- * secret.
- */
+/** The error's code, if the text looks like one. The provider's other words may repeat the secret. */
 const safeErrorCode = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? text : "");
 
 /**

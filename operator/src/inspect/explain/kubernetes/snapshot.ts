@@ -26,9 +26,8 @@ export type ClusterSnapshot = {
 const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 
 /**
- * Reads what the user may read of a cluster. It lists each kind in all namespaces. If that is forbidden, it tries
- * single namespaces: `ownNamespaces`, those whose Namespace objects the user can list, and those that objects refer to.
- * It also reads what the `planned` objects need, which are not in the cluster yet.
+ * Reads what RBAC lets the user read of a cluster, and what the `planned` objects need. Where a cluster-wide list is
+ * forbidden, it tries `ownNamespaces`, the listable namespaces, and those that objects refer to.
  */
 export async function readSnapshot(
   api: ApiServer,

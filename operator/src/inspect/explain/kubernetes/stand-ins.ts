@@ -3,7 +3,7 @@ import { findReferences, impliedReferences, namespaceOf, referenceGrantFor, stan
 import type { ClusterSnapshot } from "./snapshot.ts";
 import { isBackendKind } from "../../../gatewayapi/index.ts";
 
-/** Makes up valid stand-ins for the objects that others refer to, but that the user may not read. */
+/** Makes up valid stubs (stand-ins) for referenced objects that RBAC hides from the user, so `explain` can go on. */
 export function standInsFor(
   { changes, forbidden, isUnread }: ClusterSnapshot,
   controllerName: string,

@@ -1,5 +1,4 @@
-// A route or ListenerSet that the user may not read could match the request first, so a result from the readable
-// objects is not certain.
+// Finds the kinds of routes that RBAC hides from the user of `explain`, and that could match the request first.
 import type { AllowedRoutes } from "@gatewright/crd-types/gateway/v1";
 import { matchesSelector } from "../../../gatewayapi/index.ts";
 import { namespaceOf } from "../context.ts";
@@ -14,7 +13,7 @@ type NamespaceRule = {
 
 const routeKinds: Readonly<Record<string, string>> = { "tls:": "TLSRoute", "tcp:": "TCPRoute", "udp:": "UDPRoute" };
 
-/** The kinds that could change who gets a request at a Gateway, and that the user may not list wherever they count. */
+/** The kinds that the user may not list in a namespace which the request's listener admits. */
 export function unreadCompetingKinds(
   { changes, isUnread }: ClusterSnapshot,
   question: RequestQuestion,

@@ -1,6 +1,6 @@
 import type { Reasons } from "./reason.ts";
 
-/** The reasons for which a forwarded request fails. */
+/** Why a forwarded request fails, by Envoy's response code details and flags, with troubleshooting advice. */
 export const backendReasons = {
   "no-endpoint": {
     text: "the backend has no ready endpoint",

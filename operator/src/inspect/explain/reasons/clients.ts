@@ -1,6 +1,6 @@
 import type { Reasons } from "./reason.ts";
 
-/** The reasons that come from the client's connection, or from Envoy itself. */
+/** Why a client's connection or Envoy itself ends a request, by Envoy's response code details and flags. */
 export const clientReasons = {
   "client-left": {
     text: "the client left before the response ended",

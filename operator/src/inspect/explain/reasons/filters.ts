@@ -1,6 +1,6 @@
 import type { Reasons } from "./reason.ts";
 
-/** The reasons for which a filter ends a request. */
+/** Why a filter ends a request, by Envoy's response code details and flags, with troubleshooting advice. */
 export const filterReasons = {
   "unreadable-address": {
     text: "a trusted proxy has sent no valid client IP address",

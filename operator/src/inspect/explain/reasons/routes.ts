@@ -1,12 +1,12 @@
 import type { Reasons, RequestEnding } from "./reason.ts";
 
 /** Whether Gatewright itself produced this status, and no user's configuration asked for it. */
-const isOurs =
+const isBuiltIn =
   (expected: number) =>
   ({ status, isStated }: RequestEnding) =>
     status === expected && isStated !== true;
 
-/** The reasons for which a request is not forwarded by any rule. */
+/** Why no rule forwards a request, by Envoy's response code details and flags, with troubleshooting advice. */
 export const routeReasons = {
   "no-rule": {
     text: "no rule matches the request",
@@ -24,7 +24,7 @@ export const routeReasons = {
     page: "tls.md",
     symptom: "421",
     details: ["direct_response", "fault_filter_abort"],
-    when: isOurs(421),
+    when: isBuiltIn(421),
   },
   "ambiguous-request": {
     text: "a backend could read the path or method differently than the guards do",
@@ -32,7 +32,7 @@ export const routeReasons = {
     page: "connections.md#slashes-in-paths",
     symptom: "400",
     details: ["direct_response", "fault_filter_abort"],
-    when: (ending) => isOurs(400)(ending) && ending.route !== "method-override",
+    when: (ending) => isBuiltIn(400)(ending) && ending.route !== "method-override",
   },
   "method-override": {
     text: "a header such as `X-HTTP-Method-Override` names a method whose guards cannot check the request",
@@ -58,7 +58,7 @@ export const routeReasons = {
     page: "statuses.md#reasons",
     symptom: "500, or UNAVAILABLE for gRPC",
     details: ["direct_response", "fault_filter_abort"],
-    when: (ending) => isOurs(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
+    when: (ending) => isBuiltIn(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
   },
   "invalid-backend": {
     text: "the request was assigned to a backend that is missing or invalid",

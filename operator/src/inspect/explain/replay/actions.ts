@@ -1,4 +1,4 @@
-// What the router does with a request once it has a route.
+// Simulates Envoy's router for `explain`: the header edits, rewrites and redirects of a matched route.
 import type {
   RedirectAction,
   Route,

@@ -1,3 +1,5 @@
+// Simulates (replays) Envoy's HTTP filter chain for one request of `explain`, with per-route configs and matchers. A
+// slot is a composite filter that each route fills; a stage is a position where TrafficExtensions run.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {
@@ -138,14 +140,11 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<NamedFilterC
     ? []
     : filtersOf(
         { name: entry.name, typedConfig: readFilter(run.sent, entry) },
-        entry.configType.case === "configDiscovery" && !entry.disabled ? inStage(entry.name, run) : run,
+        entry.configType.case === "configDiscovery" && !entry.disabled ? narrowToStage(entry.name, run) : run,
       );
 
-/**
- * Keeps only those per-route settings that matter within an extension stage: the stage's own entry, the decisions
- * on exceptions, and the Lua scripts that our filters run last. The others configure modules, whose effect we cannot predict anyway.
- */
-const inStage = (stage: string, run: ChainRun): ChainRun => ({
+/** Keeps only the per-route settings that matter in a stage. The others configure modules, which we cannot predict. */
+const narrowToStage = (stage: string, run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
     typedPerFilterConfig: Object.fromEntries(
@@ -156,23 +155,16 @@ const inStage = (stage: string, run: ChainRun): ChainRun => ({
   })),
 });
 
-/**
- * Whether a filter of our own gets no step in the explanation. Some only mark or restore a request. The others refuse it, but that
- * is explained where the cause arises: at an unreadable `X-Forwarded-For`, at an extension that may move the request to
- * another route, at a rate limit, or at an API key.
- */
+/** Whether a filter of our own gets no step: it only marks a request, or its refusal is explained at the cause. */
 const isUnexplained = (name: string): boolean =>
   [unreadableAddress, "gatewright.passed", restoredCookiesFilter, apiKeyClient.namespace].includes(name) ||
   [backstopFilter, "gatewright.rerouting", rewriteNamespace].some((start) => name.startsWith(start));
 
-/**
- * The filters that a chain entry runs for this request. They are yielded lazily, because running one can change which
- * filters a later slot selects.
- */
+/** The filters that a chain entry runs, lazily: running one can change which filters a later slot selects. */
 function* filtersOf(
   { name, typedConfig: own }: NamedFilterConfig,
   run: ChainRun,
-  around?: Matcher,
+  outerMatcher?: Matcher,
 ): Generator<NamedFilterConfig> {
   const all = perRouteConfigs(name, run);
   const ownMatcher = all.find(({ config }) => isAnyOfType(ExtensionWithMatcherPerRouteSchema, config));
@@ -192,7 +184,7 @@ function* filtersOf(
     ? unpack(ExtensionWithMatcherSchema, own).xdsMatcher
     : ownMatcher
       ? unpack(ExtensionWithMatcherPerRouteSchema, ownMatcher.config).xdsMatcher
-      : around;
+      : outerMatcher;
   if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run, matcher);
   else if (evaluateMatcher(matcher, run) !== undefined) return;
   else if (isAnyOfType(CompositeSchema, own))

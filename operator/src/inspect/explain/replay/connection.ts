@@ -1,3 +1,4 @@
+// Simulates an Envoy listener for `explain`: filter chain matching, TLS and network filters.
 import { type Any, StringValueSchema } from "@bufbuild/protobuf/wkt";
 import type {
   Filter,
@@ -36,10 +37,7 @@ export type ClientConnection = {
   readonly isTls: boolean;
   readonly sni: string;
   readonly peer: string | undefined;
-  /**
-   * In the mesh, the filter chain for the client's namespace. It overrides the listener's matcher, because each node
-   * adds the entries for its own pods to that matcher, and the replay does not see them.
-   */
+  /** In the mesh, the filter chain for the client's namespace. Only the node's own matcher could select it. */
   readonly chain?: string | undefined;
 };
 
@@ -141,10 +139,7 @@ const sourceOf =
     return peer;
   };
 
-/**
- * Selects a filter chain as Envoy does. Each criterion keeps the most specific chains, and Envoy never goes back to
- * less specific ones.
- */
+/** Selects a filter chain as Envoy does: each criterion keeps the most specific chains, without backtracking. */
 function selectChain(
   { filterChains, filterChainMatcher }: Listener,
   connection: ClientConnection,
@@ -176,10 +171,12 @@ function selectChain(
 function narrow(
   chains: readonly FilterChain[],
   values: readonly string[],
-  stated: (chain: FilterChain) => readonly string[],
+  criterionOf: (chain: FilterChain) => readonly string[],
 ) {
-  const best = values.find((value) => chains.some((chain) => stated(chain).includes(value)));
-  return chains.filter((chain) => (best === undefined ? stated(chain).length === 0 : stated(chain).includes(best)));
+  const best = values.find((value) => chains.some((chain) => criterionOf(chain).includes(value)));
+  return chains.filter((chain) =>
+    best === undefined ? criterionOf(chain).length === 0 : criterionOf(chain).includes(best),
+  );
 }
 
 export function terminalFilterOf({ filters }: FilterChain): TerminalFilter {

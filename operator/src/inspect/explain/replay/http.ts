@@ -1,3 +1,5 @@
+// Simulates (replays) how Envoy routes one HTTP request for `explain`: virtual host, route, filters, then cluster.
+// `sent` looks up the xDS resources that Envoy is sent. `CannotSay` is thrown for what the simulation does not model.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   type Route,
@@ -62,17 +64,11 @@ export type RouteSelection = HostSelection & {
 
 type IsSecret = (filter: Any) => boolean;
 
-/**
- * The index in the HTTP filter chain from which on the route is final. The filters of Gateway listeners come before it,
- * and Envoy selects the route again after them. Later, only an extension or script can change the route.
- */
+/** The index of the first HTTP filter after those of Gateway listeners. Envoy selects the route again there. */
 const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
   httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
-/**
- * Refuses an upgrade that the listener does not allow. Envoy does this only if there is a route, after it has cleaned
- * the path, and before any filter, even our RBAC filter that refuses an unreadable `X-Forwarded-For`.
- */
+/** Refuses an upgrade that the listener does not allow: after path normalization and routing, before any filter. */
 function refuseUpgrade(
   { manager, request, response }: HostSelection,
   route: Route | undefined,
@@ -91,24 +87,23 @@ export function selectRoute(selection: HostSelection, isSecret: IsSecret): Route
   const initial = matching();
   const refusal = refuseUpgrade(selection, initial);
   if (refusal !== undefined) return { ...selection, open: [], response: refusal };
-  const onRoute = (route: Route | undefined) => ({
+  const stateFor = (route: Route | undefined) => ({
     levels: host === undefined ? [] : [route ?? [], host, table].flat(),
     isForwarded: route?.action.case === "route",
     flags: route?.metadata?.filterMetadata[flagsNamespace],
   });
-  const reselect = (): void => void Object.assign(run, onRoute(matching()));
-  const run: ChainRun = { sent, request, events, isSecret, reselect, ...onRoute(initial) };
+  const reselect = (): void => void Object.assign(run, stateFor(matching()));
+  const run: ChainRun = { sent, request, events, isSecret, reselect, ...stateFor(initial) };
   const response = selection.response ?? runFilters(manager.httpFilters.slice(0, routingPoint(manager)), run);
-  const open: RouteSelection["open"][number][] = [];
-  const routing = { ...selection, request, events, open, response };
+  const possible: RouteSelection["open"][number][] = [];
+  const routing = { ...selection, request, events, open: possible, response };
   if (response !== undefined) return routing;
   for (const route of host?.routes ?? []) {
-    // Skip the temporary routes, which match by metadata. They apply only until a request has passed the listener's
-    // filters.
+    // Routes that match by metadata apply only until a request has passed the listener's filters.
     if (route.match?.dynamicMetadata.length) continue;
     const mismatch = route.match && findMismatch(withKnownFields(RouteMatchSchema, route.match), request);
     if (mismatch === undefined) return { ...routing, route: withKnownFields(RouteSchema, route) };
-    if (mismatch.isOpen) open.push({ route, mismatch });
+    if (mismatch.isOpen) possible.push({ route, mismatch });
   }
   // TrafficExtensions also see requests without a route.
   const localReply = runFilters(manager.httpFilters.slice(routingPoint(manager)), { ...run, levels: [] });
@@ -124,30 +119,27 @@ export type ClusterOutcome = {
   readonly response: LocalResponse | undefined;
 };
 
-/**
- * Follows a request along its route, once for each weighted cluster. Envoy picks the cluster when it selects the route,
- * before the route's filters run, so each cluster can have its own filters.
- */
+/** Follows a request along its route once for each weighted cluster, since each can have its own filters. */
 export function followRoute(routing: RouteSelection, route: Route, isSecret: IsSecret): readonly ClusterOutcome[] {
   const { sent, manager, table, host } = routing;
   const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
-  const shares = to?.case === "weightedClusters" ? to.value.clusters.filter(({ weight }) => weight) : [undefined];
-  return shares.map((share) => {
-    const levels = [share, route, host, table].filter((level) => level !== undefined);
+  const clusters = to?.case === "weightedClusters" ? to.value.clusters.filter(({ weight }) => weight) : [undefined];
+  return clusters.map((weighted) => {
+    const configLevels = [weighted, route, host, table].filter((level) => level !== undefined);
     const run: ChainRun = {
       sent,
-      levels,
+      levels: configLevels,
       request: structuredClone(routing.request),
       events: [],
       isSecret,
       isForwarded: to !== undefined,
     };
-    const cluster = to?.case === "cluster" ? to.value : share?.name;
+    const cluster = to?.case === "cluster" ? to.value : weighted?.name;
     const exists = cluster !== undefined && sent("cluster", cluster) !== undefined;
     const response =
-      runFilters(manager.httpFilters.slice(routingPoint(manager)), run) ?? runRouter(route, share, exists, run);
+      runFilters(manager.httpFilters.slice(routingPoint(manager)), run) ?? runRouter(route, weighted, exists, run);
     return {
-      weight: share?.weight ?? 1,
+      weight: weighted?.weight ?? 1,
       cluster: exists ? cluster : undefined,
       request: run.request,
       events: run.events,
@@ -161,7 +153,7 @@ const notFoundStatuses = [503, 404, 500];
 
 function runRouter(
   route: Route,
-  share: WeightedCluster_ClusterWeight | undefined,
+  weighted: WeightedCluster_ClusterWeight | undefined,
   hasCluster: boolean,
   { request, events }: ChainRun,
 ): LocalResponse | undefined {
@@ -172,19 +164,19 @@ function runRouter(
   if (!hasCluster)
     return { status: notFoundStatuses[action.value.clusterNotFoundResponseCode] ?? 503, details: "cluster_not_found" };
   const before = structuredClone(request);
-  applyRouteAction(route, action.value, share, request);
-  const levels = share === undefined ? [route] : [share, route];
+  applyRouteAction(route, action.value, weighted, request);
+  const configLevels = weighted === undefined ? [route] : [weighted, route];
   const changes = {
     path: request.path === before.path ? "" : `${before.path} becomes ${request.path}`,
     host: request.authority === before.authority ? "" : `${before.authority} becomes ${request.authority}`,
     request: describeChanges(compareHeaders(before.headers, request.headers)),
     response: describeChanges({
-      set: levels
+      set: configLevels
         .flatMap((level) => level.responseHeadersToAdd)
         // The cache removes these copies again.
         .filter(({ header }) => !header?.key.startsWith("x-gatewright-sent-"))
         .map(({ header }) => [header?.key ?? "", header?.value.replaceAll("%%", "%")]),
-      removed: levels.flatMap((level) => level.responseHeadersToRemove),
+      removed: configLevels.flatMap((level) => level.responseHeadersToRemove),
     }),
   };
   for (const [label, text] of Object.entries(changes)) if (text !== "") events.push({ label, text });

@@ -1,7 +1,7 @@
-// Follows a request through the resources that Envoy is sent. Knows nothing of the Gateway API, whose objects lack the
-// routes that we add for preflights, sessions and invalid rules. Envoy's own router check tool would miss listeners,
-// path normalization and filters. `test/explain/differential.property.test.ts` compares this model with a real Envoy.
-// It never verifies credentials, or viewers of the dashboard could use it to try out passwords.
+// Simulates (replays) a request against the resources that Envoy is sent. Knows nothing of the Gateway API, whose
+// objects lack the routes that we add for preflights, sessions and invalid rules. Envoy's own router check tool would
+// miss listeners, path normalization and filters. `test/explain/differential.property.test.ts` compares this model with
+// a real Envoy. It never verifies credentials, or viewers of the dashboard could use it to try out passwords.
 export { filterTypeName } from "./chain.ts";
 export {
   acceptConnection,

@@ -1,4 +1,5 @@
-// The matchers of slots and containers, and the filters by which a request skips others.
+// Simulates, for `explain`, Envoy's xDS matchers and the marker filters that implement a filter's `except`. A marker
+// filter sets filter state (a mark), by which a later matcher skips the excepted filter.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { ActionSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
@@ -34,21 +35,18 @@ export const evaluateMatcher = (matcher: Matcher | undefined, { request, events 
         : request.filterState.get(unpack(FilterStateInputSchema, input).key),
     (predicate) => {
       const result = matchesPredicate(predicate, request);
-      if (result === undefined) events.push(openException);
+      if (result === undefined) events.push(unknownClientEvent);
       return result === true;
     },
   );
 
-const openException: ReplayEvent = {
+const unknownClientEvent: ReplayEvent = {
   label: "or",
   on: "client",
   text: "the next filter is skipped, if its except lists the client's address (see --from)",
 };
 
-/**
- * Runs one of our marker filters: it evaluates an exception, sets a mark, sets a listener's switch, or selects the
- * route again based on the marks.
- */
+/** Runs a marker filter: it evaluates an exception, sets filter state, or clears the route cache. */
 export function runMarkerFilter(name: string, filter: Any, run: MatcherRun): void {
   const { filterState } = run.request;
   const isDecision = isAnyOfType(RBACSchema, filter);

@@ -1,4 +1,4 @@
-// What the HTTP connection manager does with a request before any filter or route sees it.
+// Simulates, for `explain`, what the HTTP connection manager does with a request before any filter or route sees it.
 // https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_conn_man/header_sanitizing
 import { isIP } from "node:net";
 import { HttpProtocolOptions_HeadersWithUnderscoresAction as Underscores } from "@gatewright/crd-types/proto/envoy/config/core/v3/protocol_pb";
@@ -45,7 +45,7 @@ const methods = new Set(
   ),
 );
 
-/** Replays what the connection manager does before routing. Returns a response if the request ends here. */
+/** Returns a response if the request ends before routing. */
 export function prepareRequest(
   manager: HttpConnectionManager,
   request: ReplayRequest,
@@ -86,10 +86,7 @@ export function prepareRequest(
   return undefined;
 }
 
-/**
- * Evaluates the format strings of early header mutations, including the expressions that reduce an entry of
- * `x-forwarded-for` to its address, and a list to its first or last value.
- */
+/** Evaluates the format strings of early header mutations, including our expressions for `x-forwarded-for`. */
 const earlyFormatterOf =
   (request: ReplayRequest): Formatter =>
   (format) => {
@@ -103,10 +100,7 @@ const earlyFormatterOf =
       : formatterOf(request)(format);
   };
 
-/**
- * If a request's headers are within this margin of Envoy's size limit, we cannot tell whether they exceed it: clients
- * add headers of their own, and versions of HTTP count differently.
- */
+/** This close to Envoy's size limit we cannot tell: clients add headers, and HTTP versions count differently. */
 const sizeMarginBytes = 256;
 
 function parseHeaders(

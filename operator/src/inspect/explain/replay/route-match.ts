@@ -1,3 +1,4 @@
+// Evaluates an Envoy RouteMatch against a simulated request, and says which condition fails.
 import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import {
@@ -49,7 +50,7 @@ function pathMismatch({ pathSpecifier: wanted }: RouteMatch, path: string): stri
   }
 }
 
-const unless = (matches: Maybe, by: RouteMismatch["by"], text: string): readonly RouteMismatch[] =>
+const mismatchUnless = (matches: Maybe, by: RouteMismatch["by"], text: string): readonly RouteMismatch[] =>
   matches ? [] : [{ by, text, isOpen: matches === undefined }];
 
 function describeMatcher(matcher: StringMatcher | undefined): string {
@@ -67,9 +68,9 @@ const headerMismatches = ({ headers }: RouteMatch, request: ReplayRequest): read
     const lines = headerLinesOf(request, name);
     const matches = matchesHeader(matcher, lines);
     const must = describeMatcher(wanted.case === "stringMatch" ? wanted.value : undefined);
-    if (name === ":method") return unless(matches, "method", `method ${must.replaceAll('"', "")}`);
+    if (name === ":method") return mismatchUnless(matches, "method", `method ${must.replaceAll('"', "")}`);
     const text = `header ${name} ${must}${lines.length === 0 ? ", and is absent" : ""}`;
-    return unless(!matches && isUnsettled(request, name) ? undefined : matches, "header", text);
+    return mismatchUnless(!matches && isUnsettled(request, name) ? undefined : matches, "header", text);
   });
 
 const queryMismatches = (match: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] =>
@@ -77,23 +78,20 @@ const queryMismatches = (match: RouteMatch, request: ReplayRequest): readonly Ro
     const matcher = wanted.case === "stringMatch" ? wanted.value : undefined;
     const text = `query parameter ${name} ${describeMatcher(matcher)}`;
     const value = queryParameters(request.path).find(([key]) => key === name)?.[1];
-    if (value === undefined) return unless(false, "query", `${text}, and is absent`);
-    if (value === unknownValue) return unless(undefined, "query", text);
+    if (value === undefined) return mismatchUnless(false, "query", `${text}, and is absent`);
+    if (value === unknownValue) return mismatchUnless(undefined, "query", text);
     const decoded = new URLSearchParams(`value=${value}`).get("value") ?? "";
     const hint = matchesString(matcher, decoded) ? `, but values are compared as sent: write ${value} in the rule` : "";
-    return unless(matchesString(matcher, value), "query", text + hint);
+    return mismatchUnless(matchesString(matcher, value), "query", text + hint);
   });
 
-/**
- * Checks a match's cookies and filter state. Only the routes that Gatewright adds, as for sessions, have such
- * conditions.
- */
+/** Only the routes that Gatewright adds, as for sessions, match by cookies and filter state. */
 function stateMismatches({ cookies, filterState }: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] {
   const sent = headerLinesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
   return [
     ...cookies.flatMap(({ name, stringMatch }) => {
       const value = sent.find(([key]) => key === name)?.[1];
-      return unless(
+      return mismatchUnless(
         value !== undefined && matchesString(stringMatch, value),
         "header",
         `cookie ${name} must be present`,
@@ -102,7 +100,7 @@ function stateMismatches({ cookies, filterState }: RouteMatch, request: ReplayRe
     ...filterState.flatMap(({ key, matcher }) => {
       const value = request.filterState.get(key);
       const matches = value !== undefined && matcher.case === "stringMatch" && matchesString(matcher.value, value);
-      return unless(matches, "header", `filter state ${key} must match`);
+      return mismatchUnless(matches, "header", `filter state ${key} must match`);
     }),
   ];
 }

@@ -1,3 +1,4 @@
+// Decodes the xDS resources that one Envoy is sent, for the simulation of requests in `gatewright explain`.
 import { type DescMessage, fromBinary, type MessageShape } from "@bufbuild/protobuf";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -21,7 +22,7 @@ import { virtualHostName } from "../../../core/ir/index.ts";
 import type { ResourceType } from "../../../core/lib/index.ts";
 import { CannotSay, withKnownFields } from "../../../core/replay/index.ts";
 
-/** The encoded resources that one Envoy is sent. The replay reads nothing else. */
+/** Looks up an encoded resource. The simulation reads nothing else. */
 export type SentResources = (type: ResourceType, name: string) => Uint8Array | undefined;
 
 const decode = <Desc extends DescMessage>(schema: Desc, body: Uint8Array | undefined): MessageShape<Desc> | undefined =>
@@ -38,10 +39,7 @@ export function readRouteTable(sent: SentResources, { routeSpecifier }: HttpConn
   return table;
 }
 
-/**
- * Caches decoded hosts, since a file of requests asks for the same ones again and again. The garbage collector may take
- * them between questions.
- */
+/** Caches decoded hosts, since a file of requests asks for the same ones again and again. */
 const decodedHosts = new WeakMap<Uint8Array, WeakRef<VirtualHost>>();
 
 export function readVirtualHost(

@@ -1,3 +1,4 @@
+// Helpers to report gaps: objects in the input of `diff` or `exposure` whose effect on requests is unknown.
 import { basename } from "node:path";
 import { deepEqual, type Fields } from "../../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
@@ -16,12 +17,11 @@ export const isTranslated = ({ kind, group }: InputObject): boolean =>
 export const objectTitle = ({ kind, namespace, name, document }: InputObject): string =>
   `${kind} ${[namespace, name || basename(document.file)].filter(Boolean).join("/")}`;
 
-/** An entry of the list of what was not seen. */
-export function gapForObject(written: InputObject, text: string, name = objectTitle(written)): ReviewGap {
-  const { document, path } = written;
+export function gapForObject(object: InputObject, text: string, name = objectTitle(object)): ReviewGap {
+  const { document, path } = object;
   const { line, lineText } = document.locate(path);
   // An object in memory has no lines.
-  return { object: objectTitle(written), place: lineText ? `${document.file}:${line}` : document.file, text, name };
+  return { object: objectTitle(object), place: lineText ? `${document.file}:${line}` : document.file, text, name };
 }
 
 /** A tool's intervals and timeouts do not change its output. */
@@ -35,13 +35,13 @@ export const comparableContent = ({ value, unknownData }: InputObject): readonly
 export function differingObjects(
   versions: Pair<ReviewVersion>,
   choose: (version: ReviewVersion) => readonly InputObject[],
-  content: (written: InputObject, version: ReviewVersion) => unknown = comparableContent,
+  content: (object: InputObject, version: ReviewVersion) => unknown = comparableContent,
 ): readonly InputObject[] {
   const sides = mapPair(versions, (version) => Map.groupBy(choose(version), objectTitle));
-  return [...new Map([...sides[0], ...sides[1]])].flatMap(([title, [written]]) => {
+  return [...new Map([...sides[0], ...sides[1]])].flatMap(([title, [object]]) => {
     const contents = mapPair(versions, (version, side) =>
       sides[side].get(title)?.map((each) => content(each, version)),
     );
-    return written === undefined || deepEqual(...contents) ? [] : written;
+    return object === undefined || deepEqual(...contents) ? [] : object;
   });
 }

@@ -1,4 +1,5 @@
-// The objects that generate others. We render none of them, but look for their output in the input.
+// Finds the generators in the input of `diff` and `exposure`, such as HelmReleases and Argo CD Applications. We render
+// none of them, so one whose output the input lacks is reported as a gap in the analysis.
 import { dirname, normalize, relative, sep } from "node:path";
 import { entriesIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
@@ -33,10 +34,7 @@ const generators = new Map(
   }),
 );
 
-/**
- * The API groups whose objects refer to ours, but generate no lasting ones. cert-manager's routes serve only its ACME
- * challenges.
- */
+/** The API groups that refer to our objects, but generate no lasting ones, only such as ACME challenges. */
 const isPassive = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
 
 const routeFieldPattern = /\b(parentRefs?|gatewayRefs)"?:/;

@@ -1,4 +1,4 @@
-// The list of what was not seen, for commands and assertions: docs/reference/commands/diff.md#what-was-not-seen
+// Collects gaps, the input whose effect is unknown: docs/reference/commands/diff.md#what-was-not-seen
 import { deepEqual, fieldsOf, listOf } from "../../../core/lib/index.ts";
 import type { ObjectFieldRef } from "../../overview/index.ts";
 import { mapPair, omit, type Pair } from "../../request-classes/index.ts";
@@ -59,10 +59,7 @@ export const unseenIn = (version: ReviewVersion): Unseen =>
     version,
   );
 
-/**
- * The fields by which an object affects others: a route can take their requests, or leave its own to them. Its timeouts
- * do not matter for that.
- */
+/** The fields by which an object affects others, as when a route takes their requests. Timeouts do not. */
 function routingFields({ objects }: ReviewVersion, ref: ObjectFieldRef): unknown {
   const { metadata, spec, ...rest } = fieldsOf(objects.get(kindAndKey(ref))?.object);
   return [

@@ -1,4 +1,4 @@
-// The edits of what other tools decrypt, render or act on. `diff` does none of that, so it cannot say what they do.
+// Reports edits of what other tools decrypt, render or act on, as gaps: `diff` cannot say what they do.
 import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
@@ -15,10 +15,7 @@ import { differingObjects, gapForObject, type InputObject, inputObjects, isTrans
 /** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
 const secretGeneratorKinds = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
 
-/**
- * The objects from which an operator generates a Secret that a version refers to. The files lack that Secret, so it has
- * a stand-in.
- */
+/** The objects from which an operator generates a Secret that a version refers to, but that the files lack. */
 const secretGenerators = ({ manifests, assumed }: ReviewVersion): readonly InputObject[] =>
   (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
     if (!secretGeneratorKinds.test(kind)) return false;
@@ -59,7 +56,7 @@ export const filtersWithoutValues = (version: ReviewVersion): readonly ReviewGap
       name: kindAndKey(from),
     }));
 
-/** The files of folders with a chart or a kustomization that gave no object, such as values and patches, by their content. */
+/** The files of a chart or kustomization that gave no object, such as values and patches, by their content. */
 function sourcesOf({ manifests }: ReviewVersion): ReadonlyMap<string, string> {
   const { inputs = [], objects = [] } = manifests ?? {};
   const roots = inputs.flatMap(({ name }) =>
@@ -87,8 +84,7 @@ export function editsForOtherTools(versions: Pair<ReviewVersion>, known: readonl
   ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
   const entries = (objects: readonly InputObject[], why: string) => objects.map((each) => gapForObject(each, why));
-  // A version that is read from a cluster has only the kinds that we translate, so it cannot show whether other
-  // implementations' policies differ.
+  // A version from a cluster has only the kinds that we translate, and so no policies of other implementations.
   const policies = versions[0].cluster ? [] : differingObjects(versions, foreignPolicies);
   return [
     ...entries(unknownData(versions), "its data differ, and are encrypted, filled in later or invalid"),

@@ -1,5 +1,5 @@
-// A sample shows what happens for one value of a placeholder. This file finds the placeholders for which another value
-// could give another verdict. A field counts as deciding unless it is listed here.
+// `diff` and `exposure` fill placeholders such as `${HOST}` with sample values. This file finds those for which another
+// value could give another verdict. A field counts as deciding unless it is listed here.
 import { entriesIn, filled, formatPlaceholder, placeholdersIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, type Fields, fieldOf, textOf } from "../../../core/lib/index.ts";
 import { findReferences } from "../../overview/index.ts";
@@ -72,21 +72,21 @@ function namesIn(written: InputObject): readonly TemplatedName[] {
 }
 
 /** The placeholders in names that may turn out to equal another name of the input, or to be a wildcard for one. */
-function ambiguous(objects: readonly InputObject[], isComparison: boolean): ReadonlySet<string> {
+function ambiguousPlaceholders(objects: readonly InputObject[], isComparison: boolean): ReadonlySet<string> {
   const names = [...new Map(objects.flatMap(namesIn).map((name) => [JSON.stringify(name), name])).values()];
   const found = new Set<string>();
   for (const alike of Map.groupBy(names, ({ of }) => of).values())
     for (const { text, isOfRoute } of alike) {
-      const open = placeholdersIn(text).filter((name) => !found.has(name));
+      const unreported = placeholdersIn(text).filter((name) => !found.has(name));
       // Routes that share a host can take requests from each other, but that exposes no more requests.
       const meets = (other: TemplatedName) =>
         (isComparison || !isOfRoute || !other.isOfRoute) && mayOverlap(text, other.text);
-      if (open.length > 0 && alike.some(meets)) for (const name of open) found.add(name);
+      if (unreported.length > 0 && alike.some(meets)) for (const name of unreported) found.add(name);
     }
   return found;
 }
 
-const isLeftOut = ({ objects, manifests }: ReviewVersion, title: string): boolean =>
+const isInvalid = ({ objects, manifests }: ReviewVersion, title: string): boolean =>
   manifests?.written.has(title) === true && !objects.has(title);
 
 /** The objects that fail in part, and those that they refer to. A sample may be the cause. */
@@ -104,7 +104,7 @@ export function decidingPlaceholders(versions: readonly ReviewVersion[]): readon
   const uses = objects.flatMap((written) => usesOf(written).map((use) => ({ ...use, written })));
   if (uses.length === 0) return [];
   const isComparison = versions.length > 1;
-  const unclear = ambiguous(objects, isComparison);
+  const unclear = ambiguousPlaceholders(objects, isComparison);
   const failing = new Set(versions.flatMap((version) => [...failingIn(version)]));
   const specsOf = (kinds: RegExp) =>
     JSON.stringify(objects.map(({ kind, value }) => kinds.test(kind) && value["spec"]));
@@ -113,7 +113,7 @@ export function decidingPlaceholders(versions: readonly ReviewVersion[]): readon
 
   function decides({ name, field, written }: (typeof uses)[number]): boolean {
     const { kind } = written;
-    if (versions.some((version) => isLeftOut(version, objectTitle(written)))) return true;
+    if (versions.some((version) => isInvalid(version, objectTitle(written)))) return true;
     if (irrelevantFields.test(field)) return false;
     const label = /^metadata\.labels\.(.*)/.exec(field)?.[1];
     if (label !== undefined)

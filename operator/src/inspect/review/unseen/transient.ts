@@ -1,5 +1,5 @@
-// Renderers also print objects that their tool never applies, never updates, or deletes again. Such a guard protects
-// nothing, or differs from what its manifest says.
+// Finds the rendered objects that Helm, Argo CD or Flux never applies, never updates, or deletes again, such as hooks.
+// `diff` and `exposure` report them as gaps, since the cluster may differ from their manifests.
 import { fieldOf, fieldsOf, textOf } from "../../../core/lib/index.ts";
 import type { Pair } from "../../request-classes/index.ts";
 import type { ReviewGap } from "../results.ts";
@@ -45,28 +45,28 @@ function findAnnotation({ value: { metadata } }: InputObject, patterns: Annotati
 }
 
 /** Hooks often create objects of the core group, whose absence exposes nothing. */
-const oursIn = (version: ReviewVersion): readonly InputObject[] =>
+const relevantIn = (version: ReviewVersion): readonly InputObject[] =>
   inputObjects(version).filter((each) => each.group !== "" && isTranslated(each));
 
 const skippedIn = (version: ReviewVersion): readonly InputObject[] =>
-  oursIn(version).filter((each) => findAnnotation(each, skipAnnotations));
+  relevantIn(version).filter((each) => findAnnotation(each, skipAnnotations));
 
-const entryOf = (each: InputObject): ReviewGap =>
+const toGap = (each: InputObject): ReviewGap =>
   gapForObject(each, `the cluster may lack it, because of its ${findAnnotation(each, skipAnnotations)}`);
 
-export const transientIn = (version: ReviewVersion): readonly ReviewGap[] => skippedIn(version).map(entryOf);
+export const transientIn = (version: ReviewVersion): readonly ReviewGap[] => skippedIn(version).map(toGap);
 
 export function editedTransients(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
   const frozen = new Set(
-    oursIn(versions[1]).flatMap((each) => (findAnnotation(each, applyOnceAnnotations) ? objectTitle(each) : [])),
+    relevantIn(versions[1]).flatMap((each) => (findAnnotation(each, applyOnceAnnotations) ? objectTitle(each) : [])),
   );
   const unapplied = differingObjects(
     versions,
-    (version) => oursIn(version).filter((each) => frozen.has(objectTitle(each))),
+    (version) => relevantIn(version).filter((each) => frozen.has(objectTitle(each))),
     (each) => [comparableContent(each), fieldOf(each.value["metadata"], "labels")],
   );
   return [
-    ...differingObjects(versions, skippedIn, (each) => findAnnotation(each, skipAnnotations)).map(entryOf),
+    ...differingObjects(versions, skippedIn, (each) => findAnnotation(each, skipAnnotations)).map(toGap),
     ...unapplied.map((each) =>
       gapForObject(
         each,

@@ -1,3 +1,4 @@
+// Authorizes the xDS streams of the mesh's Envoys, and decides by the client certificate to which node each belongs.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { authorizeProxy } from "../../../cluster/identity/index.ts";
@@ -14,22 +15,18 @@ export type NodeAuthorizer = {
 };
 
 /**
- * Decides to which node an Envoy belongs: the one that its certificate names. Every node can read the shared
- * certificate, so that one is accepted only for a node whose mesh pod is not set up to get its own, or while no mesh
- * pod is.
+ * Every node can read the shared certificate, so that one is accepted only for a node whose mesh pod is not set up to
+ * get its own, or while no mesh pod is.
  */
 export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthorizer {
-  const withOwn = new Set<string>();
+  const podsWithOwn = new Set<string>();
   const nodeOfSharing = new Map<string, string>();
-  /**
-   * The nodes that have only the shared certificate. The set is cached, because pods change less often than nodes are
-   * authorized again.
-   */
+  /** The nodes that have only the shared certificate. It is cached until a pod changes. */
   let sharingNodes: ReadonlySet<string> | undefined;
 
   function mayShare(node: string): boolean {
     sharingNodes ??= new Set(nodeOfSharing.values());
-    return withOwn.size === 0 || sharingNodes.has(node);
+    return podsWithOwn.size === 0 || sharingNodes.has(node);
   }
 
   return {
@@ -51,11 +48,11 @@ export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthoriz
     },
     observe: (events) => {
       for (const event of events) {
-        withOwn.delete(event.key);
+        podsWithOwn.delete(event.key);
         nodeOfSharing.delete(event.key);
         if (event.kind === "gone" || !isPod(event.object)) continue;
         const certificate = meshCertificateKind(event.object);
-        if (certificate === "own") withOwn.add(event.key);
+        if (certificate === "own") podsWithOwn.add(event.key);
         if (certificate === "shared") nodeOfSharing.set(event.key, meshPodOf(event.object).node);
       }
       sharingNodes = undefined;

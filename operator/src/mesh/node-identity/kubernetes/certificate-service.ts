@@ -1,3 +1,4 @@
+// The operator's gRPC service that issues a mesh node's certificate, after a TokenReview of its pod's token.
 import { createPublicKey, type KeyObject } from "node:crypto";
 import { isMeshProxy } from "../../../cluster/discovery/index.ts";
 import { isProxyCertificate, type OperatorIdentity } from "../../../cluster/identity/index.ts";
@@ -16,16 +17,10 @@ export type CertificateServiceOptions = {
 };
 
 const certificateLifetimeMs = 86_400_000;
-/**
- * How many requests one address may have pending. Each costs two calls to the API server. The limit is for each
- * address, so that no node can hold up the others.
- */
+/** How many requests one address may have pending. Each costs two calls to the API server. */
 const maxPending = 4;
 
-/**
- * The gRPC method that exchanges the token of a node's pod for a certificate that names the node. It goes into the
- * `methods` of the xDS server.
- */
+/** The result goes into the `methods` of the xDS server. */
 export function certificateMethods({ api, identity, namespace, logger }: CertificateServiceOptions) {
   const pending = new Map<string, number>();
 

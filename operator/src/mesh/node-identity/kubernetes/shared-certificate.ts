@@ -86,7 +86,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
   };
 }
 
-/** Writes the certificate of the nodes' proxies, unless `existing` is still good. Returns the Secret's data; throws if the write fails. */
+/** Writes the Secret, unless `existing` is still good. Returns its data; throws if the write fails. */
 async function applyNodeSecret(
   { api, identity, controllerName }: SharedCertificateOptions,
   namespace: string,

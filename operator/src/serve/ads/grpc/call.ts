@@ -1,3 +1,4 @@
+// The server's side of one streaming gRPC call on a Node HTTP/2 stream: messages, flow control and trailers.
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { type PeerCertificate, TLSSocket } from "node:tls";
 import { Deframer } from "./framing.ts";
@@ -12,7 +13,6 @@ export type GrpcPeer = {
   readonly certificate: PeerCertificate | undefined;
 };
 
-/** A bidirectional streaming call. */
 export type GrpcCall = {
   readonly peer: () => GrpcPeer;
   /**
@@ -22,7 +22,7 @@ export type GrpcCall = {
   /** Stops reading from the network, so that further requests wait there. */
   readonly pause: () => void;
   readonly resume: () => void;
-  /** Ends the call after everything queued is sent. With `closesConnection`, the connection takes no further calls. */
+  /** Ends the call after all that is queued. With `closesConnection`, the connection takes no further calls. */
   readonly end: (code: GrpcStatus, details: string, options?: { readonly closesConnection: boolean }) => void;
   /** Closes the connection without waiting for a client that does not read. */
   readonly cut: () => void;
@@ -34,17 +34,11 @@ export type CallHandlers = {
   readonly onMessage: (message: Buffer) => void;
   /** Called once when the call ends, for any reason; no other handler is called after it. */
   readonly onEnd: (reason: string) => void;
-  /**
-   * Asked when the client has finished sending. If true, the call stays open until the handler ends it; otherwise it
-   * ends at once.
-   */
+  /** Asked when the client has finished sending. If true, the call stays open until the handler ends it. */
   readonly answersLater?: () => boolean;
 };
 
-/**
- * The size of the pieces in which messages are written. TLS keeps a buffer for each connection that is as large as its
- * largest write.
- */
+/** Messages are written in pieces, since TLS keeps a buffer as large as a connection's largest write. */
 const pieceBytes = 16 * 1024;
 
 type Outgoing = { readonly bytes: Buffer; readonly onTaken: (bytes: number) => void };
@@ -84,7 +78,7 @@ export function createCall(
     });
   }
 
-  function over(reason: string): void {
+  function notifyEnd(reason: string): void {
     if (isOver) return;
     isOver = true;
     handlers.onEnd(reason);
@@ -93,7 +87,7 @@ export function createCall(
   function end(code: GrpcStatus, details: string, { closesConnection } = { closesConnection: false }): void {
     if (ending !== undefined || stream.destroyed) return;
     ending = { code, details };
-    over(details);
+    notifyEnd(details);
     if (closesConnection) stream.session?.close();
     stream.resume();
     write();
@@ -123,7 +117,7 @@ export function createCall(
     resume: () => stream.resume(),
     end,
     cut: () => {
-      over("disconnected");
+      notifyEnd("disconnected");
       stream.session?.destroy();
     },
     silentMs: () => silenceOf(stream.session),
@@ -134,8 +128,8 @@ export function createCall(
     // Discard whatever the client still sends.
     setImmediate(() => stream.close(constants.NGHTTP2_NO_ERROR));
   });
-  stream.on("error", (error) => over(error.message));
-  stream.on("close", () => over("the connection was reset or the client cancelled"));
+  stream.on("error", (error) => notifyEnd(error.message));
+  stream.on("close", () => notifyEnd("the connection was reset or the client cancelled"));
   if (stream.destroyed || stream.closed) return;
   stream.respond(
     { ":status": 200, "content-type": "application/grpc", "grpc-accept-encoding": "identity" },
@@ -150,7 +144,7 @@ export function createCall(
     // Wait for that turn, to tell a reset from a normal end.
     setImmediate(() => {
       if (isOver || stream.destroyed || handlers.answersLater?.() === true) return;
-      over("the client closed the stream");
+      notifyEnd("the client closed the stream");
       ending ??= { code: grpcStatus.ok, details: "" };
       outgoing.length = 0;
       write();

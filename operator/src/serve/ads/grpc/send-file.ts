@@ -10,7 +10,7 @@ export type FindFile = (path: string, peer: GrpcPeer) => Promise<string | undefi
  */
 const pieceBytes = 64 * 1024;
 
-/** Responds to a GET request with a file. */
+/** Responds to an HTTP/2 GET request on the xDS port with a file, such as a module that an Envoy downloads. */
 export function sendFile(stream: ServerHttp2Stream, path: string, findFile: FindFile): void {
   stream.on("error", () => undefined);
   serveFile(stream, path, findFile).catch(() => {
@@ -26,7 +26,7 @@ async function serveFile(stream: ServerHttp2Stream, path: string, findFile: Find
   for await (const piece of source) {
     if (stream.destroyed) return;
     if (!stream.headersSent) stream.respond({ ":status": 200, "content-type": "application/octet-stream" });
-    await taken(stream, piece);
+    await writePiece(stream, piece);
   }
   stream.end();
 }
@@ -36,7 +36,7 @@ function respond(stream: ServerHttp2Stream, status: number): void {
 }
 
 /** Writes a piece, and resolves when the network has taken it or the client has disconnected. */
-const taken = (stream: ServerHttp2Stream, piece: unknown): Promise<void> =>
+const writePiece = (stream: ServerHttp2Stream, piece: unknown): Promise<void> =>
   new Promise((resolve, reject) => {
     stream.once("close", resolve);
     stream.write(piece, (error) => {

@@ -1,7 +1,8 @@
-// The server of @grpc/grpc-js copies each message for each client, and sends it in one write. A TLS connection keeps a
-// buffer as large as its largest write, so with 1,000 Envoys that server needs more than twice our memory. We frame a
-// message once for all clients, and write it in pieces of 16 KiB. There are only bidirectional streams, and no
-// compression, for which Envoy does not ask. Tests run this server against the client of grpc-js and against Envoy.
+// Our own gRPC server for xDS. The server of @grpc/grpc-js copies each message for each client, and sends it in one
+// write. A TLS connection keeps a buffer as large as its largest write, so with 1,000 Envoys that server needs more
+// than twice our memory. We frame a message once for all clients, and write it in pieces of 16 KiB. There are only
+// bidirectional streams, and no compression, for which Envoy does not ask. Tests run this server against the client of
+// grpc-js and against Envoy.
 import {
   createSecureServer,
   createServer,

@@ -1,3 +1,4 @@
+// Keeps the GeoIP databases (MaxMind files) on one Envoy's disk up to date, by polling the operator.
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,10 +18,7 @@ import type { EnvoyDatabases } from "../../relay/index.ts";
 export type DatabaseSupply = {
   /** The operator's current database of this kind. Undefined while it has none. */
   readonly offer: (kind: DatabaseKind, signal: AbortSignal) => Promise<DatabaseOffer | undefined>;
-  /**
-   * Whether the operator's fetch has failed, so that there is no point in waiting for the first database. A supply that
-   * cannot know this leaves it out.
-   */
+  /** Whether the operator's fetch has failed, so that there is no point in waiting for the first database. */
   readonly hasFailed?: (kind: DatabaseKind) => boolean;
   /** Saves the offered database at `path`. Throws unless the file has the hash of the offer. */
   readonly save: (kind: DatabaseKind, offer: DatabaseOffer, path: string, signal: AbortSignal) => Promise<void>;
@@ -33,8 +31,8 @@ const lateMs = 10_000;
 const firstPollMs = 250;
 
 /**
- * Keeps databases in a folder where an Envoy reads them. A newer one is moved onto the same path, which Envoy watches,
- * so no route changes. A file is never removed: Envoy may still have routes that name it.
+ * A newer database is moved onto the same path, which Envoy watches, so no route changes. A file is never removed:
+ * Envoy may still have routes that name it.
  */
 export function createLocalDatabases(options: {
   readonly folder: string;
@@ -66,15 +64,15 @@ export function createLocalDatabases(options: {
   }
 
   function createJob(kind: DatabaseKind): FetchJob {
-    let own: DatabaseOffer | undefined;
+    let installed: DatabaseOffer | undefined;
     let failure = "";
     const attempt = async () => {
       try {
         const offer = await supply.offer(kind, signal);
         const isLost = !existsSync(fileOf(kind));
-        if (offer !== undefined && (isLost || offer.fetchedAtMs > (own?.fetchedAtMs ?? 0))) {
-          if (isLost || offer.sha256 !== own?.sha256) await install(kind, offer);
-          own = offer;
+        if (offer !== undefined && (isLost || offer.fetchedAtMs > (installed?.fetchedAtMs ?? 0))) {
+          if (isLost || offer.sha256 !== installed?.sha256) await install(kind, offer);
+          installed = offer;
         }
         if (supply.hasFailed?.(kind)) waits.get(kind)?.end();
         failure = "";

@@ -1,5 +1,6 @@
-// How agents download databases. An agent asks the operator for `/databases/CLUSTER/KIND/offer`. If that names a newer
-// database, it fetches the same path with the hash in place of `offer`.
+// Server and client for the download of GeoIP databases by agents (Envoy's sidecars). An agent asks the operator for
+// `/databases/CLUSTER/KIND/offer`. If that names a newer database, it fetches the same path with the hash in place of
+// `offer`.
 import { chmod } from "node:fs/promises";
 import { gatewayOf } from "../../../core/ir/index.ts";
 import { type DatabaseKind, databaseKinds, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
@@ -19,10 +20,7 @@ export type MirrorAccess = {
   readonly isReplica?: (subjectAltName: string | undefined) => boolean;
 };
 
-/**
- * Finds the file for a GET request. An Envoy's agent may get the databases of its GatewayClass, and an operator replica
- * the whole cache.
- */
+/** The file for a GET request. An agent may get the databases of its GatewayClass, and a replica the whole cache. */
 export async function findDatabase(
   path: string,
   peer: GrpcPeer,

@@ -9,16 +9,16 @@ import type { EnvoyDatabases } from "../../relay/index.ts";
 import { createLocalDatabases, type DatabaseSupply, type LocalDatabases } from "./local-databases.ts";
 import { findDatabase, type MirrorAccess } from "./mirror.ts";
 
-type Base = {
+type ModuleDelivery = {
   readonly serving: Required<Pick<AdsServerOptions, "findFile">>;
   readonly close: () => Promise<void>;
 };
 
 /**
- * Adds GeoIP databases to a delivery of modules. With `sharesDisk`, it also puts them where each Envoy reads them, as
- * an agent would.
+ * Adds GeoIP databases to the operator's delivery of files to Envoys. With `sharesDisk`, it also copies them to where
+ * each Envoy reads them, as the agent (Envoy's sidecar) would.
  */
-export function servingDatabases<D extends Base>(
+export function servingDatabases<D extends ModuleDelivery>(
   deliver: (databasesOf?: (proxy: string) => EnvoyDatabases) => D,
   options: ModuleStoreOptions & MirrorAccess & { readonly sharesDisk?: boolean },
 ): D & { readonly databases: DatabaseStore } {
@@ -49,7 +49,7 @@ export function servingDatabases<D extends Base>(
   }
 
   const delivery = deliver(options.sharesDisk ? localFor : undefined);
-  const findFile: Base["serving"]["findFile"] = async (path, peer) =>
+  const findFile: ModuleDelivery["serving"]["findFile"] = async (path, peer) =>
     (await delivery.serving.findFile(path, peer)) ?? findDatabase(path, peer, store, options);
   return {
     ...delivery,

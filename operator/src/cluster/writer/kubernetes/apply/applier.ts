@@ -1,3 +1,4 @@
+// Reconciles the Deployment, Services and other objects of each Gateway's proxies by server-side apply.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import type { Placement, ProxyState } from "../../../../gatewayapi/index.ts";
@@ -104,10 +105,7 @@ export type DesiredProxyObjects =
   /** The Gateway is ours, but its objects are unknown at the moment: existing ones are kept. */
   | { readonly kind: "keep" };
 
-/**
- * Creates and updates the objects that Gateways need, reverts external changes, and reports the state of proxies. All
- * replicas report; only the leader writes.
- */
+/** Also reverts external changes, and reports the state of proxies. All replicas report; only the leader writes. */
 export type Applier = {
   /** Resolves when all existing objects have been read. Nothing is written before. */
   readonly synced: Promise<void>;
@@ -153,23 +151,20 @@ type AppliedState = { readonly gateway: string; readonly content: string; readon
 export function createApplier(options: ApplierOptions): Applier {
   const { api, logger, kinds, isLeader, controllerName, clock = systemClock, now = () => performance.now() } = options;
   const byKind = new Map(kinds.map((kind) => [kind.kind, kind]));
-  const wants = new Map<string, DesiredProxyObjects>();
+  const desiredByGateway = new Map<string, DesiredProxyObjects>();
   const problems = new Map<string, string>();
   /** Rejected addresses with the reason, by Gateway and `requestKey`. */
-  const refused = new Map<string, ReadonlyMap<string, string>>();
+  const rejected = new Map<string, ReadonlyMap<string, string>>();
   const lastReported = new Map<string, { readonly placement: Placement; readonly state: ProxyState }>();
   /**
    * What this process has applied, by object reference, and which of its fields the API server changed when it stored
    * them.
    */
-  const sent = new Map<string, AppliedState>();
-  /**
-   * For each foreign object that occupies a name which a Gateway needs: that Gateway. The key is the object's
-   * `ownObjectRef`.
-   */
-  const troubled = new Map<string, string>();
+  const applied = new Map<string, AppliedState>();
+  /** The Gateway that needs the name of each foreign object, by that object's `ownObjectRef`. */
+  const blockedNames = new Map<string, string>();
   const withSecret = new Set<string>();
-  const nameConflicts = createRevertBackoff(now);
+  const revertBackoff = createRevertBackoff(now);
   const writes: Record<string, number> = {};
   let corrections = 0;
   let isSynced = false;
@@ -183,7 +178,7 @@ export function createApplier(options: ApplierOptions): Applier {
       wake(gateway);
       reportState(gateway);
     },
-    doubt,
+    invalidate,
   );
   const queue = createApplyQueue({
     clock,
@@ -195,24 +190,24 @@ export function createApplier(options: ApplierOptions): Applier {
   });
 
   function exists(gateway: string): boolean {
-    return wants.has(gateway) || observed.ownedBy(gateway).length > 0;
+    return desiredByGateway.has(gateway) || observed.ownedBy(gateway).length > 0;
   }
 
   /** Queues a Gateway's objects for the leader to check, and forgets a Gateway of which nothing is left. */
   function wake(gateway: string): void {
     queue.wake(gateway);
     if (exists(gateway)) return;
-    for (const [ref, of] of sent) if (of.gateway === gateway) sent.delete(ref);
-    for (const [ref, of] of troubled) if (of === gateway) troubled.delete(ref);
+    for (const [ref, owner] of applied) if (owner.gateway === gateway) applied.delete(ref);
+    for (const [ref, owner] of blockedNames) if (owner === gateway) blockedNames.delete(ref);
   }
 
   // State of proxies.
 
   function reportState(gateway: string): void {
-    if (!wants.has(gateway)) return;
+    if (!desiredByGateway.has(gateway)) return;
     const { services, strayServices, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
     const before = lastReported.get(gateway);
-    const unusableAddresses = refused.get(gateway);
+    const unusableAddresses = rejected.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
     const needsNodes = hasHostPorts || services.some(({ spec }) => spec?.type === "NodePort");
     const nodeAddresses = needsNodes ? nodes.current() : new Map();
@@ -240,10 +235,10 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   function recordRejectedAddresses(gateway: string, next: ReadonlyMap<string, string>): void {
-    const before = refused.get(gateway) ?? new Map<string, string>();
+    const before = rejected.get(gateway) ?? new Map<string, string>();
     if (deepEqual([...before], [...next])) return;
-    if (next.size === 0) refused.delete(gateway);
-    else refused.set(gateway, next);
+    if (next.size === 0) rejected.delete(gateway);
+    else rejected.set(gateway, next);
     for (const [request, message] of next) if (before.get(request) !== message) logger.warn({ gateway }, message);
     reportState(gateway);
   }
@@ -251,7 +246,7 @@ export function createApplier(options: ApplierOptions): Applier {
   // Changes in the cluster.
 
   async function reconcileGateway(gateway: string): Promise<number | undefined> {
-    const want = wants.get(gateway);
+    const want = desiredByGateway.get(gateway);
     if (want?.kind === "keep") return undefined;
     if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
     const { objects = [], addressServices, heldKinds = new Map<string, string>() } = want ?? {};
@@ -270,7 +265,7 @@ export function createApplier(options: ApplierOptions): Applier {
     const kept = awaitsReplacement(objects, observed.partsOf(gateway).workloads);
     for (const ref of observed.ownedBy(gateway))
       if (!wanted.has(ref) && !kept(ref)) results.push(await remove(gateway, ref));
-    for (const [ref, of] of sent) if (of.gateway === gateway && !wanted.has(ref)) sent.delete(ref);
+    for (const [ref, owner] of applied) if (owner.gateway === gateway && !wanted.has(ref)) applied.delete(ref);
     return finishAttempt(gateway, results);
   }
 
@@ -302,11 +297,11 @@ export function createApplier(options: ApplierOptions): Applier {
     const current = observed.get(ref) ?? (await find(desired));
     if (current !== undefined && !isOwnObject(current)) return current;
     if (current !== undefined && !isCreatedFor(current, gateway)) return adopt(gateway, desired, current);
-    troubled.delete(ref);
+    blockedNames.delete(ref);
     // This object is being deleted, so skip it. When it is gone, the watch starts another attempt, which creates it.
     if (current?.metadata.deletionTimestamp !== undefined) return done;
     const content = contentHash(desired);
-    const before = sent.get(ref);
+    const before = applied.get(ref);
     if (current === undefined && before !== undefined) {
       const owner = await fetchOwnerState(api, desired);
       if (owner.kind === "going") return owner;
@@ -325,7 +320,7 @@ export function createApplier(options: ApplierOptions): Applier {
   async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<ApplyResult> {
     const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     if (!isOrphanOf(desired, found) || !isOfController(found)) {
-      troubled.set(ref, gateway);
+      blockedNames.set(ref, gateway);
       return {
         kind: "failed",
         message: `${ref} exists already, and Gatewright has not created it for this Gateway. Rename that object or the Gateway`,
@@ -351,7 +346,7 @@ export function createApplier(options: ApplierOptions): Applier {
     what: string,
   ): Promise<ApplyResult> {
     const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
-    const delayMs = nameConflicts.delayOf(ref);
+    const delayMs = revertBackoff.delayOf(ref);
     if (delayMs > 0) return { kind: "wait", delayMs };
     const version = current?.metadata.resourceVersion;
     const result = await apply(gateway, desired, current);
@@ -359,7 +354,7 @@ export function createApplier(options: ApplierOptions): Applier {
     // external change to count.
     if (result.kind !== "done" || observed.get(ref)?.metadata.resourceVersion === version) return result;
     corrections++;
-    nameConflicts.note(ref);
+    revertBackoff.note(ref);
     logger.warn({ object: ref, what, by: lastManager(current) }, "reverted an external change to a managed object");
     return result;
   }
@@ -389,7 +384,7 @@ export function createApplier(options: ApplierOptions): Applier {
       return failedApplyResult(`${ref} cannot be applied`, outcome);
     }
     const { object } = outcome;
-    sent.set(ref, { gateway, content: contentHash(desired), tolerated: new Set(changesOf(desired, object)) });
+    applied.set(ref, { gateway, content: contentHash(desired), tolerated: new Set(changesOf(desired, object)) });
     if (isOwnObject(object)) observed.takeResponse(desired.kind, object);
     const creator = current && creatingController(current);
     if (creator !== undefined && creator !== controllerName)
@@ -461,7 +456,7 @@ export function createApplier(options: ApplierOptions): Applier {
     clock,
     watch,
     onChange: () => {
-      for (const gateway of wants.keys()) reportState(gateway);
+      for (const gateway of desiredByGateway.keys()) reportState(gateway);
     },
   });
   const selectors = { labelSelector: `${managedBy.name}=${managedBy.value}` };
@@ -494,7 +489,7 @@ export function createApplier(options: ApplierOptions): Applier {
     },
   });
 
-  function doubt(ref: string): void {
+  function invalidate(ref: string): void {
     const [kind, key = ""] = ref.split(" ");
     watches[kinds.findIndex((each) => each.kind === kind)]?.doubt?.(key);
   }
@@ -502,7 +497,7 @@ export function createApplier(options: ApplierOptions): Applier {
   function noteLists(): void {
     if (isSynced || !watches.every((each) => each.state().isListed)) return;
     isSynced = true;
-    for (const gateway of wants.keys()) {
+    for (const gateway of desiredByGateway.keys()) {
       queue.wake(gateway);
       reportState(gateway);
     }
@@ -514,26 +509,26 @@ export function createApplier(options: ApplierOptions): Applier {
     synced,
     want: (gateway, wanted) => {
       if (wanted === undefined) {
-        wants.delete(gateway);
+        desiredByGateway.delete(gateway);
         problems.delete(gateway);
-        refused.delete(gateway);
+        rejected.delete(gateway);
         if (lastReported.delete(gateway)) {
           options.onPlacement(gateway, undefined);
           options.onState(gateway, undefined);
         }
       } else {
-        wants.set(gateway, wanted);
+        desiredByGateway.set(gateway, wanted);
         if (isSynced) reportState(gateway);
       }
       wake(gateway);
     },
     compareAll: () => {
       isComplete = true;
-      for (const gateway of new Set([...wants.keys(), ...observed.gateways()])) queue.wake(gateway);
+      for (const gateway of new Set([...desiredByGateway.keys(), ...observed.gateways()])) queue.wake(gateway);
     },
     noteGone: (kind, key) => {
-      const gateway = troubled.get(`${kind} ${key}`);
-      if (troubled.delete(`${kind} ${key}`) && gateway !== undefined) queue.wake(gateway);
+      const gateway = blockedNames.get(`${kind} ${key}`);
+      if (blockedNames.delete(`${kind} ${key}`) && gateway !== undefined) queue.wake(gateway);
     },
     secretData: (gateway) => observed.partsOf(gateway).secret?.data,
     service: observed.service,

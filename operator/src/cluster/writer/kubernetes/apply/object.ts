@@ -1,3 +1,4 @@
+// Identifies the Kubernetes objects that the operator creates for Gateways, and builds their server-side apply bodies.
 import { createHash } from "node:crypto";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { resourcePath } from "../../../kubernetes/index.ts";
@@ -11,7 +12,7 @@ export type OwnKind = {
   readonly plural: string;
 };
 
-/** An object in the cluster. */
+/** Such an object, as the cluster has it. */
 export type OwnObject = {
   readonly [field: string]: unknown;
   readonly metadata: ObjectMeta & {
@@ -53,10 +54,7 @@ export function isOwnObject(value: unknown): value is OwnObject {
 
 const ownerGroup = "gateway.networking.k8s.io";
 
-/**
- * The Gateway that owns an object, as `namespace/name`. The owner's uid is ignored, so a new Gateway takes over the
- * objects of an earlier one with the same name.
- */
+/** As `namespace/name`. The uid is ignored, so a new Gateway takes over from an earlier one of the same name. */
 export function owningGateway({ metadata }: OwnObject): string | undefined {
   const owner = metadata.ownerReferences?.find(
     ({ apiVersion, kind }) => kind === "Gateway" && apiVersion.startsWith(`${ownerGroup}/`),
@@ -64,10 +62,7 @@ export function owningGateway({ metadata }: OwnObject): string | undefined {
   return owner && `${metadata.namespace}/${owner.name}`;
 }
 
-/**
- * Whether we created the object for this Gateway. Other controllers may create objects that a Gateway owns, even with
- * the same name.
- */
+/** Other controllers may also create objects that a Gateway owns, even with the same name. */
 export function isCreatedFor(object: OwnObject, gateway: string): boolean {
   const isMarked = object.metadata.labels?.[managedBy.name] === managedBy.value || isAppliedByUs(object);
   return isMarked && owningGateway(object) === gateway;

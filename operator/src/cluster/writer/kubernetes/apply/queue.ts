@@ -15,7 +15,7 @@ export type ApplyQueueOptions = {
   readonly onError: (key: string, error: unknown) => void;
 };
 
-/** Processes woken keys, several at a time but each key only once at a time. */
+/** A controller's work queue with retries: processes several keys at a time, but each only once at a time. */
 export type ApplyQueue = {
   readonly wake: (key: string) => void;
   /** Continues when `mayRun` has become true. */

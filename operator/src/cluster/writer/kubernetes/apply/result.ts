@@ -1,7 +1,7 @@
 import type { DesiredObject } from "../../../../core/lib/index.ts";
 import type { RequestResult } from "../status/outcome.ts";
 
-/** The result of processing one object. */
+/** The result of applying or deleting one Kubernetes object of a Gateway's proxies. */
 export type ApplyResult =
   | { readonly kind: "done" }
   | { readonly kind: "wait"; readonly delayMs: number }

@@ -1,3 +1,4 @@
+// Writes Kubernetes Events for problems and recoveries, with deduplication and a rate limit.
 import { createHash, randomBytes } from "node:crypto";
 import type { Clock, Logger } from "../../../../core/lib/index.ts";
 import {
@@ -30,10 +31,7 @@ export type EventRecorderOptions = {
   readonly monotonicMs?: () => number;
 };
 
-/**
- * Records problems and recoveries as events of their object, which `kubectl describe` shows. Best effort: it never
- * delays other work.
- */
+/** Best effort: it never delays other work. */
 export type EventRecorder = {
   readonly record: (write: StatusWrite) => void;
   /** Records an event that does not come from a change of status. */
@@ -57,10 +55,7 @@ const seriesMs = 300_000;
 const burst = 50;
 const refillMs = 500;
 const maxWaiting = 200;
-/**
- * How long we write no events in a namespace after a 403. Other namespaces go on, since the cause may be a policy of
- * that namespace alone.
- */
+/** How long we write no events in a namespace after a 403, whose cause may be a policy of that namespace alone. */
 const forbiddenBackoffMs = 300_000;
 const requestTimeoutMs = 10_000;
 const maxNameLength = 253;
@@ -200,11 +195,11 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       if (!isLeader()) for (const { giveUp } of waiting.clear()) giveUp();
       const next = waiting.size > 0 && takeToken() ? waiting.take() : undefined;
       if (next === undefined) return;
-      if (!(await isDone(next))) next.giveUp();
+      if (!(await trySend(next))) next.giveUp();
     }
   }
 
-  async function isDone({ namespace, request }: EventRequest): Promise<boolean> {
+  async function trySend({ namespace, request }: EventRequest): Promise<boolean> {
     try {
       const response = await api.request({ ...request, timeoutMs: requestTimeoutMs });
       if (isSuccess(response)) {

@@ -1,3 +1,4 @@
+// Derives Kubernetes Events from the difference between an object's old and new status conditions.
 import { deepEqual } from "../../../../core/lib/index.ts";
 import { describeProblem, type Problem } from "../../../../gatewayapi/index.ts";
 import { ownConditionsIn, type StoredCondition, type StoredStatus, type SubjectCondition } from "../../merge.ts";
@@ -43,9 +44,8 @@ const recoveryReasons: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The events for a change of status. There is a Warning for each of our conditions that reports a new or different
- * problem, and for each new warning in `problems`. There is a Normal event for each recovery, and for each step of a
- * module's rollout. Similar events are combined.
+ * A Warning for each new or changed problem, a Normal event for each recovery and each step of a module's rollout.
+ * Similar events are combined.
  */
 export function eventsForStatusChange(
   before: StoredStatus | undefined,
@@ -53,39 +53,39 @@ export function eventsForStatusChange(
   controllerName: string,
   problems: readonly Problem[] = [],
 ): readonly EventContent[] {
-  const were = ownConditionsIn(before, controllerName);
-  const are = ownConditionsIn(after, controllerName);
-  const wasAt = (now: SubjectCondition) => were.find((then) => isSame(now, then))?.condition;
-  const begun = are.flatMap((now) => {
-    const then = wasAt(now);
-    const isNew = !isFailure(then) || then.reason !== now.condition.reason || then.message !== now.condition.message;
+  const oldConditions = ownConditionsIn(before, controllerName);
+  const newConditions = ownConditionsIn(after, controllerName);
+  const previousOf = (now: SubjectCondition) => oldConditions.find((old) => isSame(now, old))?.condition;
+  const begun = newConditions.flatMap((now) => {
+    const old = previousOf(now);
+    const isNew = !isFailure(old) || old.reason !== now.condition.reason || old.message !== now.condition.message;
     return isFailure(now.condition) && isNew ? [warningEvent(now)] : [];
   });
-  const ended = were.flatMap((then) => {
-    if (!isFailure(then.condition)) return [];
-    const now = are.find((candidate) => isSame(candidate, then));
-    if (now !== undefined) return isFault(now.condition) ? [] : [recoveryEvent(then, now.condition.reason)];
+  const ended = oldConditions.flatMap((old) => {
+    if (!isFailure(old.condition)) return [];
+    const now = newConditions.find((candidate) => isSame(candidate, old));
+    if (now !== undefined) return isFault(now.condition) ? [] : [recoveryEvent(old, now.condition.reason)];
     // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if the listener
     // or parent that had the condition is still in the status.
-    const isThere = are.some(({ subject }) => deepEqual(subject, then.subject));
-    return faultConditions.has(then.condition.type) && isThere
-      ? [recoveryEvent(then, recoveryReasons.get(then.condition.type) ?? then.condition.reason)]
+    const isThere = newConditions.some(({ subject }) => deepEqual(subject, old.subject));
+    return faultConditions.has(old.condition.type) && isThere
+      ? [recoveryEvent(old, recoveryReasons.get(old.condition.type) ?? old.condition.reason)]
       : [];
   });
-  const reported = [...were, ...are.filter(({ condition }) => isFault(condition))];
+  const reported = [...oldConditions, ...newConditions.filter(({ condition }) => isFault(condition))];
   const warnings = problems.filter(
     ({ isWarning, message }) => isWarning && !reported.some(({ condition }) => condition.message?.includes(message)),
   );
-  const steps = are.flatMap((now) => rolloutEvents(wasAt(now), now.condition));
+  const steps = newConditions.flatMap((now) => rolloutEvents(previousOf(now), now.condition));
   return combineSimilar([...begun, ...warnings.map(warning), ...ended, ...steps]);
 }
 
 /** The events for a module that has reached its first Envoys, or has gone on from them to all others. */
-function rolloutEvents(then: StoredCondition | undefined, now: StoredCondition): readonly EventContent[] {
+function rolloutEvents(old: StoredCondition | undefined, now: StoredCondition): readonly EventContent[] {
   const step = { type: "Normal", action: actionOf(now), note: now.message ?? "" } as const;
-  const wasFirst = then?.reason === onFirstEnvoy;
+  const wasFirst = old?.reason === onFirstEnvoy;
   if (now.reason !== onFirstEnvoy) return wasFirst && !isFault(now) ? [{ ...step, reason: "OnAllEnvoys" }] : [];
-  return wasFirst && then.message === now.message ? [] : [{ ...step, reason: onFirstEnvoy }];
+  return wasFirst && old.message === now.message ? [] : [{ ...step, reason: onFirstEnvoy }];
 }
 
 /** The Warning event for a problem. Its reason is converted to UpperCamelCase, as is usual for events. */

@@ -1,8 +1,9 @@
+// Diagnoses why the rollout of a Gateway's Envoy pods may be stuck: scheduling, image pulls, crashes or quotas.
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { StuckReason } from "../../../../gatewayapi/index.ts";
 
-/** Something that keeps an Envoy from serving. Its message stays the same while Kubernetes retries. */
+/** A reason why a pod is missing or not ready. Its message stays the same while Kubernetes retries. */
 export type RolloutObstacle = {
   readonly reason: StuckReason;
   readonly message: string;

@@ -1,3 +1,4 @@
+// Caches the Services, workloads, Secret and pods of each Gateway's proxies, from watches and write responses.
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
 import { isOlderVersion, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
@@ -21,7 +22,6 @@ import {
 import { podFailure } from "./proxy-state.ts";
 import { daemonSetState, deploymentState, hostPortsOf, isWorkloadKind, type Workload } from "./workload.ts";
 
-/** The objects of Gateways and their pods, as they are in the cluster. */
 export type ObservedProxies = {
   readonly get: (ref: string) => OwnObject | undefined;
   /** A Service, by `namespace/name`. */
@@ -91,10 +91,7 @@ const readyPodOf = ({ spec }: Pod): ReadyPod => ({
 const isReady = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, status: isSo }) => type === "Ready" && isSo === "True") === true;
 
-/**
- * Keeps track of the objects of each Gateway. `onChange` is called for each Gateway whose objects have changed. Objects
- * of other controllers are ignored. `onAhead` gets each object for which a response was newer than the watch.
- */
+/** Ignores objects of other controllers. `onAhead` gets each object for which a response was ahead of the watch. */
 export function createObservedProxies(
   controllerName: string,
   onChange: (gateway: string) => void,
@@ -110,12 +107,12 @@ export function createObservedProxies(
   const pods = new Map<string, Map<string, PodFacts>>();
   const gatewayOfGroup = new Map<string, string>();
 
-  const isAnothers = (object: OwnObject | undefined): boolean =>
+  const isForeign = (object: OwnObject | undefined): boolean =>
     object !== undefined && (creatingController(object) ?? controllerName) !== controllerName;
 
   function put(ref: string, found: OwnObject | undefined): void {
     const before = objects.get(ref);
-    const object = isAnothers(found) ? undefined : found;
+    const object = isForeign(found) ? undefined : found;
     if (object === undefined) objects.delete(ref);
     else objects.set(ref, object);
     const [previous, next] = [before && owningGateway(before), object && owningGateway(object)];

@@ -1,3 +1,4 @@
+// Derives a Gateway's placement from its Services, pods and nodes: its addresses, and where its Envoys bind.
 import { isIP } from "node:net";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { awsProblemsOf } from "../../../../core/lib/index.ts";
@@ -15,10 +16,7 @@ export type ProxyNetworkState = {
   readonly reservedPorts: ReadonlyMap<number, string>;
 };
 
-/**
- * The addresses of a Gateway's proxies, according to their Services. The proxies bind the ports of its listeners even
- * before there is an address, so that the first client is served.
- */
+/** Envoys bind the listeners' ports even before there is an address, so that the first client is served. */
 export function observedPlacement({
   services,
   reservedPorts,
@@ -26,24 +24,25 @@ export function observedPlacement({
   ...nodes
 }: ProxyNetworkState): Placement {
   const hasIPv6 = services.some(({ spec }) => spec?.ipFamilies?.includes("IPv6") === true);
-  const isOuter = hasHostPorts || !services.every(isClusterInternal);
+  const isExternal = hasHostPorts || !services.every(isClusterInternal);
   // The cluster IPs: first those of ClusterIP Services, then those of LoadBalancer and NodePort Services. Within each
   // group, the Gateway's main Service comes first.
-  const inner = [
+  const internal = [
     ...services.filter(isClusterInternal),
     ...services.filter((service) => !isClusterInternal(service)),
   ].flatMap(clusterAddresses);
-  const ofServices = services.flatMap((service) => externalAddresses(service, nodes));
+  const serviceAddresses = services.flatMap((service) => externalAddresses(service, nodes));
   const hosts = nodes.readyPods.filter(({ hostPorts }) => hostPorts.length > 0);
-  const outer = ofServices.length > 0 ? ofServices : addressesOfNodes(services[0]?.spec, nodes.nodeAddresses, hosts);
+  const external =
+    serviceAddresses.length > 0 ? serviceAddresses : addressesOfNodes(services[0]?.spec, nodes.nodeAddresses, hosts);
   const boundPorts = boundPortsOf(nodes.readyPods);
   // If no Service has an external address but the pods have host ports, clients use those, so we report no problem of a
   // load balancer.
-  const balancerProblem = ofServices.length === 0 && hasHostPorts ? undefined : balancerProblemOf(services);
+  const balancerProblem = serviceAddresses.length === 0 && hasHostPorts ? undefined : balancerProblemOf(services);
   return {
     ...(balancerProblem !== undefined && { balancerProblem }),
-    addresses: distinct(isOuter ? outer : inner),
-    ...(isOuter && inner.length > 0 && { furtherAddresses: distinct(inner) }),
+    addresses: distinct(isExternal ? external : internal),
+    ...(isExternal && internal.length > 0 && { furtherAddresses: distinct(internal) }),
     // Bind a dual-stack socket only if a Service has IPv6. Then the pods have IPv6 too; otherwise binding might fail.
     bind: (port) => (hasIPv6 ? { address: "::", port, ipv4Compat: true } : { address: "0.0.0.0", port }),
     unavailablePorts: reservedPorts,
@@ -114,8 +113,8 @@ export function balancerProblemOf(services: readonly Service[]): string | undefi
     // Most cloud providers report a refused protocol only in an event, so we infer the refusal when no load balancer
     // with an address has that protocol. If none has an address yet, one with a single protocol is probably just
     // pending.
-    const isMissed = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
-    if (errors.length === 0 && !isMissed) return awsProblemsOf(service);
+    const isUnserved = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
+    if (errors.length === 0 && !isUnserved) return awsProblemsOf(service);
     const what = errors.length > 0 ? `reports ${errors.join(", ")}` : "has no address yet (see its events)";
     return [`the load balancer of Service ${service.metadata.name} ${what}${isMixed ? mixedHint : ""}`];
   });

@@ -1,3 +1,4 @@
+// Says for a Gateway's status whether its Envoy pods are ready, and why not.
 import type { ContainerStatus, Pod } from "@gatewright/crd-types/core/v1";
 import type { ProxyState } from "../../../../gatewayapi/index.ts";
 import { normalWaitingReasons } from "./obstacles.ts";
@@ -5,10 +6,7 @@ import type { Workload } from "./workload.ts";
 
 const maxLength = 400;
 
-/**
- * The state of a Gateway's proxies for its status. `workloads` are in order of age. `troubles` come from `podFailure`; `problem` says why an object
- * could not be applied, or does not work.
- */
+/** `workloads` are oldest first. `troubles` come from `podFailure`; `problem` is about applying an object. */
 export function proxyStateOf(
   workloads: readonly Workload[],
   troubles: readonly string[],

@@ -12,7 +12,7 @@ export const publicUdpOf = (services: readonly Service[]): Readonly<Record<numbe
   );
 
 /** Why the load balancer of a TCP port does not serve UDP beside it. */
-function obstacleOf(tcp: Service, udp: Service | undefined, port: number): string | undefined {
+function udpProblem(tcp: Service, udp: Service | undefined, port: number): string | undefined {
   if (udp === undefined && tcp.metadata.annotations?.[http3RefusedAnnotation] !== undefined) {
     const remedy = `set spec.proxy.service.udp in a MeshConfig, or remove the annotation ${http3RefusedAnnotation} to try again`;
     return `the load balancer of Service ${tcp.metadata.name} failed with UDP; ${remedy}`;
@@ -27,7 +27,7 @@ function udpAt(services: readonly Service[], port: number): PublicUdp {
   const [tcp, udp] = ["TCP", "UDP"].map((protocol) =>
     (exposed.length > 0 ? exposed : services).find((each) => portIn(each, protocol)),
   );
-  const message = tcp && obstacleOf(tcp, udp, port);
+  const message = tcp && udpProblem(tcp, udp, port);
   if (message !== undefined) return { kind: "closed", message };
   const pending = { kind: "pending" } as const;
   if (udp === undefined) return pending;

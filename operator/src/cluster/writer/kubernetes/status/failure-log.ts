@@ -8,7 +8,7 @@ export type StatusResource = {
   readonly plural: string;
 };
 
-/** Logs each problem once, however many objects it affects, and once when it is over. */
+/** Logs each failure to write statuses once, however many objects it affects, and once when it is over. */
 export type StatusFailureLog = {
   readonly failed: (resource: StatusResource, outcome: RequestResult) => void;
   readonly written: (resource: StatusResource) => void;

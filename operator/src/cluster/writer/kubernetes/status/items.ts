@@ -1,3 +1,4 @@
+// Builds a JSON patch that updates the lists of a status item by item, for objects on which merge patches conflict.
 import { compareText, deepEqual } from "../../../../core/lib/index.ts";
 import type { StoredStatus } from "../../merge.ts";
 import type { ObservedStatus } from "./plan.ts";
@@ -8,10 +9,9 @@ export type PatchStep =
   | { readonly op: "remove"; readonly path: string };
 
 /**
- * The JSON patch from `before` to `after`, item by item; each step tests that its item is unchanged. Concurrent changes
- * of other fields and items neither conflict nor get lost, so a status can be written even if the resourceVersion
- * changes constantly. Items of `after` must be in the order of `before` with new ones last, as `mergeStatus` returns
- * them.
+ * Each step tests that its item is unchanged. Concurrent changes of other fields and items neither conflict nor get
+ * lost, so a status can be written even if the resourceVersion changes constantly. Items of `after` must be in the
+ * order of `before` with new ones last, as `mergeStatus` returns them.
  */
 export function itemPatch({ uid, status: before }: ObservedStatus, after: StoredStatus): readonly PatchStep[] {
   // The patch tests the uid, because the object may have been replaced by one with the same name.

@@ -1,3 +1,4 @@
+// Decides whether an object's status must be written, and computes the merge patch.
 import { createHash } from "node:crypto";
 import { deepEqual, listOf } from "../../../../core/lib/index.ts";
 import type { DesiredStatus } from "../../../../gatewayapi/index.ts";
@@ -42,13 +43,13 @@ export type StatusPlanOptions = {
 export function planStatus(desired: DesiredStatus | undefined, options: StatusPlanOptions): StatusPlan {
   const { seen, base, controllerName } = options;
   if (desired !== undefined && isOutdated(desired, seen, base, controllerName)) return { kind: "outdated" };
-  const status = desired === undefined ? releasedStatus(options) : toStore(desired, options);
+  const status = desired === undefined ? releasedStatus(options) : statusToStore(desired, options);
   const patch = statusPatch(base.status, status);
   return patch === undefined ? { kind: "unchanged", status } : { kind: "write", base, status, patch };
 }
 
-/** Leaves out an empty list of addresses, as Go's types do: `kubectl wait` for `.status.addresses[0]` fails on one. */
-function toStore(desired: DesiredStatus, { base, controllerName, now }: StatusPlanOptions): StoredStatus {
+/** Leaves out an empty list of addresses, as Go does: `kubectl wait` for `.status.addresses[0]` fails on one. */
+function statusToStore(desired: DesiredStatus, { base, controllerName, now }: StatusPlanOptions): StoredStatus {
   const status = mergeStatus(base.status, desired.status, controllerName, now);
   const { addresses, ...rest } = status;
   return listOf(addresses).length === 0 ? rest : status;
@@ -62,7 +63,7 @@ function releasedStatus(options: StatusPlanOptions): StoredStatus {
   const { base, former, controllerName, now } = options;
   const { status = {}, generation } = base;
   if (former === undefined) return withoutEntriesOf(controllerName, status);
-  const wanted = toStore(former, options);
+  const wanted = statusToStore(former, options);
   const unwritten = statusPatch(status, wanted);
   // Counts of routes are written late, so our own status may still lack the last ones.
   const isAsWanted =

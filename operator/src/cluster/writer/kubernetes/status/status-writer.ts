@@ -1,3 +1,4 @@
+// Writes the desired statuses to the API server where they differ, with retries, conflict handling and rate limits.
 import { kinds } from "@gatewright/crd-types";
 import type { DesiredStatus } from "../../../../gatewayapi/index.ts";
 import {
@@ -74,7 +75,6 @@ export type StatusWrite = {
   readonly problems?: DesiredStatus["problems"];
 };
 
-/** Writes the desired statuses to the cluster, and only where they differ. */
 export type StatusWriter = {
   /** Call it after each round with the keys of changed statuses. Compares these and all changed objects. */
   readonly update: (changed: Iterable<string>) => void;
@@ -113,10 +113,7 @@ const statusKinds = Object.keys(storedKinds)
   .filter(isStoredKind)
   .filter((kind) => kinds[kind].hasStatus && kinds[kind].source !== "kubernetes");
 
-/**
- * How long to wait for the watch after a conflict before reading the object. After further conflicts in a row, the
- * object is read at once.
- */
+/** How long to wait for the watch after a first conflict. After further ones, the object is read at once. */
 const watchWaitMs = 2_000;
 const conflictsBeforeRead = 1;
 const conflictBackoff = { firstMs: 20, maxMs: 500 };
@@ -150,19 +147,16 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const counts = new Map<string, StatusWriterStats["writes"][number]>();
   let reads = 0;
   /** Objects with a running request, and whether to compare them again afterwards. */
-  const busy = new Map<string, boolean>();
+  const inFlight = new Map<string, boolean>();
   /** Objects without a desired status after a complete round. During a round, a missing status means nothing. */
-  const left = new Set<string>();
-  /**
-   * The last desired status of each Gateway and ListenerSet. When one stops being ours, this shows what to remove from
-   * its status.
-   */
+  const toWithdraw = new Set<string>();
+  /** The last desired status of each Gateway and ListenerSet: what to remove when one stops being ours. */
   const lastDesired = new Map<string, DesiredStatus>();
   /**
    * The last versions of the objects in namespaces that are no longer watched, kept so that we can withdraw our
    * statuses.
    */
-  const departed = new Map<string, unknown>();
+  const unwatched = new Map<string, unknown>();
   const departures = new Set<() => void>();
   let isSlicing = false;
   let isClosed = false;
@@ -182,22 +176,22 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   /** A deleted object has no status to withdraw. Forget it now, since a replica that does not lead compares nothing. */
   function recordDeparture(key: string): void {
-    if (objectOf(key) !== undefined || busy.has(key)) left.add(key);
+    if (objectOf(key) !== undefined || inFlight.has(key)) toWithdraw.add(key);
     else forget(key);
   }
 
   function compareAll(): void {
-    for (const keys of [left, statuses.keys()]) for (const key of keys) queue.add(key, false);
+    for (const keys of [toWithdraw, statuses.keys()]) for (const key of keys) queue.add(key, false);
     pump();
   }
 
   function leave(namespace: string): void {
     const keys = [...statuses.keys()].filter((key) => key.includes(` ${namespace}/`));
-    for (const key of keys) departed.set(key, objectOf(key));
+    for (const key of keys) unwatched.set(key, objectOf(key));
     const cancel = clock.after(lingerMs, () => {
       departures.delete(cancel);
       for (const key of keys) {
-        departed.delete(key);
+        unwatched.delete(key);
         if (objectOf(key) === undefined) forget(key);
       }
     });
@@ -206,7 +200,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   function objectOf(key: string): unknown {
     const { kind, objectKey } = parseKey(key);
-    return isStoredKind(kind) ? (store.objects[kind].get(objectKey) ?? departed.get(key)) : undefined;
+    return isStoredKind(kind) ? (store.objects[kind].get(objectKey) ?? unwatched.get(key)) : undefined;
   }
 
   function pump(): void {
@@ -230,19 +224,19 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   function takeDue(): string | undefined {
     // A replica that does not lead can drop its queue, because each new leader compares everything.
     if (isClosed || !isLeader()) queue.clear();
-    return gate.isOpen() && busy.size < maxInFlight ? queue.take() : undefined;
+    return gate.isOpen() && inFlight.size < maxInFlight ? queue.take() : undefined;
   }
 
   function release(): void {
-    if (busy.size > 0 || (gate.isOpen() && queue.size() > 0)) return;
+    if (inFlight.size > 0 || (gate.isOpen() && queue.size() > 0)) return;
     const released = waiters;
     waiters = [];
     for (const waiter of released) waiter();
   }
 
   function compare(key: string): void {
-    if (busy.has(key)) {
-      busy.set(key, true);
+    if (inFlight.has(key)) {
+      inFlight.set(key, true);
       return;
     }
     const target = targetOf(key);
@@ -257,7 +251,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   function forget(key: string): void {
     states.forget(key);
-    left.delete(key);
+    toWithdraw.delete(key);
     lastDesired.delete(key);
     const { kind, objectKey } = parseKey(key);
     failureLog.forget({ kind, key: objectKey });
@@ -280,7 +274,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const state = states.get(key);
     const base = newestObserved(state, seen);
     const desired = statuses.get(key);
-    if (desired !== undefined) left.delete(key);
+    if (desired !== undefined) toWithdraw.delete(key);
     const plan = planStatus(desired, {
       seen,
       base,
@@ -291,7 +285,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     if (plan.kind === "outdated") return undefined;
     warnIfListFull(key, desired, plan.status);
     if (plan.kind === "unchanged") {
-      if (desired === undefined && state?.ahead === undefined) left.delete(key);
+      if (desired === undefined && state?.ahead === undefined) toWithdraw.delete(key);
       if (desired === undefined) lastDesired.delete(key);
       if (state !== undefined) resetRetries(state);
       return undefined;
@@ -330,15 +324,15 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   function start({ key }: StatusTarget, work: () => Promise<void>): void {
-    busy.set(key, false);
+    inFlight.set(key, false);
     const state = states.ensure(key);
     state.wait?.();
     state.wait = undefined;
     void work()
       .catch((error: unknown) => logger.error({ key, err: error }, "failed to write a status; this is a bug"))
       .finally(() => {
-        const isToCompare = busy.get(key) === true;
-        busy.delete(key);
+        const isToCompare = inFlight.get(key) === true;
+        inFlight.delete(key);
         if (isToCompare) queue.add(key, true);
         pump();
       });
@@ -453,7 +447,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const growing = backoffDelay(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
     states.wait(state, state.conflicts <= conflictsBeforeRead ? watchWaitMs : growing, () => requeueWithRead(key));
     // Compare the object again right after this request, since the watch may already have the new version.
-    if (state.conflicts <= conflictsBeforeRead) busy.set(key, true);
+    if (state.conflicts <= conflictsBeforeRead) inFlight.set(key, true);
   }
 
   function fail(target: StatusTarget, desired: DesiredStatus | undefined, outcome: RequestResult): void {
@@ -517,7 +511,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     stats: () => ({
       writes: [...counts.values()],
       reads,
-      inFlight: busy.size,
+      inFlight: inFlight.size,
       queued: queue.size(),
       waiting: states.waiting(),
     }),

@@ -1,8 +1,8 @@
+// The status writer's state for each object: retries, conflicts, and versions that its watch has not yet reported.
 import type { Clock } from "../../../../core/lib/index.ts";
 import type { WriteThrottle } from "./write-throttle.ts";
 import { isNewerVersion, type ObservedStatus } from "./plan.ts";
 
-/** What the writer knows about an object beyond the store. */
 export type WriteState = {
   readonly throttle: WriteThrottle;
   /** A newer version than the watch has reported. */
@@ -30,8 +30,8 @@ export type WriteStates = {
   readonly forget: (key: string) => void;
   /** Schedules `action`, and replaces what was scheduled for the object. */
   readonly wait: (state: WriteState, delayMs: number, action: () => void) => void;
-  /** Notes a version from a response. Calls `onDoubt` if the watch has not caught up with it in time. */
-  readonly advance: (state: WriteState, object: ObservedStatus, onDoubt: () => void) => void;
+  /** Notes a version from a response. Calls `onWatchLate` if the watch has not caught up with it in time. */
+  readonly advance: (state: WriteState, object: ObservedStatus, onWatchLate: () => void) => void;
   readonly waiting: () => number;
   readonly close: () => void;
 };
@@ -67,9 +67,9 @@ export function createWriteStates(clock: Clock, createThrottle: () => WriteThrot
       states.delete(key);
     },
     wait,
-    advance: (state, object, onDoubt) => {
+    advance: (state, object, onWatchLate) => {
       state.ahead?.cancelDoubt();
-      state.ahead = { object, cancelDoubt: clock.after(maxWatchLagMs, onDoubt) };
+      state.ahead = { object, cancelDoubt: clock.after(maxWatchLagMs, onWatchLate) };
     },
     waiting: () => [...states.values()].filter((state) => state.wait !== undefined).length,
     close: () => {

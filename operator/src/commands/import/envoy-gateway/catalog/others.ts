@@ -1,14 +1,17 @@
+// What the import does with each field of Envoy Gateway's EnvoyProxy, HTTPRouteFilter and Backend. In paths, `{a,b}` is
+// either, `[]` each item, `.*` all below, and `=x|y` these values. A catalog's regex selects its guards: top-level
+// fields for which `failClosedOrDrop` makes the targets return 403. It drops any other top-level field as a whole.
 import { listOf, parseDurationMs } from "../../../../core/lib/index.ts";
 import { dig } from "../../input/objects.ts";
 import type { SpecField } from "../field.ts";
 import {
   createFieldCatalog,
   differs,
-  leftOut,
+  dropField,
+  failClosedOrDrop,
   needsConfirmation,
   noEffect,
   oneOf,
-  refused,
   same,
   settingRow,
 } from "./rows.ts";
@@ -20,17 +23,17 @@ const service = `${kubernetes}.envoyService`;
 const tracing = "telemetry.tracing";
 
 function utilization({ value }: SpecField): unknown {
-  const of = (name: string) =>
+  const targetOf = (name: string) =>
     dig(
       listOf(value).find((metric) => dig(metric, "resource", "name") === name),
       "resource",
       "target",
       "averageUtilization",
     );
-  return { targetCPUPercent: of("cpu"), targetMemoryPercent: of("memory") };
+  return { targetCPUPercent: targetOf("cpu"), targetMemoryPercent: targetOf("memory") };
 }
 
-/** `provider` counts as a guard, since its fields can keep the load balancer private. */
+/** `provider` is a guard, since it can keep the load balancer private. In the catalogs below, all fields are. */
 export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
   same("mergeType=Replace|StrategicMerge|JSONMerge provider.type=Kubernetes", "the Gateway's MeshConfig"),
   noEffect("provider.{type=Host,host.*}", "gatewright standalone runs Envoy without a cluster"),
@@ -57,15 +60,15 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     `${workload}.{container,pod}.securityContext.*`,
     "the pods meet the Pod Security level restricted; proxy.patches of the class's MeshConfig can change that",
   ),
-  leftOut(
+  dropField(
     `${workload}.{container.volumeMounts.*,pod.volumes.*,initContainers.*} ${kubernetes}.envoyServiceAccount.*`,
     "this gives the pods privileges, so set the equivalent in proxy of the class's MeshConfig",
   ),
-  leftOut(
+  dropField(
     `${workload}.container.env.*`,
     "set plain values in proxy.env, and others by proxy.patches of the class's MeshConfig",
   ),
-  leftOut(
+  dropField(
     `${kubernetes}.useListenerPortAsContainerPort`,
     "Envoy always binds the port of the listener; to use host ports, set proxy.network",
   ),
@@ -78,7 +81,7 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
   ),
   settingRow(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
   differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
-  leftOut(
+  dropField(
     `${workload}.{patch.*,strategy.type} ${kubernetes}.{envoyHpa,envoyPDB}.patch.*`,
     "adapt it to the new objects in proxy.patches of the class's MeshConfig, which applies to all its Gateways",
   ),
@@ -86,11 +89,11 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
-  leftOut(
+  dropField(
     `${service}.loadBalancerIP`,
     "the old load balancer has this address; set another one in the Gateway's addresses",
   ),
-  refused(
+  failClosedOrDrop(
     `${service}.patch.*`,
     "the patch may keep the load balancer private: set the equivalent in proxy.service, or in proxy.patches of the class's MeshConfig",
   ),
@@ -128,34 +131,34 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     "telemetry.tracing",
   ),
   differs(`${tracing}.{customTags,tags}.*`, "attributes, for literal values and request headers"),
-  leftOut(`${tracing}.provider.{type,zipkin.*}`, "spans are sent only by OTLP: name an OpenTelemetry collector"),
-  leftOut(
+  dropField(`${tracing}.provider.{type,zipkin.*}`, "spans are sent only by OTLP: name an OpenTelemetry collector"),
+  dropField(
     `${tracing}.{{client,overall}SamplingFraction.*,spanName.*,provider.openTelemetry.{resourceAttributes,sampler}.*}`,
     "Gatewright's default applies",
   ),
-  leftOut(`${tracing}.provider.backendSettings.*`, "give the collector's Service a ServicePolicy"),
-  leftOut("telemetry.metrics.sinks.*", "Envoys push no metrics: let the collector scrape them"),
+  dropField(`${tracing}.provider.backendSettings.*`, "give the collector's Service a ServicePolicy"),
+  dropField("telemetry.metrics.sinks.*", "Envoys push no metrics: let the collector scrape them"),
   differs(
     "telemetry.metrics.{prometheus,matches,clusterStatName,enableVirtualHostStats,enablePerEndpointStats,enableRequestResponseSizesStats,enableGRPCStats}.*",
     "Envoys serve metrics for Prometheus, with different cluster names",
   ),
   differs("telemetry.{healthCheckLog,requestID}.*", "Gatewright's default applies"),
   same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
-  leftOut("backendTLS.{minVersion,maxVersion,ciphers.*}", "set it in the options of each BackendTLSPolicy"),
-  leftOut("backendTLS.alpnProtocols.*", "set protocol in the ServicePolicy of each backend"),
-  leftOut("backendTLS.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
-  refused(
+  dropField("backendTLS.{minVersion,maxVersion,ciphers.*}", "set it in the options of each BackendTLSPolicy"),
+  dropField("backendTLS.alpnProtocols.*", "set protocol in the ServicePolicy of each backend"),
+  dropField("backendTLS.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
+  failClosedOrDrop(
     "preserveRouteOrder",
     "rules have the Gateway API's precedence, so a request may reach a rule with other guards",
   ),
-  refused("filterOrder.*", "the filters keep their default order, so a guard may see different headers"),
-  leftOut("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
-  leftOut("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
+  failClosedOrDrop("filterOrder.*", "the filters keep their default order, so a guard may see different headers"),
+  dropField("bootstrap.* extraArgs.*", "Gatewright writes Envoy's bootstrap and arguments itself"),
+  dropField("mergeGateways", "each Gateway has its own Envoys and address; ListenerSets can share a Gateway"),
   differs(
     "geoIP.*",
     "the operator fetches the databases that authorization needs, from the URLs in the class's MeshConfig",
   ),
-  leftOut("dynamicModules.* wasmModules.*", "name the URL of each module in a TrafficExtension"),
+  dropField("dynamicModules.* wasmModules.*", "name the URL of each module in a TrafficExtension"),
   noEffect("routingType=Endpoint lua.* luaValidation mergeBackends.*", "it concerns only Envoy Gateway itself"),
   differs("routingType=Service", "routeTo: ClusterIP, for the Services of the routes in the input"),
 ]);
@@ -172,16 +175,16 @@ export const httpRouteFilter = createFieldCatalog(/^/, [
     ({ text = "" }) => !text.startsWith("^") || text.includes("|"),
   ),
   same("urlRewrite.hostname.type=Backend", "URLRewrite, if the rule's backend is a Backend with one name"),
-  refused("urlRewrite.hostname.{type,header,pathRegex.*}", "a rule can only set a fixed host"),
+  failClosedOrDrop("urlRewrite.hostname.{type,header,pathRegex.*}", "a rule can only set a fixed host"),
   differs("urlRewrite.appendXForwardedHost", "the backend gets X-Forwarded-Host if the host is rewritten"),
   differs(
     `credentialInjection.{header,overwrite,credential.valueRef.${reference}}`,
     "header_mutation; write each % in the Secret as %%, or use backendCredential",
   ),
-  refused("matches.*", "a rule cannot match cookies: match the Cookie header with a regex"),
-  refused("grpcJSONTranscoder.*", "write the opaque form of grpc_json_transcoder"),
-  leftOut("requestMirror.*", "the mirror gets the host of the request"),
-  leftOut("backendPriority", "name the standby in failover of a ServicePolicy"),
+  failClosedOrDrop("matches.*", "a rule cannot match cookies: match the Cookie header with a regex"),
+  failClosedOrDrop("grpcJSONTranscoder.*", "write the opaque form of grpc_json_transcoder"),
+  dropField("requestMirror.*", "the mirror gets the host of the request"),
+  dropField("backendPriority", "name the standby in failover of a ServicePolicy"),
 ]);
 
 export const backend = createFieldCatalog(/^/, [
@@ -190,20 +193,20 @@ export const backend = createFieldCatalog(/^/, [
     "a Service",
   ),
   same("appProtocols[]", "appProtocol of the Service's port"),
-  refused("type=DynamicResolver", "Gatewright does not forward to the host that a client names"),
-  refused("endpoints[].unix.*", "Envoy does not connect to Unix sockets"),
+  failClosedOrDrop("type=DynamicResolver", "Gatewright does not forward to the host that a client names"),
+  failClosedOrDrop("endpoints[].unix.*", "Envoy does not connect to Unix sockets"),
   differs("endpoints[].{hostname,zone}", "all endpoints are treated equally"),
-  leftOut("fallback", "its backendRefs get the weight 0: name its Service in failover of a ServicePolicy"),
+  dropField("fallback", "its backendRefs get the weight 0: name its Service in failover of a ServicePolicy"),
   same(
     "tls.{sni,autoSNIFromEndpointHostname,wellKnownCACertificates,caCertificateRefs[].{group,kind,name}}",
     "a BackendTLSPolicy",
   ),
   same("tls.insecureSkipVerify", "unverifiedTLS of a ServicePolicy"),
-  leftOut(
+  dropField(
     "tls.clientCertificateRef.*",
     "name the certificate in tls.backend of the Gateway, for all its backends, or write an XBackend",
   ),
-  leftOut("tls.{minVersion,maxVersion,ciphers.*}", "set it in the options of the BackendTLSPolicy"),
+  dropField("tls.{minVersion,maxVersion,ciphers.*}", "set it in the options of the BackendTLSPolicy"),
   differs("tls.alpnProtocols.*", "protocol of a ServicePolicy; only h2 and http/1.1 count"),
-  leftOut("tls.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
+  dropField("tls.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
 ]);

@@ -1,4 +1,5 @@
-// The rows of the tables that give each field of Envoy Gateway's kinds a verdict.
+// Builds the catalogs: tables that say for each field of Envoy Gateway's kinds what the import does with it. A feature
+// is a top-level field of a spec, and a guard is a feature that refuses or authenticates requests.
 import { type Fields, fieldsOf, isFields } from "../../../../core/lib/index.ts";
 import { deepMerge, nestUnder, type SpecField } from "../field.ts";
 
@@ -9,16 +10,10 @@ export type CatalogRow = {
    * The first row that fits a field applies.
    */
   readonly fields: string;
-  /**
-   * With `refused`, the targets of a guard fail closed, and any other feature is left out as a whole. `left out`
-   * affects only this field.
-   */
+  /** "left out" drops only this field. "refused" drops its whole feature, or makes a guard's targets return 403. */
   readonly verdict: "same" | "differs" | "no effect" | "left out" | "refused";
   readonly message: string;
-  /**
-   * For a field that behaves differently: whether the difference can refuse, admit or reroute a request, so that the
-   * user must confirm it.
-   */
+  /** Whether a difference can refuse, admit or reroute a request, so that the user must confirm it. */
   readonly isRisky?: (field: SpecField) => boolean;
   /**
    * For a plain setting: the path that it gets in the converted spec. After a trailing dot, the field's own name is
@@ -35,8 +30,8 @@ const row =
 export const same = row("same");
 export const differs = row("differs");
 export const noEffect = row("no effect");
-export const leftOut = row("left out");
-export const refused = row("refused");
+export const dropField = row("left out");
+export const failClosedOrDrop = row("refused");
 
 /** Turns a difference into a question for the user: for all values, or only for those that `isRisky` selects. */
 export const needsConfirmation = (ruling: CatalogRow, isRisky: CatalogRow["isRisky"] = () => true): CatalogRow => ({
@@ -90,7 +85,7 @@ function expand(pattern: string): readonly string[] {
 
 export const fieldsOfRow = ({ fields }: CatalogRow): readonly string[] => fields.split(" ").flatMap(expand);
 
-export function createFieldCatalog(guards: RegExp, rulings: readonly CatalogRow[]): FieldCatalog {
+export function createFieldCatalog(guardFeatures: RegExp, rulings: readonly CatalogRow[]): FieldCatalog {
   const entries = rulings.flatMap((ruling) =>
     fieldsOfRow(ruling).map((pattern) => {
       const [topic = "", values] = pattern.split("=");
@@ -118,7 +113,7 @@ export function createFieldCatalog(guards: RegExp, rulings: readonly CatalogRow[
       text === undefined ? undefined : byTopic.get(topic)?.find(({ values }) => values?.includes(text) ?? true);
     return [{ field, ...(entry && { ruling: entry.ruling }) }];
   };
-  return { rulings, guards, judge };
+  return { rulings, guards: guardFeatures, judge };
 }
 
 /** The spec that the plain settings of an object become. */

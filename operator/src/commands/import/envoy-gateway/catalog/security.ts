@@ -1,11 +1,14 @@
+// What the import does with each field of Envoy Gateway's SecurityPolicy and EnvoyExtensionPolicy. In paths, `{a,b}` is
+// either, `[]` each item, `.*` all below, and `=x|y` these values. A catalog's regex selects its guards: top-level
+// fields for which `failClosedOrDrop` makes the targets return 403. It drops any other top-level field as a whole.
 import {
   type CatalogRow,
   createFieldCatalog,
   differs,
-  leftOut,
+  dropField,
+  failClosedOrDrop,
   needsConfirmation,
   noEffect,
-  refused,
   same,
   targetRows,
 } from "./rows.ts";
@@ -16,7 +19,7 @@ export const reference = "{group,kind,name,namespace}";
 export const serverRows = (parent: string): readonly CatalogRow[] => [
   same(`${parent}.{backendRef,backendRefs[]}.{group,kind,name,namespace,port}`, "backendRef"),
   noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter can call only one server"),
-  leftOut(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),
+  dropField(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),
 ];
 
 const [provider, rule] = ["jwt.providers[]", "authorization.rules[]"];
@@ -42,8 +45,8 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
   same(`${provider}.remoteJWKS.cacheDuration`, "refreshInterval"),
   noEffect(`${provider}.remoteJWKS.failedRefetchDuration`, "a failed fetch is repeated within 10 s"),
   ...serverRows(`${provider}.remoteJWKS`),
-  leftOut("jwt.failOpen", "requests without a valid token get 401; with optional, those without any token pass"),
-  refused(
+  dropField("jwt.failOpen", "requests without a valid token get 401; with optional, those without any token pass"),
+  failClosedOrDrop(
     `${provider}.recomputeRoute extAuth.recomputeRoute`,
     "the route is not selected again; only an authentication filter that targets a Gateway runs before route selection",
   ),
@@ -62,10 +65,10 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
   differs("oidc.redirectURL", "callbackPath; the scheme and the host are those that the browser has used"),
   same("oidc.passThroughAuthHeader", "bearerTokens"),
   same("oidc.forwardIDToken.header=X-ID-Token|X-Id-Token|x-id-token", "forwardIDToken"),
-  leftOut("oidc.forwardIDToken.header", "the ID token is sent in X-ID-Token"),
-  leftOut("oidc.{cookieNames.*,disableTokenEncryption}", "backends get no cookies of the login; use forwardIDToken"),
-  leftOut("oidc.resources[]", "put the parameter into the query of authorizationEndpoint"),
-  leftOut("oidc.postLogoutRedirect.*", "after a logout, the browser goes to / of the host"),
+  dropField("oidc.forwardIDToken.header", "the ID token is sent in X-ID-Token"),
+  dropField("oidc.{cookieNames.*,disableTokenEncryption}", "backends get no cookies of the login; use forwardIDToken"),
+  dropField("oidc.resources[]", "put the parameter into the query of authorizationEndpoint"),
+  dropField("oidc.postLogoutRedirect.*", "after a logout, the browser goes to / of the host"),
   differs(
     "oidc.denyRedirect.*",
     "only a browser that opens a page is redirected; all other unauthenticated requests get 401",
@@ -83,7 +86,7 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
     "extAuth.contextExtensions.*",
     "an HTTP server never gets it; a gRPC server can get it only as metadata of the call, if you agree",
   ),
-  refused(
+  failClosedOrDrop(
     "extAuth.includeRouteMetadata",
     "the auth server does not get this value, although its decision may depend on it",
   ),
@@ -92,9 +95,9 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
   same(`${rule}.operation.{methods[],path.{type=Exact|PathPrefix|RegularExpression,value,invert}}`, "rbac"),
   same(`${rule}.principal.{clientCIDRs[],headers[].{name,values[]}}`, "rbac"),
   same(`${rule}.principal.jwt.{provider,scopes[],claims[].{name,valueType=String|StringArray,values[]}}`, "rbac"),
-  refused(`${rule}.cel`, "rbac has no CEL conditions"),
+  failClosedOrDrop(`${rule}.cel`, "rbac has no CEL conditions"),
   same(`${rule}.principal.clientIPGeoLocations[].{country,asn}`, "rbac"),
-  refused(
+  failClosedOrDrop(
     `${rule}.principal.clientIPGeoLocations[].{region,city,isp,anonymous.*}`,
     "rbac knows only countries and autonomous systems",
   ),
@@ -130,7 +133,16 @@ export const envoyExtensionPolicy = createFieldCatalog(/^/, [
   ),
   same("wasm[].code.image.pullSecretRef.{group,kind,name}", "imagePullSecret"),
   noEffect("wasm[].vmSharingScope", "each extension has its own virtual machine"),
-  refused("wasm[].{env.*,code.{http,image}.tls.*}", "write a TrafficExtension with vmConfig.env, or set modules.fetch"),
-  refused("dynamicModule.*", "write a TrafficExtension with a dynamicModule that is built for Gatewright's Envoy"),
-  refused("backends.*", "name the Services in backendRefs of the script or TrafficExtension, and call them by name"),
+  failClosedOrDrop(
+    "wasm[].{env.*,code.{http,image}.tls.*}",
+    "write a TrafficExtension with vmConfig.env, or set modules.fetch",
+  ),
+  failClosedOrDrop(
+    "dynamicModule.*",
+    "write a TrafficExtension with a dynamicModule that is built for Gatewright's Envoy",
+  ),
+  failClosedOrDrop(
+    "backends.*",
+    "name the Services in backendRefs of the script or TrafficExtension, and call them by name",
+  ),
 ]);

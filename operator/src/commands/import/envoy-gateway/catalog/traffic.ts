@@ -1,13 +1,16 @@
+// What the import does with each field of Envoy Gateway's BackendTrafficPolicy and ClientTrafficPolicy. In paths,
+// `{a,b}` is either, `[]` each item, `.*` all below, and `=x|y` these values. A catalog's regex selects its guards:
+// top-level fields for which `failClosedOrDrop` makes the targets return 403. It drops any other one as a whole.
 import { parseDurationMs, parseQuantity } from "../../../../core/lib/index.ts";
 import { type SpecField, specFieldOf } from "../field.ts";
 import {
   createFieldCatalog,
   differs,
-  leftOut,
+  dropField,
+  failClosedOrDrop,
   needsConfirmation,
   noEffect,
   oneOf,
-  refused,
   same,
   settingRow,
   targetRows,
@@ -29,7 +32,7 @@ const http2 = (parent: string) => [
   differs("tcpKeepalive.{interval,probes}", "Envoy sends up to nine keepalive probes, 30 s apart"),
   settingRow("http2.connectionKeepalive.*", `${parent}http2`, pings, "only interval and timeout are imported"),
   differs("http2.onInvalidMessage connection.socketBufferLimit", "Envoy's default applies"),
-  leftOut("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
+  dropField("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
 ];
 
 function hashBy(hash: SpecField): unknown {
@@ -75,7 +78,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     "rateLimit.global.rules[].cost.{request,response}.{from=Number|Metadata,number,metadata.{namespace,key}}",
     "hitsAddend",
   ),
-  refused(
+  failClosedOrDrop(
     `rateLimit.local.rules[].cost.* ${limit}.limit.fromMetadata.*`,
     "write the opaque form of the limit, with hitsAddend or limit",
   ),
@@ -83,7 +86,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     "requestBuffer.{limit,mode=BufferAndLimit}",
     "buffer; WebSockets still work. A 413 has a different body, and comes before an injected fault",
   ),
-  leftOut("requestBuffer.mode=LimitOnly", "bodies of any size pass: write a bodyLimit"),
+  dropField("requestBuffer.mode=LimitOnly", "bodies of any size pass: write a bodyLimit"),
 
   differs(
     "{compression,compressor}[].type=Gzip|Brotli|Zstd",
@@ -93,7 +96,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   differs("{compression,compressor}[].{gzip,brotli,zstd}.*", "the library's default settings apply"),
   same("faultInjection.{abort.{httpStatus,grpcStatus,percentage},delay.{fixedDelay,percentage}}", "fault"),
   same("bandwidthLimit.{request,response}.limit.{value,unit=Second|Minute|Hour}", "bandwidth_limit"),
-  leftOut("bandwidthLimit.response.responseTrailers.*", "responses get no trailers"),
+  dropField("bandwidthLimit.response.responseTrailers.*", "responses get no trailers"),
   differs(
     `${override}.match.statusCodes[].{type=Value|Range,value,range.{start,end}}`,
     "custom_response, which does not replace the refusals of guards; errorPages for a single page from a ConfigMap",
@@ -108,8 +111,8 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
     "custom_response gets a copy of the body; errorPages reads it from the ConfigMap",
   ),
-  leftOut(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
-  refused(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
+  dropField(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
+  failClosedOrDrop(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
 
   same("timeout.http.requestTimeout", "routeDefaults of the Gateway"),
   same("timeout.http.streamIdleTimeout", "idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"),
@@ -126,14 +129,14 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     differs("httpUpgrade[].type", "clients.upgrades, for all routes of the Gateway; WebSocket is always allowed"),
     ({ text = "" }) => text.toLowerCase() !== "websocket",
   ),
-  leftOut("httpUpgrade[].connect.*", "CONNECT is not served"),
+  dropField("httpUpgrade[].connect.*", "CONNECT is not served"),
 
   settingRow("timeout.tcp.connectTimeout", "connectTimeout"),
   differs("timeout.http.connectionIdleTimeout", "backends.idleTimeout of the class applies, by default 900ms"),
   settingRow("timeout.http.maxConnectionDuration", "maxConnectionAge", ({ text = "" }) =>
     parseDurationMs(text) === 0 ? undefined : text,
   ),
-  leftOut(
+  dropField(
     "timeout.http.maxStreamDuration",
     "a rule has timeouts.request instead, which starts when the whole request has been received",
   ),
@@ -155,16 +158,16 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     "loadBalancer.backendUtilization.*",
     "only the load reports in responses are used, with fixed periods, and clients get Endpoint-Load-Metrics too",
   ),
-  leftOut("loadBalancer.{type,dynamicModule.*,endpointOverride.*}", "the less busy of two pods gets the request"),
-  leftOut("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
+  dropField("loadBalancer.{type,dynamicModule.*,endpointOverride.*}", "the less busy of two pods gets the request"),
+  dropField("loadBalancer.zoneAware.*", "set trafficDistribution in the Service"),
   settingRow("circuitBreaker.{maxConnections,maxPendingRequests}", "circuitBreaker."),
   settingRow("circuitBreaker.maxParallelRequests", "circuitBreaker.maxRequests"),
   needsConfirmation(
     differs("circuitBreaker.maxParallelRetries", "retries have no such limit; an XBackendTrafficPolicy sets a budget"),
     ({ value }) => value !== 1024,
   ),
-  leftOut("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
-  leftOut("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
+  dropField("circuitBreaker.retryBudget.*", "write an XBackendTrafficPolicy"),
+  dropField("circuitBreaker.{maxRequestsPerConnection,perEndpoint.*}", "Gatewright has no such limit"),
   needsConfirmation(
     settingRow(
       `${active}.type=HTTP|TCP|GRPC`,
@@ -191,7 +194,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   settingRow(`${active}.http.expectedStatuses.*`, "healthCheck.http.statuses"),
   settingRow(`${active}.grpc.service`, "healthCheck.grpc."),
   noEffect(`${active}.http.{method=GET,protocol=Auto}`, "it is the default"),
-  leftOut(
+  dropField(
     `${active}.{http.{method,protocol,{expectedResponse,requestBody,retriableStatuses}.*},tcp.*,grpc.hostname}`,
     "a health check only connects, or sends a plain request and reads the response's status",
   ),
@@ -209,26 +212,29 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     ({ path, value }) => path.at(-1) !== "interval" && Boolean(value),
   ),
   needsConfirmation(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
-  leftOut("admissionControl()", "write loadShedding in a ServicePolicy"),
+  dropField("admissionControl()", "write loadShedding in a ServicePolicy"),
   settingRow("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
   settingRow("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
   settingRow("admissionControl.minRequestRate", "loadShedding.minRequestsPerSecond"),
   settingRow("admissionControl.samplingWindow", "loadShedding.window"),
-  leftOut(
+  dropField(
     "admissionControl.{rejectionAggression,successCriteria.*}",
     "5xx responses and gRPC's server errors count as failures",
   ),
   settingRow("proxyProtocol.version", "proxyProtocol"),
   ...http2(""),
-  leftOut("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
-  leftOut("useClientProtocol http3.*", "the appProtocol of the Service's port decides, or protocol in a ServicePolicy"),
+  dropField("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
+  dropField(
+    "useClientProtocol http3.*",
+    "the appProtocol of the Service's port decides, or protocol in a ServicePolicy",
+  ),
   differs("dns.* connection.preconnect.*", "Envoy's default applies"),
   same("routingType=Endpoint|Service", "routeTo"),
   same(
     "telemetry.tracing.samplingFraction.{numerator=0,denominator}",
     "telemetry.untracedRoutes, for the routes in the input",
   ),
-  leftOut(
+  dropField(
     "telemetry.tracing.{samplingFraction.numerator,{client,overall}SamplingFraction.*,customTags.*,tags.*,spanName.*} telemetry.metrics.*",
     "telemetry is set in the MeshConfig, for all routes",
   ),
@@ -269,19 +275,19 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     `${validation}.{caCertificateRefs[].${reference},optional,mode=RequireAndVerify|VerifyIfGiven}`,
     "the option client-ca",
   ),
-  leftOut(`${validation}.mode=Request`, "Envoy asks for a certificate only if it has a CA, and then verifies it"),
-  leftOut(`${validation}.allowExpiredCertificate`, "expired certificates are refused"),
-  refused(`${validation}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
-  refused(
+  dropField(`${validation}.mode=Request`, "Envoy asks for a certificate only if it has a CA, and then verifies it"),
+  dropField(`${validation}.allowExpiredCertificate`, "expired certificates are refused"),
+  failClosedOrDrop(`${validation}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
+  failClosedOrDrop(
     `${validation}.{subjectAltNames,certificateHashes,spkiHashes}.*`,
     "only the CA is checked: use a CA for just these clients, or an rbac for their names",
   ),
-  refused(
+  failClosedOrDrop(
     `${validation}.crl.*`,
     "put the revocation lists into the entry ca.crl beside ca.crt, and then ignore this field",
   ),
   settingRow("tls.fingerprints.*", "clients.tlsFingerprints", () => true, "all listeners compute both JA3 and JA4"),
-  leftOut("tls.{ecdhCurves,signatureAlgorithms}.*", "Envoy's default applies"),
+  dropField("tls.{ecdhCurves,signatureAlgorithms}.*", "Envoy's default applies"),
   settingRow(
     "tls.session.resumption.{stateless,stateful}.*",
     "clients.tls.sessionResumption",
@@ -314,7 +320,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
   ),
   settingRow("headers.xForwardedClientCert.certDetailsToAdd.*", "clients.forwardClientCertificate.details"),
   noEffect("headers.xForwardedClientCert.mode=Sanitize", "it is the default"),
-  leftOut("headers.xForwardedClientCert.mode", "the header that a client has sent is removed"),
+  dropField("headers.xForwardedClientCert.mode", "the header that a client has sent is removed"),
   differs(
     `${early}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,
     "header_mutation; it runs after route matching and the guards of the Gateway, so the import blocks requests if those depend on the headers",
@@ -323,7 +329,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     `${late}.{{set,add,addIfAbsent}[].{name,value},remove[]}`,
     "header_mutation; responses that the Gateway's guards generate lack these changes",
   ),
-  leftOut(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
+  dropField(`{${early},${late}}.{mutations,removeOnMatch}.*`, "write a headerMutation"),
   needsConfirmation(differs("headers.host.*", "a dot at the end of the host is always removed")),
   differs("headers.enableEnvoyHeaders", "Gatewright's default applies"),
   differs(
@@ -335,7 +341,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     "http1.{http10.*,disableSafeMaxConnectionDuration}",
     "HTTP/1.0 is always served; set clients.defaultHost for requests without a host",
   ),
-  leftOut("http1.ignoredUpgradeTypes.*", "only Upgrade headers for TLS and HTTP/2 are ignored"),
+  dropField("http1.ignoredUpgradeTypes.*", "only Upgrade headers for TLS and HTTP/2 are ignored"),
   settingRow(
     "http3.*",
     "clients.http3",
@@ -363,7 +369,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
   ),
   settingRow("connection.connectionLimit.value", "clients.maxConnections"),
   settingRow("connection.connectionLimit.maxStreamDuration", "clients.maxStreamAge"),
-  leftOut("connection.connectionLimit.maxRequestsPerConnection", "Gatewright has no such limit"),
+  dropField("connection.connectionLimit.maxRequestsPerConnection", "Gatewright has no such limit"),
   same("healthCheck.path", "health_check"),
   same("grpc.enableWeb", "grpc_web"),
   differs("scheme", "over HTTP/2, :scheme describes the connection to the backend"),

@@ -1,3 +1,4 @@
+// Translates an InferencePool's `endpointPickerRef`: the `ext_proc` server that chooses a pod for each request.
 import type { BackendObjectReference } from "@gatewright/crd-types/gateway/v1";
 import { type InferencePool, InferencePoolReasonInvalidExtensionRef } from "@gatewright/crd-types/inference/v1";
 import { hostOf } from "../../../../core/ir/index.ts";
@@ -16,7 +17,6 @@ export function pickerRefOf({ spec: { endpointPickerRef: ref } }: InferencePool)
     : undefined;
 }
 
-/** Translates a pool's picker; undefined if the pool names none. */
 export function translatePicker(pool: InferencePool, { store, resolveOwn }: KindContext): Picker | Problem | undefined {
   const {
     kind,

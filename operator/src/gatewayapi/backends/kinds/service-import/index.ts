@@ -1,3 +1,4 @@
+// Defines ServiceImport, of the Multi-Cluster Services API, as a kind of backend.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { LabelServiceName, type ServiceImport } from "@gatewright/crd-types/multicluster/v1beta1";
 import { createAddressGuard } from "../../../../core/lib/index.ts";
@@ -6,14 +7,10 @@ import type { BackendId } from "../../backend-id.ts";
 import { type BackendView, invalidBackend, missingBackend } from "../../backend.ts";
 import { type BackendDefinition, noTlsRefs } from "../definition.ts";
 
-// Some implementations of the Multi-Cluster Services API, such as Cilium's, write no EndpointSlices. They balance the
-// connections to the import's IPs instead.
+// Some implementations, such as Cilium's, write no EndpointSlices, but balance connections to the import's IPs.
 
-/**
- * Checks that refuse addresses such as link-local ones. The API server rejects such addresses in EndpointSlices, but
- * not in `spec.ips`.
- */
-const guards = { ofCluster: createAddressGuard(), ofFiles: createAddressGuard({ allowsLoopback: true }) };
+/** The API server rejects addresses such as link-local ones in EndpointSlices, but not in `spec.ips`. */
+const addressChecks = { ofCluster: createAddressGuard(), ofFiles: createAddressGuard({ allowsLoopback: true }) };
 
 /** Adds the address of the import to its resolved port. */
 function withImportedAddress(
@@ -26,7 +23,7 @@ function withImportedAddress(
   if (view.kind === "invalid" || slices === "Present") return view;
   // A second IP leads to the same pods in another family.
   const [address] = spec?.ips ?? [];
-  const refusal = address === undefined ? undefined : guards[isFromFiles ? "ofFiles" : "ofCluster"](address);
+  const refusal = address === undefined ? undefined : addressChecks[isFromFiles ? "ofFiles" : "ofCluster"](address);
   const isOnly = slices === "Absent";
   if (address !== undefined && refusal === undefined)
     return { ...view, endpoints: { ...view.endpoints, imported: { address, port: backend.port, isOnly } } };

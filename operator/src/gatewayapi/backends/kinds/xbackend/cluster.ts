@@ -15,7 +15,7 @@ import { backendClusterName } from "../../cluster-name.ts";
 import { portSource } from "../../endpoint-port.ts";
 import type { XBackendView } from "./view.ts";
 
-/** An XBackend as a route with this transport uses it. */
+/** Builds the Envoy cluster of an XBackend (GEP-4894) for a route with this transport. */
 export function translateXBackendUse(
   backend: BackendId & { readonly transport: BackendTransport },
   view: XBackendView | undefined,
@@ -32,8 +32,8 @@ export function translateXBackendUse(
     });
   if (backend.port !== onlyPort && backend.port !== port)
     return invalidBackend("BackendNotFound", `XBackend ${key} has the port ${port}, not ${backend.port}`);
-  const speaks = protocolFor(view, transport);
-  if (speaks === undefined)
+  const protocol = protocolFor(view, transport);
+  if (protocol === undefined)
     return invalidBackend(
       "UnsupportedProtocol",
       `XBackend ${key} has ${view.protocol ? `the protocol ${view.protocol}` : "TLS"}, which cannot carry ${carried[transport]}`,
@@ -41,10 +41,14 @@ export function translateXBackendUse(
   const spec = transport === "udp" ? undefined : settingsFor(formatBackendName(backend), "");
   const tls = isRawTransport(transport) ? undefined : view.tls;
   const cluster = {
-    name: backendClusterName(backend, speaks.mark, tls !== undefined && (tls.clientCertificate ? "mutual" : "server")),
+    name: backendClusterName(
+      backend,
+      protocol.mark,
+      tls !== undefined && (tls.clientCertificate ? "mutual" : "server"),
+    ),
     origin: backendOriginOf(backend),
     endpoints: spec === "unread" ? ({ kind: "none" } as const) : view.endpoints,
-    protocol: speaks.protocol,
+    protocol: protocol.protocol,
     connectTimeoutMs,
     ...(typeof spec === "object" && clusterSettings(spec)),
     ...(tls && { tls }),

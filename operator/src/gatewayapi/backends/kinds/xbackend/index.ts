@@ -1,3 +1,4 @@
+// Defines XBackend (GEP-4894), which leads to an external hostname or to selected pods, as a kind of backend.
 import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Table } from "../../../../core/lib/index.ts";
 import { falseCondition } from "../../../conditions.ts";
@@ -47,11 +48,14 @@ export const reportOf = (views: Table<XBackendView>): BackendReport => ({
   keys: views,
   conditionsOf: (key, deniedNames) => {
     const view = views.get(key);
-    return view === undefined ? [] : [acceptedWhere(view, deniedNames), view.resolvedRefs];
+    return view === undefined ? [] : [acceptedAtGateway(view, deniedNames), view.resolvedRefs];
   },
 });
 
-function acceptedWhere({ accepted, endpoints }: XBackendView, deniedNames: () => string | undefined): DesiredCondition {
+function acceptedAtGateway(
+  { accepted, endpoints }: XBackendView,
+  deniedNames: () => string | undefined,
+): DesiredCondition {
   const message = accepted.status === "True" && endpoints.kind === "dns" ? deniedNames() : undefined;
   if (message === undefined) return accepted;
   return falseCondition(BackendConditionAccepted, { reason: "NotAllowed", field: "spec.externalHostname", message });

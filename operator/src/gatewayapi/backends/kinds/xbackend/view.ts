@@ -1,4 +1,4 @@
-// https://gateway-api.sigs.k8s.io/geps/gep-4894/
+// Validates an XBackend, and translates its destination and TLS: https://gateway-api.sigs.k8s.io/geps/gep-4894/
 import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import type { Cluster, SessionPersistence, UpstreamTls } from "../../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../../core/lib/index.ts";
@@ -12,7 +12,6 @@ import { externalProblem } from "../../hostname.ts";
 import { type PodSelector, podSelectorOf } from "../../selectors.ts";
 import type { KindContext } from "../definition.ts";
 
-/** A translated XBackend, by its key. */
 export type XBackendView = {
   /** Independent of any Gateway. If it is false, Envoy must not connect to the backend. */
   readonly accepted: DesiredCondition;
@@ -44,12 +43,13 @@ export const createXBackends = (graph: Graph, { objects }: Store, sources: XBack
 
 function translateXBackend(key: string, backend: XBackend, sources: XBackendSources): XBackendView {
   const { protocol, sessionPersistence } = backend.spec;
-  const { problem: ofDestination, ...destination } = translateDestination(key, backend, sources);
-  const { problem: ofTls, ...secured } = translateTls(backend, sources);
+  const { problem: destinationError, ...destination } = translateDestination(key, backend, sources);
+  const { problem: tlsError, ...secured } = translateTls(backend, sources);
   const session = sessionPersistence && parseSession(sessionPersistence, `XBackend ${key}`, "spec.sessionPersistence");
-  const ofSession = session && "reason" in session ? session : undefined;
+  const sessionError = session && "reason" in session ? session : undefined;
   const problem =
-    unreadProblem(backend) ?? joinProblems([ofDestination, ofTls, ofSession].filter((each) => each !== undefined));
+    unreadProblem(backend) ??
+    joinProblems([destinationError, tlsError, sessionError].filter((each) => each !== undefined));
   return {
     accepted: conditionFor(BackendConditionAccepted, problem),
     protocol,
@@ -96,9 +96,12 @@ function translateTls(
   const { tls, problem } = translateValidation(validation ?? { hostname: "" }, trust, validationField);
   const { namespace = "" } = backend.metadata;
   const certificate = clientCertificateRef && certificateOf(namespace, clientCertificateRef);
-  const ages = (clientCertificateRef && certificateWarningsOf?.(namespace, clientCertificateRef)) ?? [];
+  const expiryWarnings = (clientCertificateRef && certificateWarningsOf?.(namespace, clientCertificateRef)) ?? [];
   const [name, unresolved] = typeof certificate === "object" ? [certificate.kept, certificate] : [certificate];
-  const condition = resolvedRefs({ ...trust, warnings: [...trust.warnings, ...ages] }, unresolved && [unresolved]);
+  const condition = resolvedRefs(
+    { ...trust, warnings: [...trust.warnings, ...expiryWarnings] },
+    unresolved && [unresolved],
+  );
   if (unresolved !== undefined && name === undefined)
     // `parts` is empty so that the problem is listed only once, by ResolvedRefs.
     return { resolvedRefs: condition, problem: problem ?? { ...unresolved, parts: [] } };
