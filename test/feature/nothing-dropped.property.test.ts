@@ -17,6 +17,7 @@ import { controllerName, rootNamespace } from "../support/translation.ts";
 import { type Manifest } from "../support/manifest.ts";
 import { readObjects } from "../../operator/src/cluster/source/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
+import { explain, parseQuestion } from "../../operator/src/inspect/explain/index.ts";
 import { statusToRow } from "../../operator/src/inspect/overview/index.ts";
 
 const pathsIn = (value: unknown, path: Path): readonly Path[] => [
@@ -283,6 +284,16 @@ describe("Each field of the API", () => {
         }
       }
 
+      /** `explain` gives up at a field of Envoy that `core/replay/known-fields.ts` does not list. */
+      function assertExplained(field: string): void {
+        for (const url of ["https://a.test/tuned", "tcp://a.test:5432"]) {
+          const question = parseQuestion(url, {});
+          assert.ok(question.kind === "request", url);
+          const [unknown] = /Envoy's field [\w.]+/.exec(JSON.stringify(explain(cluster, question))) ?? [];
+          assert.ok(unknown === undefined, `${field} sets ${unknown}, which known-fields.ts lacks`);
+        }
+      }
+
       // A field is ignored if several values have the same outcome, and no status reports a problem.
       const ignored = leavesOf(schemaAt(subject.kind, ["spec"]), ["spec"]).filter((path) => {
         const object = withParents(subject, path);
@@ -295,15 +306,14 @@ describe("Each field of the API", () => {
           if (outcome === undefined) continue;
           outcomes.push(outcome);
           assertToldForFiles(withValue(object, path, value));
+          if (path[1] !== "proxy") assertExplained(formatPath(path));
           if (differ(outcome, outcomes[0] ?? outcome) || reportsProblem()) return false;
         }
         return outcomes.length > 1;
       });
       const names = ignored.map((path) => `${nameOf(subject)} ${formatPath(path)}`);
-      assert.deepEqual(
-        names.filter((name) => !inert.some((pattern) => pattern.test(name))),
-        [],
-      );
+      const unwired = names.filter((name) => !inert.some((pattern) => pattern.test(name)));
+      assert.deepEqual(unwired, [], "these fields change nothing: wire them, or list them in `inert` or `endingInIr`");
     });
 });
 
