@@ -1,3 +1,4 @@
+// Keeps the released import path `ads/grpc` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ allocateFrame,
   /** @deprecated */ type GrpcCall as Call,

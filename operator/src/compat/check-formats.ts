@@ -1,3 +1,4 @@
+// Keeps the released import path `check/formats` working for existing programs. The operator does not use it.
 export {
   formatFindings,
   type FormatOptions,

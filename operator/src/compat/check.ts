@@ -1,3 +1,4 @@
+// Keeps the released import path `check` working for existing programs. The operator does not use it.
 export {
   sortAndDeduplicate as arrange,
   type Channel,

@@ -1,3 +1,4 @@
+// Keeps the released import path `dashboard/kubernetes` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ connectToDashboard,
   /** @deprecated */ createDashboardServer,

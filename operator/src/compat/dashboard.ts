@@ -1,3 +1,4 @@
+// Keeps the released import path `dashboard` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type RouteAttachment as Attachment,
   /** @deprecated */ type BackendItem,

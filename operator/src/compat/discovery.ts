@@ -1,3 +1,4 @@
+// Keeps the released import path `discovery` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ meshCertificateKind as certificateOf,
   /** @deprecated */ createDiscovery,

@@ -1,3 +1,4 @@
+// Keeps the released import path `envoy` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type AdminAddress,
   /** @deprecated */ callAdmin as askAdmin,

@@ -1,3 +1,4 @@
+// Keeps the released import path `explain/replay` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ acceptConnection,
   /** @deprecated */ type AcceptedConnection as Accepted,

@@ -1,3 +1,4 @@
+// Keeps the released import path `explain` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ agreesWithLog,
   /** @deprecated */ type ExplainRequest as Ask,

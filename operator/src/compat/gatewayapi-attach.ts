@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/attach` working for existing programs. The operator does not use it.
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../core/lib/index.ts";
 

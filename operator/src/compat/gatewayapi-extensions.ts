@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/extensions` working for existing programs. The operator does not use it.
 import * as steps from "../gatewayapi/extensions/index.ts";
 import { takingInEffect } from "./in-effect.ts";
 

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/filters/forms` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type StatedForm,
   /** @deprecated */ typedFormFields,

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/mesh` working for existing programs. The operator does not use it.
 import * as steps from "../gatewayapi/mesh/index.ts";
 import { takingInEffect } from "./in-effect.ts";
 

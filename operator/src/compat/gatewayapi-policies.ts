@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/policies` working for existing programs. The operator does not use it.
 import type { Graph } from "../core/lib/index.ts";
 import type { Store } from "../core/store/index.ts";
 import { policyTargetsIn } from "../gatewayapi/backends/index.ts";

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/refs` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ createGrants,
   /** @deprecated */ type GrantFrom,

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/routes` working for existing programs. The operator does not use it.
 import type { BackendObjectReference, HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
 import type { BackendTransport } from "../gatewayapi/backends/index.ts";
 import * as routes from "../gatewayapi/routes/index.ts";

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/status` working for existing programs. The operator does not use it.
 import type { Graph, Table } from "../core/lib/index.ts";
 import { reportOf } from "../gatewayapi/backends/kinds/xbackend/index.ts";
 import type { XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi/trust` working for existing programs. The operator does not use it.
 import type { Secret } from "@gatewright/crd-types/core/v1";
 
 export {

@@ -1,3 +1,4 @@
+// Keeps the released import path `gatewayapi` working for existing programs. The operator does not use it.
 import type { VirtualHost } from "../core/ir/index.ts";
 import type { Graph } from "../core/lib/index.ts";
 import { createTranslation as translate, type TranslationInputs } from "../gatewayapi/index.ts";

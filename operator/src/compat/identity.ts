@@ -1,3 +1,4 @@
+// Keeps the released import path `identity` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ lifetimeElapsed as ageOf,
   /** @deprecated */ authorizeProxy,

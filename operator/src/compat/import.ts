@@ -1,3 +1,4 @@
+// Keeps the released import path `import` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ formatImportReport as formatReport,
   /** @deprecated */ ImportError,

@@ -1,3 +1,4 @@
+// Keeps the released import path `infra` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ addressServices,
   /** @deprecated */ agentSocket,

@@ -1,3 +1,4 @@
+// Keeps the released import path `lease` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ createLeaderElection,
   /** @deprecated */ createOtherOperators,

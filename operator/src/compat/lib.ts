@@ -1,3 +1,4 @@
+// Keeps the released import path `lib` working for existing programs. The operator does not use it.
 import { type XdsAck, rejectionMessage } from "../core/lib/index.ts";
 
 export {

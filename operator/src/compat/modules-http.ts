@@ -1,3 +1,4 @@
+// Keeps the released import path `modules/http` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type AddressRules,
   /** @deprecated */ interruptedDownloadFault as brokenOff,

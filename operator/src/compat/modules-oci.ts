@@ -1,3 +1,4 @@
+// Keeps the released import path `modules/oci` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type Descriptor,
   /** @deprecated */ sha256Digest as digestOf,

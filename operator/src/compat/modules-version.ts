@@ -1,3 +1,4 @@
+// Keeps the released import path `modules/version` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ claimBuiltFor as builtFor,
   /** @deprecated */ versionClaimProblem as claimProblem,

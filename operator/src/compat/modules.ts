@@ -1,3 +1,4 @@
+// Keeps the released import path `modules` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ createDatabaseStore,
   /** @deprecated */ createHttpClient,

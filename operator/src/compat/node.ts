@@ -1,3 +1,4 @@
+// Keeps the released import path `node` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type NodeEnd,
   /** @deprecated */ runNode,

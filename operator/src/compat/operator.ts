@@ -1,3 +1,4 @@
+// Keeps the released import path `operator` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type OperatorEnd,
   /** @deprecated */ type OperatorOptions,

@@ -1,3 +1,4 @@
+// Keeps the released import path `overview` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ allReferences,
   /** @deprecated */ createValidObject as changeOf,

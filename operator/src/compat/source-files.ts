@@ -1,3 +1,4 @@
+// Keeps the released import path `source/files` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ allKinds,
   /** @deprecated */ objectCountProblem as countProblem,

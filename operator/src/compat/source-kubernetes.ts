@@ -1,3 +1,4 @@
+// Keeps the released import path `source/kubernetes` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type ClusterReadResult as ClusterReading,
   /** @deprecated */ createKubernetesSource,

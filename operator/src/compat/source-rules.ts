@@ -1,3 +1,4 @@
+// Keeps the released import path `source/rules` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ ruleProblems,
 } from "../cluster/source/rules/index.ts";

@@ -1,3 +1,4 @@
+// Keeps the released import path `source` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ allKinds,
   /** @deprecated */ objectCountProblem as countProblem,

@@ -1,3 +1,4 @@
+// Keeps the released import path `store` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type BackendKind,
   /** @deprecated */ backendKinds,

@@ -1,3 +1,4 @@
+// Keeps the released import path `telemetry` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ createMetrics,
   /** @deprecated */ type HttpEndpoints as Endpoints,

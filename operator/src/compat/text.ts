@@ -1,3 +1,4 @@
+// Keeps the released import path `text` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ readYaml,
   /** @deprecated */ type OffsetMessage as Remark,

@@ -1,3 +1,4 @@
+// Keeps the released import path `xds/proto` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ adsConfigSource,
   /** @deprecated */ encode,

@@ -1,3 +1,4 @@
+// Keeps the released import path `xds/route` working for existing programs. The operator does not use it.
 import { buildHostForChain as buildHost } from "./earlier-layout.ts";
 import { currentHostOf } from "./running-order.ts";
 

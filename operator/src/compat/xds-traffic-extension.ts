@@ -1,3 +1,4 @@
+// Keeps the released import path `xds/traffic-extension` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ buildExtensionGroup,
   /** @deprecated */ buildNetworkEntries,

@@ -1,3 +1,4 @@
+// Keeps the released import path `xds/validate` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ formatPath,
   /** @deprecated */ type Segment,

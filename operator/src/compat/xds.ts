@@ -1,3 +1,4 @@
+// Keeps the released import path `xds` working for existing programs. The operator does not use it.
 import type { Graph, XdsResource } from "../core/lib/index.ts";
 import { adaptationsForRelease, createXdsTables as createTables, type XdsTables } from "../xds/index.ts";
 import { convertIr, type EitherFilter, type HostWith, type IrWith } from "./filter-shapes.ts";
